@@ -2,7 +2,7 @@ import { hourMs } from '../../demo/cluster/units.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Config } from '../../src/config/options.ts';
 import { recentMs } from '../../src/dangers/danger.ts';
-import { type News, withNews } from '../../src/dangers/news.ts';
+import { type AlertState, withAlertState } from '../../src/dangers/news.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import type { Backend } from '../../src/inputs/ask-in-parts.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue.ts';
@@ -63,15 +63,15 @@ function createRefresh(config: Config, backend: Backend): RefreshAt {
   const readSigns = createEvictionSigns(backend);
   const findEvictions = createEvictionSearch(backend, readSigns);
   const watchEvictions = createEvictionWatch(backend, readSigns, findEvictions);
-  let last: (Snapshot & { readonly news?: News | undefined }) | undefined;
+  let last: (Snapshot & { readonly alertState?: AlertState | undefined }) | undefined;
   return async (timeMs) => {
     const refreshed = await refresh(timeMs, createStageTimes());
     const { evictions, unattributed } = await findEvictions(timeMs);
     await watchEvictions(last, timeMs);
-    last = withNews(
+    last = withAlertState(
       refreshed,
       { evictions, unattributed, kills: ledger.killsSince(timeMs - recentMs) },
-      last?.news,
+      last?.alertState,
     );
     return last;
   };

@@ -3,7 +3,7 @@
 import type { PodFigures } from '../cluster/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
-import { evictableOf, findPod, isRanked, type Place, rankNodeAgain } from './node-order.ts';
+import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from './node-order.ts';
 import { peakName } from './peak-name.ts';
 import { type ClassPriority, otherPriorities, proposeChanges } from './proposals.ts';
 import { ordinal, requestText } from './wording.ts';
@@ -65,7 +65,7 @@ function withPriority(ranked: RankedPod, node: RankedNode, { priority, priorityC
 }
 
 export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigures) {
-  const placeOn = (basis: Basis): Place => {
+  const placeOn = (basis: Basis): RankOnNode => {
     const order = rankNodeAgain(node, basis, { pod: ranked, change });
     const standing = findPod(order, ranked)?.standing;
     if (standing === undefined) throw new RangeError('a ranked pod lost its rank');
@@ -83,7 +83,7 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
 }
 
 /** `5th of 23`, `never evicted`, `unknown`. */
-export function placeText(place: Place | undefined): string {
+export function placeText(place: RankOnNode | undefined): string {
   if (place === undefined) return 'unknown';
   const { rank, rankedPods, tied } = place;
   if (rank === undefined) return 'never evicted';

@@ -1,10 +1,10 @@
 /** The pod that fills a disk. The kubelet often evicts others first. */
 import { SIGNALS } from '../kubelet/threshold.ts';
-import { largestUser, type Place, type SignalRow } from '../ranking/signal-row.ts';
+import { largestUser, type PodInOrder, type SignalRow } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 
 export interface DiskCulprit {
-  readonly place: Place;
+  readonly place: PodInOrder;
   /** Undefined if the pod is not known to grow. */
   readonly hourlyBytes: number | undefined;
 }

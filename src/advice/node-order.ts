@@ -51,7 +51,7 @@ export function nameOf({ namespace, name }: Pick<EvictionCandidate, 'namespace' 
   return `${namespace}/${name}`;
 }
 
-export interface Place extends Pick<Standing, 'group' | 'rank' | 'tied'> {
+export interface RankOnNode extends Pick<Standing, 'group' | 'rank' | 'tied'> {
   /** Evictable pods on the node. */
   readonly rankedPods: number;
 }

@@ -4,7 +4,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { isDiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
-import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
+import { type PodInOrder, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
 import { isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
 import { diskCulpritOf } from './disk-culprit.ts';
@@ -83,7 +83,11 @@ function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly Pressu
   });
 }
 
-function reasonOf({ pod, usage, request }: Place, signal: RowSignal, { uses, requests, has }: Verbs): string {
+function reasonOf(
+  { pod, usage, request }: PodInOrder,
+  signal: RowSignal,
+  { uses, requests, has }: Verbs,
+): string {
   if (usage === undefined) return `The kubelet ${has} no stats for it.`;
   const isRequested = SIGNALS[signal].resource === 'ephemeral-storage';
   const requested = isRequested ? `, ${requests} ${request ? readableBytes(request) : 'no storage'},` : '';

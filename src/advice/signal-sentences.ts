@@ -1,7 +1,13 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
 import { mountOf } from '../cluster/disk-and-pids.ts';
 import { SIGNALS } from '../kubelet/threshold.ts';
-import { type Place, type RowSignal, rowOf, type SignalRow, unknownPods } from '../ranking/signal-row.ts';
+import {
+  type PodInOrder,
+  type RowSignal,
+  rowOf,
+  type SignalRow,
+  unknownPods,
+} from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isDanger, type SignalVerdict, verdictsByCondition, worstSignal } from '../ranking/worst-signal.ts';
 import { diskCulpritOf } from './disk-culprit.ts';
@@ -129,7 +135,7 @@ export function describeDiskCulprit(ranked: RankedNode, signal: RowSignal): stri
   return place === next ? undefined : `Largest: ${nameOf(place.pod)} (${uses}).`;
 }
 
-function usageText({ usage }: Place, signal: RowSignal): string {
+function usageText({ usage }: PodInOrder, signal: RowSignal): string {
   return usage === undefined ? 'no stats' : `uses ${amountText(usage, signal)}`;
 }
 

@@ -1,5 +1,5 @@
 /** Descriptions of the alerts about nodes, from the list of dangers. Those of a team name only its own pods. */
-import { newsMinutes } from '../dangers/news.ts';
+import { reportedMinutes } from '../dangers/news.ts';
 import { select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { nodeKey, type RuleSettings, watchedNamespaces } from './promql.ts';
@@ -40,7 +40,7 @@ function dangerText(kind: string, ranks: string, { namespaces }: RuleSettings): 
   ].join('');
 }
 
-const count = `{{ $value }} in ${newsMinutes} minutes`;
+const count = `{{ $value }} in ${reportedMinutes} minutes`;
 
 export const evictedText = [
   `${opening} evicted pods `,

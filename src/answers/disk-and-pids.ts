@@ -4,7 +4,7 @@ import { diskUseOf } from '../advice/disk-use.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { STORAGE_LIMIT_KINDS } from '../kubelet/storage-limits.ts';
 import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../kubelet/threshold.ts';
-import { type Place, type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
+import { type PodInOrder, type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nearestSignal, worstSignal } from '../ranking/worst-signal.ts';
 import { answerSchemas, bytes, bytesOrNull, clusterField, group, type Unwritten, written } from './schema.ts';
@@ -82,7 +82,7 @@ export function diskAndPidFacts(ranked: RankedNode): Unwritten<DiskAndPidFacts> 
 }
 
 /** For a pod whose group is known. */
-function signalPodOf({ pod, now, usage, request = 0, distance }: Place): Unwritten<SignalPod> {
+function signalPodOf({ pod, now, usage, request = 0, distance }: PodInOrder): Unwritten<SignalPod> {
   const { namespace, name, priority } = pod;
   return {
     rank: now.rank,
@@ -104,7 +104,7 @@ export interface PlaceRow extends SignalPod {
   readonly signal: RowSignal;
 }
 
-export function placeRow({ node }: RankedNode, signal: RowSignal, place: Place): PlaceRow {
+export function placeRow({ node }: RankedNode, signal: RowSignal, place: PodInOrder): PlaceRow {
   return written<PlaceRow>({
     ...clusterField(node.cluster),
     node: node.name,

@@ -9,7 +9,7 @@ import type { PastShortage } from '../history/past-shortage.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { evictionEvidences } from '../kubelet/eviction-evidence.ts';
 import { DISK_AND_PID_SIGNALS } from '../kubelet/threshold.ts';
-import type { Place } from '../ranking/signal-row.ts';
+import type { PodInOrder } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { orderedPod, orderedPodOf } from './memory-order.ts';
 import {
@@ -225,7 +225,7 @@ function placeOf({
   now,
   usage,
   request,
-}: Place): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
+}: PodInOrder): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
   return {
     rank: now.rank,
     group: now.group,

@@ -10,7 +10,7 @@ import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { unranked } from '../ranking/signal-order.ts';
-import { type Place, type RowSignal, rowOf } from '../ranking/signal-row.ts';
+import { type PodInOrder, type RowSignal, rowOf } from '../ranking/signal-row.ts';
 import { withLayout } from '../ranking/signal-rows.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { firstMet, isDanger, verdictsByCondition } from '../ranking/worst-signal.ts';
@@ -137,7 +137,7 @@ export function requireLayout({ node }: RankedNode, { signal, layout }: OrderCho
   }
 }
 
-function rankRowOf({ pod, now, usage, request, distance }: Place, signal: DiskOrPidSignal): RankRow {
+function rankRowOf({ pod, now, usage, request, distance }: PodInOrder, signal: DiskOrPidSignal): RankRow {
   const { resource } = SIGNALS[signal];
   const isBytes = resource === 'ephemeral-storage';
   return written<RankRow>({

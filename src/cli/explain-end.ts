@@ -39,7 +39,11 @@ export interface EndOptions extends OutputOptions {
 type SourceWithPast = Exclude<Source, { kind: 'snapshot' }>;
 
 /** @throws UsageError */
-export function searchOf(wanted: string | undefined, given: EndOptions, nowMs: number): EndSearch & Subject {
+export function searchOf(
+  wanted: string | undefined,
+  given: EndOptions,
+  nowMs: number,
+): EndSearch & AskedName {
   return { sinceMs: sinceOf(given.since, nowMs), nowMs, ...readSubject(wanted, given.namespace) };
 }
 
@@ -95,7 +99,7 @@ export async function listEndsOfNode(
   return true;
 }
 
-type Place = Readonly<Record<'namespace' | 'node', string | undefined>>;
+type EndFilter = Readonly<Record<'namespace' | 'node', string | undefined>>;
 
 export function isOn(node: string | undefined): (end: { readonly node?: string | undefined }) => boolean {
   return (end) => node === undefined || end.node === node;
@@ -103,7 +107,7 @@ export function isOn(node: string | undefined): (end: { readonly node?: string |
 
 export function listAnswer(
   { history, caveats, ...found }: FoundEvictions,
-  place: Place,
+  place: EndFilter,
   { note }: CommandContext,
 ): Answer {
   const onlyReported = found.onlyReported.filter(isOn(place.node));
@@ -131,14 +135,14 @@ function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext)
   });
 }
 
-interface Subject {
+interface AskedName {
   readonly namespace: string | undefined;
   /** Of a pod, or of a workload with or without its kind. */
   readonly name: string | undefined;
 }
 
 /** @throws UsageError if a part of the name is empty. */
-function readSubject(wanted: string | undefined, chosenNamespace: string | undefined): Subject {
+function readSubject(wanted: string | undefined, chosenNamespace: string | undefined): AskedName {
   if (wanted === undefined) return { namespace: chosenNamespace, name: undefined };
   const { namespace = chosenNamespace, kind, name } = readWorkloadName(wanted);
   if (kind !== undefined) return { namespace, name: `${kind}/${name}` };

@@ -12,7 +12,7 @@ import { withRecentEnds } from '../sources/history/recent-ends.ts';
 import { type NodeHistory, readNodeHistory } from '../sources/node-history.ts';
 import { isOfNow, type Source } from '../sources/source.ts';
 import { type CommandContext, chooseNodes } from './command-context.ts';
-import { noteProblems, type Reading, sourceContext } from './load-source.ts';
+import { type LoadedSource, noteProblems, sourceContext } from './load-source.ts';
 import type { SignalOptions } from './signal-option.ts';
 import { asScreen, dataFormats, print, type TableOptions } from './terminal/output.ts';
 import type { Layout } from './terminal/terminal.ts';
@@ -29,7 +29,7 @@ export interface OrderOptions extends TableOptions, SignalOptions {
 export async function explainNodes(
   node: string | undefined,
   given: OrderOptions,
-  { source, loaded }: Reading,
+  { source, loaded }: LoadedSource,
   context: CommandContext,
 ): Promise<void> {
   const { basis, imageFilesystem: layout } = given;

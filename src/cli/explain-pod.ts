@@ -17,7 +17,7 @@ import { replicaNeeds } from '../sources/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
 import { ownTarget } from './command-target.ts';
-import { historyContext, load, type Reading, readKubeletConfig, sourceContext } from './load-source.ts';
+import { historyContext, type LoadedSource, load, readKubeletConfig, sourceContext } from './load-source.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
@@ -40,7 +40,7 @@ export async function explainPod(
   name: string,
   given: PodOptions,
   context: CommandContext,
-  known?: Reading,
+  known?: LoadedSource,
 ): Promise<void> {
   const named = given.namespace === undefined ? name : `${given.namespace}/${name}`;
   const source = known?.source ?? chooseSource(given, context, { needsUsage: false });

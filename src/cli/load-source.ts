@@ -18,7 +18,7 @@ import { ownTarget, printedFlags } from './command-target.ts';
 import { withProgress } from './terminal/progress.ts';
 
 /** A source, and what was read from it. */
-export interface Reading {
+export interface LoadedSource {
   readonly source: Source;
   readonly loaded: Loaded;
 }
@@ -72,7 +72,7 @@ function checkOneCluster({ nodes }: Snapshot, source: Source, { note }: CommandC
 
 const mostProblems = 5;
 
-/** An answer about more nodes is a survey, which the data of one calm node hardly changes. */
+/** An answer about more nodes is an overview, which the data of one calm node hardly changes. */
 const fewNodes = 5;
 /** Counting so few would save nothing. */
 const fewProblems = 2;
@@ -103,10 +103,10 @@ export function noteProblems(
   const all = problemsOf(nodes, snapshot);
   for (const one of all.filter(isDenial)) context.note(problemText(one));
   const problems = all.filter((one) => !isDenial(one));
-  const isSurvey = nodes.length > fewNodes && problems.length > fewProblems;
+  const isOverview = nodes.length > fewNodes && problems.length > fewProblems;
   const inDanger = (node: RankedNode): boolean => isDanger(worstSignal(node).state);
   const names = new Set(snapshot.nodes.map(({ node }) => node.name));
-  const telling = (isSurvey ? problemsOf(nodes.filter(inDanger), snapshot) : problems).filter(
+  const telling = (isOverview ? problemsOf(nodes.filter(inDanger), snapshot) : problems).filter(
     (one) => !isDenial(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
   );
   const isListed = source.kind === 'prometheus';

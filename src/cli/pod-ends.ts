@@ -6,7 +6,7 @@ import { PrometheusError } from '../prometheus/failures.ts';
 import { listEvictions } from '../sources/history/eviction-list.ts';
 import { findKills } from '../sources/history/kill-list.ts';
 import type { CommandContext } from './command-context.ts';
-import { historyContext, type Reading } from './load-source.ts';
+import { historyContext, type LoadedSource } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
 
 const searchedMs = 7 * 86_400_000;
@@ -15,7 +15,7 @@ const searchedMs = 7 * 86_400_000;
 export async function readLastKills(
   pod: Pod,
   containers: readonly string[],
-  { source, loaded }: Reading,
+  { source, loaded }: LoadedSource,
   context: CommandContext,
 ): Promise<readonly PodEnd[]> {
   if (containers.length === 0) return [];
@@ -52,7 +52,7 @@ export async function readLastKills(
 /** The last kill of any pod of its workload, if the history has it. */
 export async function readWorkloadKill(
   { cluster, namespace, workload }: Pod,
-  { source }: Reading,
+  { source }: LoadedSource,
   context: CommandContext,
 ): Promise<readonly PodEnd[]> {
   if (source.kind !== 'prometheus') return [];
@@ -71,7 +71,7 @@ export async function readWorkloadKill(
 /** Those of the pod's workload, newest first. Undefined if they cannot be read. */
 export async function readEvictions(
   { cluster, namespace, workload }: Pod,
-  { source, loaded }: Reading,
+  { source, loaded }: LoadedSource,
   context: CommandContext,
 ): Promise<readonly PodEnd[] | undefined> {
   const isOwn = (end: PodEnd): boolean =>

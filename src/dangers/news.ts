@@ -13,7 +13,7 @@ import { countKills, type KillCounts, noKillCounts } from './kill-counts.ts';
 import { type WatchedNode, watchNodes } from './lasting.ts';
 
 /** An eviction or a kill is reported for this long. */
-export const newsMinutes = 15;
+export const reportedMinutes = 15;
 
 /** How long to wait for the workload of a killed pod. The ledger queries it at once, but that may fail, or its series be late. */
 const ownerWaitMs = 7 * 60_000;
@@ -39,13 +39,13 @@ export interface NodeEvictions {
 export const endKinds = ['kills', 'evictions'] as const;
 export type EndKind = (typeof endKinds)[number];
 
-export interface News {
+export interface AlertState {
   readonly nodes: readonly WatchedNode[];
   readonly countdowns: readonly Countdown[];
   readonly evictions: readonly NodeEvictions[];
   readonly kills: readonly PodEnd[];
   /**
-   * For each recent refresh, up to which time it knew the kills and the evictions. The first entry is at least `newsMinutes` old.
+   * Until when each recent refresh knew the kills and the evictions. The first entry is at least `reportedMinutes` old.
    */
   readonly known: Readonly<Record<EndKind, readonly Knowledge[]>>;
   readonly killCounts: KillCounts;
@@ -58,15 +58,15 @@ export interface Knowledge {
   readonly untilMs: number;
 }
 
-/** Adds a refresh, and drops those no longer needed. Ends that the first entry knew have been reported for `newsMinutes`. */
+/** Adds a refresh, and drops those no longer needed. Ends that the first entry knew have been reported for `reportedMinutes`. */
 function remember(before: readonly Knowledge[], nowMs: number, untilMs: number | undefined): Knowledge[] {
-  const sinceMs = nowMs - newsMinutes * 60_000;
+  const sinceMs = nowMs - reportedMinutes * 60_000;
   const reported = before.findLast(({ atMs }) => atMs <= sinceMs) ?? { atMs: 0, untilMs: 0 };
   const later = before.filter(({ atMs }) => atMs > sinceMs && atMs < nowMs);
   return [reported, ...later, ...(untilMs === undefined ? [] : [{ atMs: nowMs, untilMs }])];
 }
 
-export const noNews: News = {
+export const noAlertState: AlertState = {
   nodes: [],
   countdowns: [],
   evictions: [],
@@ -76,14 +76,18 @@ export const noNews: News = {
 };
 
 export interface ServedSnapshot extends WatchedSnapshot {
-  readonly news?: News | undefined;
+  readonly alertState?: AlertState | undefined;
 }
 
-/** @param before the news of the previous refresh. */
-export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = noNews): ServedSnapshot {
+/** @param before the alert state of the previous refresh. */
+export function withAlertState(
+  snapshot: Snapshot,
+  ends: RecentEnds,
+  before: AlertState = noAlertState,
+): ServedSnapshot {
   const { evictions, kills } = ends;
   const nowMs = snapshot.evaluatedAtMs;
-  const sinceMs = nowMs - newsMinutes * 60_000;
+  const sinceMs = nowMs - reportedMinutes * 60_000;
   const sampledUntilMs = nowMs - Math.min(longestLookBackMs, 1000 * (snapshot.storeLagSeconds ?? 0));
   const { killsKnownUntilMs = sampledUntilMs } = ends;
   // The reporting time starts when an end becomes known, so an outage, a lagging store or a restart doesn't shorten it.
@@ -91,7 +95,7 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
     kills: remember(before.known.kills, nowMs, kills && killsKnownUntilMs),
     evictions: remember(before.known.evictions, nowMs, evictions && sampledUntilMs),
   };
-  const news: News = {
+  const alertState: AlertState = {
     nodes: watchNodes(before.nodes, snapshot),
     countdowns: followCountdowns(before.countdowns, snapshot, kills ?? []),
     evictions: evictionsSince(known.evictions[0]?.untilMs || sinceMs, ends),
@@ -105,14 +109,14 @@ export function withNews(snapshot: Snapshot, ends: RecentEnds, before: News = no
   };
   const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
   const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;
-  return Object.freeze({ ...snapshot, recentEnds, ...(areEndsMissing && { areEndsMissing }), news });
+  return Object.freeze({ ...snapshot, recentEnds, ...(areEndsMissing && { areEndsMissing }), alertState });
 }
 
 /** What an instance serves while its refreshes fail. It can no longer say what has just been evicted, or is still under pressure. */
 export function afterFailure(snapshot: ServedSnapshot): ServedSnapshot {
-  const { news = noNews } = snapshot;
-  const nodes = news.nodes.map((one) => ({ ...one, pressure: undefined }));
-  return { ...snapshot, news: { ...news, nodes, evictions: [] } };
+  const { alertState = noAlertState } = snapshot;
+  const nodes = alertState.nodes.map((one) => ({ ...one, pressure: undefined }));
+  return { ...snapshot, alertState: { ...alertState, nodes, evictions: [] } };
 }
 
 function isAfter(end: PodEnd, timeMs: number): boolean {

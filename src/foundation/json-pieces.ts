@@ -51,7 +51,7 @@ export class JsonSplitter {
   /** The end of the previous chunks, where the key of a list may begin. */
   #tail = '';
   /** Where the items were taken out of the document, and the line on which they ended. */
-  #gap: Place | undefined;
+  #gap: TextPosition | undefined;
 
   constructor(
     pieces: 'documents' | 'items',
@@ -187,12 +187,12 @@ export function parseJsonDocuments(text: string, limits?: JsonLimits): unknown[]
   return pieces.map(({ value }) => value);
 }
 
-interface Place {
+interface TextPosition {
   readonly offset: number;
   readonly line: number;
 }
 
-function parsePiece({ text, line: firstLine }: Omit<OpenPiece, 'values'>, gap?: Place): unknown {
+function parsePiece({ text, line: firstLine }: Omit<OpenPiece, 'values'>, gap?: TextPosition): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -6,7 +6,7 @@ import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { CloseSamples } from '../inputs/history/close-samples.ts';
 import type { NodeHour } from '../inputs/node-hour.ts';
-import type { Place } from '../ranking/signal-row.ts';
+import type { PodInOrder } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { type EvictionCause, findCause } from './eviction-cause.ts';
 import { isForMemory } from './evictions.ts';
@@ -46,7 +46,7 @@ export function rankWithout(
   node: RankedNode,
 ): number | undefined {
   const signal = diskOrPidSignalOf(eviction, node);
-  const order: readonly Pick<Place, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
+  const order: readonly Pick<PodInOrder, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
     ? splitBySamples(eviction, node).node.pods
     : signal && node.signals[signal]?.order;
   const rankOf = (ended: PodIdentity): number | undefined =>

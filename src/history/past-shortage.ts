@@ -10,7 +10,7 @@ import { isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { Series } from '../prometheus/client.ts';
 import { settingOf } from '../ranking/signal-readings.ts';
-import { largestUser, type Place, rowOf } from '../ranking/signal-row.ts';
+import { largestUser, type PodInOrder, rowOf } from '../ranking/signal-row.ts';
 import { tightAmount } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { ScrapedEviction } from './pod-end.ts';
@@ -25,7 +25,7 @@ export interface PastShortage {
   readonly cause: string;
   readonly why: string;
   readonly points: readonly Point[];
-  readonly order: readonly Place[];
+  readonly order: readonly PodInOrder[];
 }
 
 /** The signal whose data explains the eviction; undefined for memory, a pod's own limit, or an unknown signal. */
@@ -130,7 +130,7 @@ function describeShortage(ranked: RankedNode, signal: DiskOrPidSignal, first: Po
   ).join(' ');
 }
 
-function describePlace(place: Place | undefined, signal: DiskOrPidSignal): string {
+function describePlace(place: PodInOrder | undefined, signal: DiskOrPidSignal): string {
   if (place?.now.rank === undefined) {
     return 'Unknown: Prometheus does not have the usage or request of this pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
   }

@@ -19,7 +19,7 @@ const nodeFacts = [
   'provider_id',
   'system_uuid',
 ];
-/** Each costs a query about all pods in every survey. */
+/** Each costs a query about all pods in every resync. */
 const mostCandidates = 3;
 
 /** The label that separates the clusters; undefined if there is no proof of several. */

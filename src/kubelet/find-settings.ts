@@ -34,9 +34,9 @@ export interface Search {
   readonly unreadLines: readonly number[];
 }
 
-interface Found extends Omit<FoundSettings, 'unknown'>, Pick<Place, 'owner' | 'path'>, Origin {}
+interface Found extends Omit<FoundSettings, 'unknown'>, Pick<DocumentPosition, 'owner' | 'path'>, Origin {}
 
-interface Place {
+interface DocumentPosition {
   /** The top-level object. */
   readonly owner: { readonly kind?: unknown; readonly name?: unknown };
   readonly path: string;
@@ -69,12 +69,12 @@ export function findKubeletSettings(template: string): Search {
   };
 }
 
-function within(place: Place, key: string, separator = '.'): Place {
+function within(place: DocumentPosition, key: string, separator = '.'): DocumentPosition {
   const isFirst = place.path === '' || key === '' || key.startsWith('[');
   return { ...place, path: place.path + (isFirst ? '' : separator) + key };
 }
 
-function foundAt({ owner, path }: Place, form: Found['form'], settings: KubeletSettings): Found {
+function foundAt({ owner, path }: DocumentPosition, form: Found['form'], settings: KubeletSettings): Found {
   const object = [owner.kind, owner.name].filter((part) => typeof part === 'string').join(' ');
   const where = printable([object, path].filter(Boolean).join(', '));
   const place = form === 'flags' ? `flags${where && ` of ${where}`}` : where || 'the top level';
@@ -82,7 +82,7 @@ function foundAt({ owner, path }: Place, form: Found['form'], settings: KubeletS
 }
 
 /** k3d appends the nodes that a flag is for, as in `@agent:*`. */
-function foundFlags(place: Place, flags: readonly Flag[]): Found[] {
+function foundFlags(place: DocumentPosition, flags: readonly Flag[]): Found[] {
   const byNodes = new Map<string, Flag[]>();
   for (const [name, text] of flags) {
     const [value = '', nodes = ''] = text.split('@');
@@ -97,7 +97,7 @@ function foundFlags(place: Place, flags: readonly Flag[]): Found[] {
 }
 
 /** A mistake in one node pool must not hide the others. */
-function orInvalid(place: Place, read: () => Found): Found {
+function orInvalid(place: DocumentPosition, read: () => Found): Found {
   try {
     return read();
   } catch (error) {
@@ -116,7 +116,7 @@ function tryToParse(text: string): unknown[] | FileError {
   }
 }
 
-function searchText(text: string, place: Place): Found[] {
+function searchText(text: string, place: DocumentPosition): Found[] {
   const logged = loggedFlags(withPlainSpaces(text));
   if (logged !== undefined)
     return foundFlags(place, logged).map((one) => ({ ...one, place: "the kubelet's log" }));
@@ -149,7 +149,7 @@ function searchText(text: string, place: Place): Found[] {
   return found;
 }
 
-function searchDocuments(documents: readonly unknown[], place: Place): Found[] {
+function searchDocuments(documents: readonly unknown[], place: DocumentPosition): Found[] {
   const objects = documents.flatMap((document) =>
     Array.isArray(document) ? [document] : objectsOf([document]),
   );
@@ -160,14 +160,14 @@ function searchDocuments(documents: readonly unknown[], place: Place): Found[] {
   });
 }
 
-function formOf(value: KubeletSettings, { path }: Place): Found['form'] | undefined {
+function formOf(value: KubeletSettings, { path }: DocumentPosition): Found['form'] | undefined {
   // The output of `jq .kubeletconfig` has no kind. A file always has one, and rarely sets enableServer.
   if (path === 'kubeletconfig' || (value.kind === undefined && value.enableServer !== undefined))
     return 'active';
   return value.kind === 'KubeletConfiguration' ? 'file' : undefined;
 }
 
-function search(value: unknown, place: Place): Found[] {
+function search(value: unknown, place: DocumentPosition): Found[] {
   if (typeof value === 'string') {
     const isWorthReading = place.embedding < deepestEmbedding && MENTION.test(value);
     return isWorthReading ? searchText(value, { ...place, embedding: place.embedding + 1 }) : [];
@@ -197,7 +197,7 @@ function argumentEntries(items: readonly unknown[]): Entry[] {
 }
 
 /** The settings in one list or mapping belong to one kubelet. */
-function searchEntries(entries: readonly Entry[], place: Place): Found[] {
+function searchEntries(entries: readonly Entry[], place: DocumentPosition): Found[] {
   const flags: Flag[] = [];
   const variants = new Map<string, Field[]>();
   const others: Entry[] = [];
@@ -245,7 +245,7 @@ function isSetting(key: string, { flag, signal, variant }: SettingName, value: u
   return SIGNAL.test(isMapping(value) ? Object.keys(value).join() : flagText(value));
 }
 
-function fragmentOf(fields: readonly Field[], others: readonly Entry[], place: Place): Found {
+function fragmentOf(fields: readonly Field[], others: readonly Entry[], place: DocumentPosition): Found {
   const settings: Record<string, unknown> = Object.fromEntries(others);
   let isTranslated = false;
   for (const { flag, signal, value: given } of fields) {

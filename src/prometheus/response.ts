@@ -7,7 +7,7 @@ import { answerFailure, QueryFailure } from './failures.ts';
 import type { Redaction } from './redaction.ts';
 import type { HeaderValues, HttpResponse } from './transport.ts';
 
-export interface Reading<Row> {
+export interface ResponseRules<Row> {
   readonly url: URL;
   readonly readRow: RowReader<Row>;
   readonly longestBody: number;
@@ -22,7 +22,7 @@ const longestWaitMs = 86_400_000;
 /** The complete answer in a response of the backend. Throws if there is none. */
 export async function readResponse<Row>(
   response: HttpResponse,
-  { url, readRow, longestBody, partialWarning, clear }: Reading<Row>,
+  { url, readRow, longestBody, partialWarning, clear }: ResponseRules<Row>,
 ): Promise<Answer<Row>> {
   const { status, headers, body } = response;
   if (status >= 300 && status < 400) {

@@ -10,7 +10,7 @@ const slowRatio = 0.75;
  * The time scales on which growth is judged, fastest first. Memory has to rise in each of three steps, and reach the limit within
  * the horizon. Samples are `sampleMinutes` apart.
  */
-export const paces = [
+export const timeScales = [
   { stepMinutes: 3, horizonMinutes: 15, lookBackMinutes: 120, sampleMinutes: 1 },
   // Longer than a day, so that a daily rise is compared with yesterday's peak.
   { stepMinutes: 20, horizonMinutes: 120, lookBackMinutes: 26 * 60, sampleMinutes: 10 },
@@ -28,10 +28,10 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
   const usedBytes = before(0) ?? 0;
   if (usedBytes < watchedRatio * limitBytes || before(startMinutes) === undefined) return undefined;
   const leftBytes = Math.max(0, limitBytes - usedBytes);
-  for (const pace of usedBytes < slowRatio * limitBytes ? paces.slice(0, 1) : paces) {
-    const stepBytes = growthPerStep(before, leftBytes, pace);
-    if (stepBytes !== undefined && isNewHigh(before, usedBytes - noiseRatio * limitBytes, pace)) {
-      return Math.round((60 * pace.stepMinutes * leftBytes) / stepBytes);
+  for (const timeScale of usedBytes < slowRatio * limitBytes ? timeScales.slice(0, 1) : timeScales) {
+    const stepBytes = growthPerStep(before, leftBytes, timeScale);
+    if (stepBytes !== undefined && isNewHigh(before, usedBytes - noiseRatio * limitBytes, timeScale)) {
+      return Math.round((60 * timeScale.stepMinutes * leftBytes) / stepBytes);
     }
   }
   return undefined;
@@ -87,26 +87,26 @@ export interface Growth {
  * `minutes` apart.
  */
 export function mayReachLimit(before: number, now: number, minutes: number): boolean {
-  const [fast, medium] = paces;
+  const [fast, medium] = timeScales;
   const { horizonMinutes } = now + (now - before) < slowRatio ? fast : medium;
   // Assume twice the measured rate, because growth is uneven.
   return now + (2 * (now - before) * (minutes + horizonMinutes)) / minutes >= 1;
 }
 
-type Pace = (typeof paces)[number];
+type TimeScale = (typeof timeScales)[number];
 
 /** Growth per step below this share of the limit is noise, however little room is left. */
 const noiseRatio = 0.002;
 
-function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): number | undefined {
-  const at = (step: number): number => before(step * pace.stepMinutes) ?? Number.NaN;
+function growthPerStep(before: MemoryBefore, leftBytes: number, timeScale: TimeScale): number | undefined {
+  const at = (step: number): number => before(step * timeScale.stepMinutes) ?? Number.NaN;
   const [last, middle, first] = [at(0) - at(1), at(1) - at(2), at(2) - at(3)];
   const least = Math.min(first, middle, last);
   const isRising = least > noiseRatio * (at(0) + leftBytes);
-  if (!isRising || least * pace.horizonMinutes < leftBytes * pace.stepMinutes) return undefined;
+  if (!isRising || least * timeScale.horizonMinutes < leftBytes * timeScale.stepMinutes) return undefined;
   // Long steps would hide that growth has just ended, as at a daily peak, so check the last quarter step too. The shortest step
   // has too few samples for that.
-  if (pace !== paces[0] && at(0) - at(1 / 4) < least / 8) return undefined;
+  if (timeScale !== timeScales[0] && at(0) - at(1 / 4) < least / 8) return undefined;
   // A heap or cache that warms up grows less with each step. Sum the further steps as a geometric series, and ignore growth that
   // levels off below the limit.
   const slowing = Math.sqrt(last / first);
@@ -118,8 +118,12 @@ function growthPerStep(before: MemoryBefore, leftBytes: number, pace: Pace): num
  * Whether the usage is higher than ever in the look-back. A container that came down from this level before, as after a garbage
  * collection, is expected to do so again.
  */
-function isNewHigh(before: MemoryBefore, usedBytes: number, pace: Pace): boolean {
-  for (let ago = 3 * pace.stepMinutes; ago <= pace.lookBackMinutes; ago += pace.sampleMinutes) {
+function isNewHigh(before: MemoryBefore, usedBytes: number, timeScale: TimeScale): boolean {
+  for (
+    let ago = 3 * timeScale.stepMinutes;
+    ago <= timeScale.lookBackMinutes;
+    ago += timeScale.sampleMinutes
+  ) {
     if ((before(ago) ?? 0) > usedBytes) return false;
   }
   return true;

@@ -9,17 +9,17 @@ import { leastFreed, type MemoryCandidate } from '../kubelet/headroom.ts';
 import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../kubelet/rank.ts';
 import { type DiskOrPidSignal, SIGNALS } from '../kubelet/threshold.ts';
-import type { Place, SignalRow } from './signal-row.ts';
+import type { PodInOrder, SignalRow } from './signal-row.ts';
 import type { RankedPod } from './snapshot.ts';
 
 /** Where evictions start and stop. */
 export type Reach = Pick<SignalRow, 'untilEviction' | 'minimumReclaim'>;
 
 /** Undefined if the order is unknown. */
-export type OrderOf = (pods: readonly RankedPod[], reach: Reach) => readonly Place[] | undefined;
+export type OrderOf = (pods: readonly RankedPod[], reach: Reach) => readonly PodInOrder[] | undefined;
 
 /** The snapshot holds the pods in this order, with their distances. */
-export function memoryOrder(pods: readonly RankedPod[]): readonly Place[] {
+export function memoryOrder(pods: readonly RankedPod[]): readonly PodInOrder[] {
   return pods.map(({ pod, now, distanceBytes }) => ({
     pod,
     now,
@@ -78,9 +78,9 @@ function measuredOrder(
   pods: readonly RankedPod[],
   measure: Measure,
   { untilEviction, minimumReclaim }: Reach,
-): readonly Place[] | undefined {
+): readonly PodInOrder[] | undefined {
   const candidates: (MemoryCandidate & { readonly pod: Pod })[] = [];
-  const unknown: Place[] = [];
+  const unknown: PodInOrder[] = [];
   for (const { pod } of pods) {
     const { namespace, name, priority, isRunning, diskAndPids } = pod;
     const isProtected = isCriticalPod(pod);
@@ -98,7 +98,7 @@ function measuredOrder(
   // There is no upper bound, because the kubelet first removes dead containers and unused images.
   const headroom = { nodeBytes: untilEviction, podsBytes: undefined };
   const { atLeastBytes } = evictionDistances(ranked, headroom, 0, minimumReclaim);
-  const places: Place[] = ranked.map(({ candidate, standing }, i) => ({
+  const places: PodInOrder[] = ranked.map(({ candidate, standing }, i) => ({
     pod: candidate.pod,
     now: standing,
     usage: candidate.usage,
@@ -110,8 +110,13 @@ function measuredOrder(
   return places.toSpliced(evictable, 0, ...unknown);
 }
 
-const noStanding: Place['now'] = { group: undefined, rank: undefined, tied: false, decidedBy: undefined };
+const noStanding: PodInOrder['now'] = {
+  group: undefined,
+  rank: undefined,
+  tied: false,
+  decidedBy: undefined,
+};
 
-export function unranked(pod: Pod): Place {
+export function unranked(pod: Pod): PodInOrder {
   return { pod, now: noStanding, usage: undefined, request: undefined, freed: 0, distance: undefined };
 }

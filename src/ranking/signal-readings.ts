@@ -14,7 +14,7 @@ import type { RankedNode } from './snapshot.ts';
 /** Everything that the rows follow from. */
 export type NodeWithoutRows = Omit<RankedNode, 'signals'>;
 
-export interface Reading {
+export interface SignalReading {
   readonly amounts: SignalAmounts;
   /** Undefined if the source doesn't tell what the kubelet compares. */
   readonly orderOf: OrderOf | undefined;
@@ -24,7 +24,7 @@ export interface Reading {
   readonly isContradicted: boolean;
 }
 
-export function memoryReading(ranked: NodeWithoutRows): Reading {
+export function memoryReading(ranked: NodeWithoutRows): SignalReading {
   const { node } = ranked;
   return {
     amounts: {
@@ -47,7 +47,7 @@ export function memoryReading(ranked: NodeWithoutRows): Reading {
   };
 }
 
-export function diskOrPidReading(ranked: NodeWithoutRows, signal: DiskOrPidSignal): Reading {
+export function diskOrPidReading(ranked: NodeWithoutRows, signal: DiskOrPidSignal): SignalReading {
   const { diskAndPids, conditions, notReady, hasUsageData } = ranked.node;
   const { available, capacity } = diskAndPids?.observations[signal] ?? {};
   const threshold = ranked.diskAndPidThresholds?.[signal];

@@ -11,7 +11,7 @@ export const nodeStates = ['evicting', 'tight', 'fine', 'unknown'] as const;
 export type NodeState = (typeof nodeStates)[number];
 
 /** A pod in the order of a signal. Amounts are in the unit of the signal. */
-export interface Place {
+export interface PodInOrder {
   readonly pod: Pod;
   /** Without a group if the pod's rank is unknown. */
   readonly now: Omit<Standing, 'group'> & { readonly group: Standing['group'] | undefined };
@@ -67,7 +67,7 @@ export interface SignalRow extends SignalAmounts {
   readonly minimumReclaim: number;
   readonly state: NodeState;
   /** Evictable pods in order, then those of unknown rank, then protected ones; undefined = unknown. Built on each read. */
-  readonly order: readonly Place[] | undefined;
+  readonly order: readonly PodInOrder[] | undefined;
 }
 
 export type ByDiskOrPidSignal<Value> = Partial<Record<DiskOrPidSignal, Value>>;
@@ -100,7 +100,7 @@ function unknownRow(signal: RowSignal): SignalRow {
 }
 
 /** Pods that may be evicted at any time, because their usage or request is unknown. */
-export function unknownPods(order: readonly Place[]): readonly Pod[] {
+export function unknownPods(order: readonly PodInOrder[]): readonly Pod[] {
   return order.filter(({ now }) => now.group === undefined).map(({ pod }) => pod);
 }
 
@@ -110,9 +110,9 @@ export function nextPodOf(row: SignalRow): Pod | undefined {
 }
 
 /** Undefined if no pod uses anything, and for process IDs: each thread takes one, but the kubelet's stats count only processes. */
-export function largestUser(order: readonly Place[], signal: RowSignal): Place | undefined {
+export function largestUser(order: readonly PodInOrder[], signal: RowSignal): PodInOrder | undefined {
   if (signal === 'pid.available') return undefined;
-  return order.reduce<Place | undefined>(
+  return order.reduce<PodInOrder | undefined>(
     (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
     undefined,
   );

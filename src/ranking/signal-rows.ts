@@ -4,8 +4,13 @@ import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import { DISK_AND_PID_SIGNALS, SIGNALS } from '../kubelet/threshold.ts';
 import { isRunningOut, trendOf } from './near-eviction.ts';
 import type { OrderOf, Reach } from './signal-order.ts';
-import { diskOrPidReading, memoryReading, type NodeWithoutRows, type Reading } from './signal-readings.ts';
-import type { NodeState, Place, RowSignal, SignalAmounts, SignalRow, SignalRows } from './signal-row.ts';
+import {
+  diskOrPidReading,
+  memoryReading,
+  type NodeWithoutRows,
+  type SignalReading,
+} from './signal-readings.ts';
+import type { NodeState, PodInOrder, RowSignal, SignalAmounts, SignalRow, SignalRows } from './signal-row.ts';
 import { tightAmount } from './signal-state.ts';
 import type { RankedNode, RankedPod } from './snapshot.ts';
 
@@ -35,7 +40,11 @@ function sharesOrder(a: RowSignal, b: RowSignal, layout: FilesystemLayout | unde
   return a === b || (layout === 'single' && SIGNALS[a].resource === SIGNALS[b].resource);
 }
 
-function rowFrom(reading: Reading, sharing: readonly Reading[], ranked: NodeWithoutRows): SignalRow {
+function rowFrom(
+  reading: SignalReading,
+  sharing: readonly SignalReading[],
+  ranked: NodeWithoutRows,
+): SignalRow {
   const { amounts } = reading;
   const isOff = amounts.threshold === 0 && amounts.softHeadroom === undefined;
   const headrooms = sharing.flatMap(({ amounts: { threshold, headroom } }) =>
@@ -62,13 +71,13 @@ class OrderOnDemand {
     this.#pods = pods;
   }
 
-  get order(): readonly Place[] | undefined {
+  get order(): readonly PodInOrder[] | undefined {
     return this.#orderOf?.(this.#pods, this);
   }
 }
 
 /** An upper bound or doubtful data can show danger, but never that all is fine. */
-function stateOf({ amounts, isDoubted, isContradicted }: Reading, isOff: boolean): NodeState {
+function stateOf({ amounts, isDoubted, isContradicted }: SignalReading, isOff: boolean): NodeState {
   const { headroom, size, isUpperBound } = amounts;
   if (headroom === undefined) return 'unknown';
   if (headroom < 0) return isOff || isContradicted ? 'tight' : 'evicting';

@@ -3,7 +3,7 @@ import { formatMebibytes } from '../foundation/byte-text.ts';
 import { keyOf } from './data.ts';
 import type { State } from './environments.ts';
 import { isOperated } from './matching-values.ts';
-import { type Goal, type Match, titleOf } from './place.ts';
+import { type Match, titleOf, type WantedAmount } from './place.ts';
 import type { Chain, Rendering } from './source.ts';
 import { readableText } from './working-tree.ts';
 import { effectiveBytes, type RunningWorkload } from './workload.ts';
@@ -50,7 +50,7 @@ function guessText(chain: Chain, isRelease: boolean): string {
 /** An amount that the pods have, but neither the rendering nor a LimitRange. What sets it may also override an edit. */
 export function unexplainedAmount(
   { object }: Match,
-  goals: readonly Goal[],
+  goals: readonly WantedAmount[],
   { defaultRequestsBytes }: RunningWorkload,
 ): string | undefined {
   const {

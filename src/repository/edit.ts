@@ -5,7 +5,15 @@ import { byId } from './compare.ts';
 import { renderRepository, type State } from './environments.ts';
 import { findPlaces } from './find.ts';
 import type { Reached } from './overridden.ts';
-import { isReached, type Match, objectIn, type Place, type Target, titleOf, type Unplaced } from './place.ts';
+import {
+  isReached,
+  type Match,
+  objectIn,
+  type RenderedWorkload,
+  type Target,
+  titleOf,
+  type Unplaced,
+} from './place.ts';
 import { type Pointer, pointerSearch } from './pointers.ts';
 import type { Programs } from './programs.ts';
 import { Renderer } from './render.ts';
@@ -81,14 +89,14 @@ export async function editRepository(
   return { tree: state.tree, outcomes, failures: [...new Set(failures)] };
 }
 
-function success(wanted: RunningWorkload, { doubt }: Place, files: readonly string[]): Outcome {
+function success(wanted: RunningWorkload, { doubt }: RenderedWorkload, files: readonly string[]): Outcome {
   if (files.length === 0) return { wanted, status: 'present', files, reason: undefined, pointers: [] };
   return { wanted, status: doubt === undefined ? 'proven' : 'unproven', files, reason: doubt, pointers: [] };
 }
 
 /** Like `reach`, but starts over without the workloads that got only some of their changes. */
 async function reachWholly(
-  places: ReadonlyMap<RunningWorkload, Place>,
+  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
   first: State,
   renderer: Renderer,
   scope: string,
@@ -107,7 +115,7 @@ async function reachWholly(
 
 /** Runs trials until every amount is set or has failed. Each trial tries the next amount of every workload. */
 async function reach(
-  places: ReadonlyMap<RunningWorkload, Place>,
+  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
   first: State,
   renderer: Renderer,
   scope: string,

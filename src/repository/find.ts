@@ -15,7 +15,7 @@ import {
   releaseNameLength,
   resourceNameLength,
 } from './matching-values.ts';
-import { type Goal, type Match, type Place, titleOf, type Unplaced } from './place.ts';
+import { type Match, type RenderedWorkload, titleOf, type Unplaced, type WantedAmount } from './place.ts';
 import { type Chain, chainsOf, inputsOf, type Source, unknownRelease, valuesKind } from './source.ts';
 import { hasPart } from './words.ts';
 import { isUnder, readableText } from './working-tree.ts';
@@ -28,7 +28,7 @@ interface Area {
 }
 
 interface Found extends Match {
-  readonly goals: readonly Goal[];
+  readonly goals: readonly WantedAmount[];
 }
 
 /** Finds the rendered object of each workload that has changes, or the reason why there is none. */
@@ -36,7 +36,7 @@ export function findPlaces(
   running: readonly RunningWorkload[],
   state: State,
   scope: string,
-): ReadonlyMap<RunningWorkload, Place | Unplaced> {
+): ReadonlyMap<RunningWorkload, RenderedWorkload | Unplaced> {
   const all = chainsOf(state.roots);
   const chosen = areaOf(
     all.filter((chain) => chain.some(({ source }) => source.homes.some((home) => isUnder(home, scope)))),
@@ -49,7 +49,7 @@ export function findPlaces(
       areaOf(all.filter((chain) => chain.at(-1)?.inputs[0] !== file && inputsOf(chain).includes(file))),
     );
 
-  const placeOf = (wanted: RunningWorkload): Place | Unplaced => {
+  const placeOf = (wanted: RunningWorkload): RenderedWorkload | Unplaced => {
     const inner = findAmong(chosen, wanted, running, state);
     const isOuter = 'reason' in inner && inner.reason === undefined;
     const found = isOuter ? findAmong(around, wanted, running, state) : inner;
@@ -226,7 +226,7 @@ function isNamedIn(source: Source): (written: string, name: string) => boolean {
   };
 }
 
-function goalsOf({ object, chain }: Match, { changes }: RunningWorkload): Goal[] {
+function goalsOf({ object, chain }: Match, { changes }: RunningWorkload): WantedAmount[] {
   return changes.flatMap((change) => {
     const owner = ownerPath(object, change.container, isNamedIn(chain[0].source));
     return owner === undefined ? [] : { change, path: amountPath(owner, change.field) };

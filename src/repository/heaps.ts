@@ -2,10 +2,10 @@
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { declaredHeaps, heapAbove } from '../sizing/declared-heap.ts';
 import { at, descendants, isMapping, type Path, textAt } from './data.ts';
-import type { Goal, Match } from './place.ts';
+import type { Match, WantedAmount } from './place.ts';
 
 /** Why a limit must not be lowered or added. */
-export function heapObstacle({ object, chain }: Match, goals: readonly Goal[]): string | undefined {
+export function heapObstacle({ object, chain }: Match, goals: readonly WantedAmount[]): string | undefined {
   for (const { change, path } of goals) {
     const { field, fromBytes, toBytes, container = 'the pod' } = change;
     if (field !== 'limits' || (fromBytes && toBytes >= fromBytes)) continue;

@@ -4,7 +4,7 @@ import type { Chain } from './source.ts';
 import { type AmountChange, effectiveBytes } from './workload.ts';
 
 /** One amount of a rendered object, and what it should become. */
-export interface Goal {
+export interface WantedAmount {
   readonly change: AmountChange;
   readonly path: Path;
 }
@@ -14,8 +14,8 @@ export interface Match {
   readonly object: unknown;
 }
 
-export interface Place extends Match {
-  readonly goals: readonly Goal[];
+export interface RenderedWorkload extends Match {
+  readonly goals: readonly WantedAmount[];
   /** The same deployment, seen through a kustomization that includes the chosen one. */
   readonly twin?: Match | undefined;
   /** Only files in this folder may change. */
@@ -25,8 +25,8 @@ export interface Place extends Match {
 }
 
 export interface Target {
-  readonly place: Place;
-  readonly goal: Goal;
+  readonly place: RenderedWorkload;
+  readonly goal: WantedAmount;
 }
 
 export interface Unplaced {
@@ -42,7 +42,7 @@ export function objectIn(chains: ReadonlyMap<string, Chain>, { chain, object }: 
   return chains.get(chain[0].id)?.[0].objects.find((one) => keyOf(one) === key);
 }
 
-export function isReached(object: unknown, { path, change }: Goal): boolean {
+export function isReached(object: unknown, { path, change }: WantedAmount): boolean {
   return effectiveBytes(object, path) === change.toBytes;
 }
 

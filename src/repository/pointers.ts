@@ -61,7 +61,7 @@ interface Mention extends Pointer {
 }
 
 /** A workload, and what is known about its source in the repository. */
-interface Subject {
+interface SoughtWorkload {
   readonly wanted: RunningWorkload;
   /** True if all related renderings succeeded, so their charts were available. */
   readonly isRendered: boolean;
@@ -156,7 +156,7 @@ function subjectOf(
   wanted: RunningWorkload,
   related: readonly Chain[],
   inNamespace: readonly RunningWorkload[],
-): Subject {
+): SoughtWorkload {
   const releases = related.flatMap(([one]) => (one.source.type === 'release' ? one : []));
   const names = releases.flatMap(({ source, objects }) => releaseNames(source, objects[0]));
   return {
@@ -210,7 +210,7 @@ function mentionsIn(file: string, text: string): Mention[] {
 }
 
 /** Undefined if too little connects the amount with the workload, or if something connects it with another. */
-function scoreOf(mention: Mention, change: AmountChange, subject: Subject): number | undefined {
+function scoreOf(mention: Mention, change: AmountChange, subject: SoughtWorkload): number | undefined {
   const { file, trail, object, owners, isLimit } = mention;
   const { wanted, inputs, neighbors } = subject;
   const { requestBytes, limitBytes } = wanted.containers.find(({ name }) => name === change.container) ?? {};
@@ -243,12 +243,12 @@ function knownWords({ workload }: RunningWorkload, spellings: ReadonlySet<string
   return hasEnds ? own.filter((word) => spellings.has(word)).length : 0;
 }
 
-function isAboutRelease(file: string, { kind, name = '' }: Identity, subject: Subject): boolean {
+function isAboutRelease(file: string, { kind, name = '' }: Identity, subject: SoughtWorkload): boolean {
   if (kind === undefined) return subject.valuesFiles.has(file);
   return subject.inputs.has(file) && subject.declarationNames.includes(name);
 }
 
-function isOtherObject({ kind = '', name, namespace }: Identity, subject: Subject): boolean {
+function isOtherObject({ kind = '', name, namespace }: Identity, subject: SoughtWorkload): boolean {
   const { workload } = subject.wanted;
   if (/^(LimitRange|ResourceQuota|VerticalPodAutoscaler)$/.test(kind)) return true;
   if (!workloadKinds.test(kind)) return false;
@@ -259,7 +259,7 @@ function isOtherObject({ kind = '', name, namespace }: Identity, subject: Subjec
 }
 
 /** Scores a line as the key in the release's values that is named after the workload. It outranks any declaration. */
-function keyScore(line: Line, file: string, subject: Subject): number | undefined {
+function keyScore(line: Line, file: string, subject: SoughtWorkload): number | undefined {
   const { wanted, neighbors } = subject;
   if (line.key === undefined || line.children.length === 0) return undefined;
   if (childOf(line, 'enabled')?.value === 'false' || !isAboutRelease(file, objectAround(line), subject))
@@ -281,7 +281,7 @@ function keyScore(line: Line, file: string, subject: Subject): number | undefine
 }
 
 /** Scores a line as the declaration of the workload or its release. The name of a service account or a chart doesn't count. */
-function declarationScore(line: Line, subject: Subject): number | undefined {
+function declarationScore(line: Line, subject: SoughtWorkload): number | undefined {
   const { workload } = subject.wanted;
   if (line.key !== 'name' && !(line.key === 'metadata' && line.text.includes('name'))) return undefined;
   const [, block, ...inner] = ancestorsOf(line);

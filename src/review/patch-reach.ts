@@ -19,7 +19,7 @@ export interface PatchReach {
   readonly mayBeOwned: boolean;
 }
 
-interface Subject {
+interface SizedWorkload {
   readonly workload: WorkloadKey;
   readonly containers: readonly ContainerSizing[];
 }
@@ -29,10 +29,10 @@ const leastSharing = 3;
 
 /** @param all the workloads of the review, because without a template, only the others show what is injected. */
 export function patchReachLookup(
-  all: readonly Subject[],
+  all: readonly SizedWorkload[],
   templateOf?: TemplateLookup,
   setterOf?: SetterLookup,
-): (subject: Subject) => PatchReach {
+): (subject: SizedWorkload) => PatchReach {
   const shared = sharedSidecars(all);
   const operated = new Set(
     all.flatMap(({ workload }) => /([^-]+)-operator\b/.exec(workload.name)?.[1] ?? []),
@@ -65,7 +65,7 @@ export function patchReachLookup(
 }
 
 /** By `sidecarKey`. */
-function sharedSidecars(all: readonly Subject[]): ReadonlySet<string> {
+function sharedSidecars(all: readonly SizedWorkload[]): ReadonlySet<string> {
   const uses = all.flatMap((subject) =>
     sidecarsOf(subject).map((one) => ({ ...subject.workload, key: sidecarKey(subject.workload, one) })),
   );
@@ -76,7 +76,7 @@ function sharedSidecars(all: readonly Subject[]): ReadonlySet<string> {
 }
 
 /** All containers but the application: the one with the workload's name, or else the one that uses the most. */
-function sidecarsOf({ workload, containers }: Subject): readonly ContainerSizing[] {
+function sidecarsOf({ workload, containers }: SizedWorkload): readonly ContainerSizing[] {
   const sizeOf = ({ peakBytes, requestBytes }: ContainerSizing): number => peakBytes ?? requestBytes ?? 0;
   const main =
     containers.find(({ name }) => name === workload.name) ??

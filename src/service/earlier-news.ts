@@ -1,6 +1,12 @@
 /** Restores the alert state after a restart, from the series that Prometheus scraped from the previous process. */
 import { recentMs } from '../dangers/danger.ts';
-import { type EndKind, type Knowledge, type News, newsMinutes, noNews } from '../dangers/news.ts';
+import {
+  type AlertState,
+  type EndKind,
+  type Knowledge,
+  noAlertState,
+  reportedMinutes,
+} from '../dangers/news.ts';
 import type { Backend } from '../inputs/ask-in-parts.ts';
 import { series } from '../inputs/scope.ts';
 import type { Series } from '../prometheus/client.ts';
@@ -11,7 +17,7 @@ import { progressGauges } from './metrics/news-gauges.ts';
 const minuteMs = 60_000;
 
 /** Adds what earlier processes knew to the state of the previous refresh. */
-export type EarlierNewsReader = (own: News | undefined, nowMs: number) => Promise<News>;
+export type EarlierNewsReader = (own: AlertState | undefined, nowMs: number) => Promise<AlertState>;
 
 /**
  * Queries the store until it has answered once. Without these series, the kills of the last hour are reported, perhaps for a
@@ -19,7 +25,7 @@ export type EarlierNewsReader = (own: News | undefined, nowMs: number) => Promis
  */
 export function createEarlierNewsReader(backend: Backend): EarlierNewsReader {
   let isRead = false;
-  return async (own = noNews, nowMs) => {
+  return async (own = noAlertState, nowMs) => {
     const rows = isRead ? undefined : await askProgress(backend, nowMs);
     if (rows === undefined) return own;
     isRead = true;
@@ -37,7 +43,7 @@ function askProgress({ client, scope }: Backend, nowMs: number): Promise<readonl
   return rangeUntil(client, {
     id: 'earlier_instances',
     query: `max by (kind) (${series(scope, progressGauges.endsKnown.name)})`,
-    startMs: nowMs - recentMs - newsMinutes * minuteMs,
+    startMs: nowMs - recentMs - reportedMinutes * minuteMs,
     endMs: nowMs,
     stepMs: minuteMs,
   }).catch((error: unknown) => {

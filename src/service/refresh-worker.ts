@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
-import { afterFailure, type News, type ServedSnapshot, withNews } from '../dangers/news.ts';
+import { type AlertState, afterFailure, type ServedSnapshot, withAlertState } from '../dangers/news.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
@@ -103,7 +103,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   const pack = (snapshot: ServedSnapshot): Promise<PackedText> =>
     packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods);
-  let news: News | undefined;
+  let alertState: AlertState | undefined;
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
   let wasNodeListAsked = false;
@@ -152,9 +152,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const refreshed = await refresh(Date.now(), stages);
       const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
-      news = await withEarlierNews(news, refreshed.evaluatedAtMs);
-      const snapshot = withNews(refreshed, recentEnds, news);
-      news = snapshot.news;
+      alertState = await withEarlierNews(alertState, refreshed.evaluatedAtMs);
+      const snapshot = withAlertState(refreshed, recentEnds, alertState);
+      alertState = snapshot.alertState;
       packed = await stages.measure('render', () => pack(snapshot));
       // Searching the history can take long, and new ranks matter most while pods are being evicted.
       counting = countEvictions(state.snapshot, snapshot.evaluatedAtMs);

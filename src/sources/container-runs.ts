@@ -4,7 +4,7 @@ import { askByName, type Question } from '../inputs/ask-in-parts.ts';
 import { containerRunsQuery } from '../inputs/limit-queries.ts';
 import type { Series } from '../prometheus/client.ts';
 import { rangeUntil } from '../prometheus/range-until.ts';
-import { earliestSeconds, type Growth, paces, secondsUntilLimit } from '../ranking/limit-growth.ts';
+import { earliestSeconds, type Growth, secondsUntilLimit, timeScales } from '../ranking/limit-growth.ts';
 import { containerKey } from './node-growth.ts';
 
 /** The held memory of a container from one start to its end, oldest first. */
@@ -13,7 +13,7 @@ type Run = (readonly [atMs: number, bytes: number])[];
 export type Runs = ReadonlyMap<string | undefined, Run>;
 
 const minuteMs = 60_000;
-const [fast, , slow] = paces;
+const [fast, , slow] = timeScales;
 
 /**
  * The runs of the containers of some pods, by `containerKey`.
@@ -27,7 +27,10 @@ export async function readRuns(
   sinceMs = timeMs,
   queryOf = containerRunsQuery,
 ): Promise<ReadonlyMap<string, Runs>> {
-  const read = ({ lookBackMinutes, sampleMinutes }: (typeof paces)[number]): Promise<readonly Series[]> =>
+  const read = ({
+    lookBackMinutes,
+    sampleMinutes,
+  }: (typeof timeScales)[number]): Promise<readonly Series[]> =>
     askByName(pods, (some) =>
       rangeUntil(client, {
         id: 'near_limits',

@@ -4,15 +4,15 @@ import { limitRatioQuery, mayReachLimitQuery, projectedRatioQuery } from '../inp
 import { valuesOf } from '../inputs/owner-inputs.ts';
 import type { QueryScope } from '../inputs/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { paces, watchedRatio } from '../ranking/limit-growth.ts';
+import { timeScales, watchedRatio } from '../ranking/limit-growth.ts';
 
 /** The history of this many containers is read, the fullest first. */
 const mostGrowing = 200;
 
 /** A container below this share of its limit is not expected to need a warning before all containers are compared again. */
-export const surveyedRatio = 0.4;
+export const scannedRatio = 0.4;
 
-const projections = paces.map(({ stepMinutes, horizonMinutes }) => ({
+const projections = timeScales.map(({ stepMinutes, horizonMinutes }) => ({
   spanMinutes: 3 * stepMinutes,
   horizonMinutes,
 }));
@@ -54,7 +54,7 @@ export async function askComingCandidates(
 ): Promise<readonly Sample[]> {
   const { scope } = question;
   const ask = (pods?: readonly string[]): Promise<readonly Sample[]> => {
-    const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
+    const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
     return askSamples('near_limits', query, question);
   };
   return suspects.length > mostNamed

@@ -12,14 +12,14 @@ import type { Sample } from '../prometheus/client.ts';
 import { mayReachLimit } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { type Runs, readRuns } from './container-runs.ts';
-import { askComingCandidates, surveyedRatio } from './limit-candidates.ts';
+import { askComingCandidates, scannedRatio } from './limit-candidates.ts';
 import { containerKey } from './node-growth.ts';
 
 export interface LimitQuestion extends Question {
   readonly nodes: readonly RankedNode[];
 }
 
-export interface LimitSurvey {
+export interface LimitScan {
   /** Names of the pods that are near a limit, or may be growing into one. */
   readonly pods: readonly string[];
   /** The runs of the containers that may be growing, by `containerKey`. Each refresh adds its samples. */
@@ -31,7 +31,7 @@ export interface LimitSurvey {
 }
 
 /** @throws PrometheusError */
-export type SurveyLimits = (question: LimitQuestion) => Promise<LimitSurvey>;
+export type LimitScanner = (question: LimitQuestion) => Promise<LimitScan>;
 
 /** A little below `nearLimitRatio`, for containers that swing around that. */
 const followedRatio = 0.85;
@@ -40,13 +40,13 @@ const mostCompared = 10_000;
 /** The query repeats the names six times. */
 const namesBytes = 2_300;
 
-/** The containers above `surveyedRatio`, with their share of the limit. The pods of a single node are queried by name. */
+/** The containers above `scannedRatio`, with their share of the limit. The pods of a single node are queried by name. */
 function askRatios(question: LimitQuestion): Promise<readonly Sample[]> {
   const { scope, nodes } = question;
   const ask = (pods?: readonly string[]): Promise<readonly Sample[]> =>
     askSamples(
       'near_limits',
-      `topk(${mostCompared}, ${limitRatioQuery(scope, pods)} >= ${surveyedRatio})`,
+      `topk(${mostCompared}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio})`,
       question,
     );
   if (nodes.length > 1) return ask();
@@ -78,10 +78,10 @@ function wholePodsOf(nodes: readonly RankedNode[]): string[] {
   );
   return sortBy(ratios, ({ ratio }) => -ratio)
     .slice(0, mostWholePods)
-    .flatMap(({ name, ratio }) => (ratio >= surveyedRatio ? name : []));
+    .flatMap(({ name, ratio }) => (ratio >= scannedRatio ? name : []));
 }
 
-async function surveyOf({ ratios, growing }: Compared, question: LimitQuestion): Promise<LimitSurvey> {
+async function scanOf({ ratios, growing }: Compared, question: LimitQuestion): Promise<LimitScan> {
   const { pod } = question.scope.labels.ksm;
   const full = sortBy(ratios, ({ value }) => -value)
     .slice(0, mostByName)
@@ -103,13 +103,13 @@ async function surveyOf({ ratios, growing }: Compared, question: LimitQuestion):
 }
 
 /** @throws PrometheusError */
-export async function surveyLimits(question: LimitQuestion): Promise<LimitSurvey> {
+export async function scanLimits(question: LimitQuestion): Promise<LimitScan> {
   const ratios = await askRatios(question);
-  return surveyOf({ ratios, growing: await askGrowing(ratios, question) }, question);
+  return scanOf({ ratios, growing: await askGrowing(ratios, question) }, question);
 }
 
-interface KeptSurvey extends Compared {
-  readonly survey: LimitSurvey;
+interface KeptScan extends Compared {
+  readonly scan: LimitScan;
   readonly atMs: number;
   readonly measuredPods: number;
 }
@@ -125,7 +125,7 @@ function countMeasured({ nodes }: LimitQuestion): number {
 
 /** The containers that were growing, are new, or have grown fast enough since the last comparison. */
 function suspectsSince(
-  last: KeptSurvey,
+  last: KeptScan,
   ratios: readonly Sample[],
   { scope, timeMs }: Question,
 ): readonly Sample[] {
@@ -139,8 +139,8 @@ function suspectsSince(
 }
 
 /** Caches the choice of containers until it is due again. The first of each hour examines all, so it also finds slow growth. */
-export function createLimitSurveys(): SurveyLimits {
-  let last: KeptSurvey | undefined;
+export function createLimitScanner(): LimitScanner {
+  let last: KeptScan | undefined;
   const timer = createTimer('limitGrowth');
   return async (question) => {
     const { timeMs } = question;
@@ -154,10 +154,10 @@ export function createLimitSurveys(): SurveyLimits {
           ? suspectsSince(last, ratios, question)
           : ratios;
       const growing = await askGrowing(suspects, question);
-      const survey = await surveyOf({ ratios, growing }, question);
-      last = { survey, ratios, growing, atMs: timeMs, measuredPods };
+      const scan = await scanOf({ ratios, growing }, question);
+      last = { scan, ratios, growing, atMs: timeMs, measuredPods };
       timer.succeeded(timeMs);
     }
-    return last.survey;
+    return last.scan;
   };
 }

@@ -15,7 +15,7 @@ import type { Sample } from '../prometheus/client.ts';
 import { type Growth, isWarmUp, watchedRatio } from '../ranking/limit-growth.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { growthAt, type Runs, splitAtStarts } from './container-runs.ts';
-import { type LimitQuestion, type LimitSurvey, type SurveyLimits, surveyLimits } from './limit-survey.ts';
+import { type LimitQuestion, type LimitScan, type LimitScanner, scanLimits } from './limit-survey.ts';
 import { containerKey } from './node-growth.ts';
 import { readUsualLevel } from './usual-level.ts';
 
@@ -26,24 +26,24 @@ const podsAtOnce = 4;
 /** @throws PrometheusError */
 export async function readNearLimits(
   question: LimitQuestion,
-  surveyOf: SurveyLimits = surveyLimits,
+  scanOf: LimitScanner = scanLimits,
 ): Promise<ReadonlyMap<RankedNode, readonly NearMemoryLimit[]>> {
   const { scope, nodes } = question;
-  const survey = await surveyOf(question);
+  const scan = await scanOf(question);
   const ask = (pods: readonly string[], queryOf: typeof kindsAndLimitsQuery): Promise<readonly Sample[]> =>
     askByName(pods, (some) => askSamples('near_limits', queryOf(scope, some), question), namesBytes);
   const rows = await Promise.all([
-    ask(survey.pods, kindsAndLimitsQuery),
-    ask(survey.wholePods, podKindsAndLimitsQuery),
+    ask(scan.pods, kindsAndLimitsQuery),
+    ask(scan.wholePods, podKindsAndLimitsQuery),
   ]);
   const byPod = groupBy(rows.flat(), (row) => podKey(row, scope.labels.ksm) ?? '');
-  const names = new Set(survey.pods);
+  const names = new Set(scan.pods);
   const watched = nodes.flatMap((node) =>
     node.pods.flatMap(({ pod }) => (names.has(pod.name) && pod.isRunning ? { node, pod } : [])),
   );
   const near = await pLimit(podsAtOnce).map(watched, ({ pod }) => {
     const own = byPod.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [];
-    return nearLimitsOf(pod, readCgroups(own, survey, question), survey, question);
+    return nearLimitsOf(pod, readCgroups(own, scan, question), scan, question);
   });
   const found = new Map<RankedNode, NearMemoryLimit[]>();
   for (const [i, { node }] of watched.entries())
@@ -64,10 +64,10 @@ interface Cgroup extends LimitInForce, ByteRange {
 }
 
 /** Builds the cgroups of one pod from its rows, and appends each current sample to its run. */
-function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: LimitQuestion): Cgroup[] {
+function readCgroups(rows: readonly Sample[], scan: LimitScan, question: LimitQuestion): Cgroup[] {
   const keys = question.scope.labels.ksm;
   return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
-    const runs = survey.runs.get(key);
+    const runs = scan.runs.get(key);
     const starts = [...groupBy(own, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
       const kinds = fieldsIn(ofRun);
       const held = heldMemory(kinds);
@@ -95,7 +95,7 @@ function readCgroups(rows: readonly Sample[], survey: LimitSurvey, question: Lim
 async function nearLimitsOf(
   pod: Pod,
   cgroups: readonly Cgroup[],
-  survey: LimitSurvey,
+  scan: LimitScan,
   question: LimitQuestion,
 ): Promise<NearMemoryLimit[]> {
   const containers = sortBy(
@@ -111,7 +111,7 @@ async function nearLimitsOf(
     const measured = growthAt(cgroup.runs, question.timeMs, limitBytes, mostBytes - cgroup.runBytes);
     // Against the pod's limit, the memory of the other containers is added to this container's usual level.
     const othersBytes = cgroup.runBytes - own.runBytes;
-    const usualBytes = measured && (await usualLevelOf({ pod, own, growth: measured }, survey, question));
+    const usualBytes = measured && (await usualLevelOf({ pod, own, growth: measured }, scan, question));
     const growth =
       measured && !isWarmUp(measured, usualBytes && usualBytes + othersBytes) ? measured : undefined;
     if (leastBytes < (growth === undefined ? nearLimitRatio : watchedRatio) * limitBytes) continue;
@@ -145,7 +145,7 @@ interface GrowingContainer {
 
 async function usualLevelOf(
   { pod, own: { key, container }, growth: { sinceMs } }: GrowingContainer,
-  { usualLevels }: LimitSurvey,
+  { usualLevels }: LimitScan,
   question: LimitQuestion,
 ): Promise<number | undefined> {
   if (!usualLevels.has(key))

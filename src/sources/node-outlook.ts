@@ -12,7 +12,7 @@ import type { PastTrends } from '../ranking/trend.ts';
 import { createDiskHoursReader, type DiskHoursReader } from './disk-cycles.ts';
 import { readDiskGrowth } from './disk-growth.ts';
 import { readFastestPods } from './disk-pod-growth.ts';
-import type { SurveyLimits } from './limit-survey.ts';
+import type { LimitScanner } from './limit-survey.ts';
 import { readNearLimits } from './near-limits.ts';
 import type { NodeDaysCache } from './node-days-cache.ts';
 import { readGrowth } from './node-growth.ts';
@@ -22,7 +22,7 @@ import { type KnownSilences, readSilences } from './shortages.ts';
 
 /** What the service keeps from one refresh to the next. A command has none of it. */
 export interface OutlookMemory {
-  readonly limitSurveys?: SurveyLimits | undefined;
+  readonly limitScanner?: LimitScanner | undefined;
   /** Due after a start or a pause, when the service has not seen the last minutes and must read them from the store. */
   readonly waitsTimer?: Timer | undefined;
   readonly readDiskHours?: DiskHoursReader | undefined;
@@ -41,7 +41,7 @@ export async function withOutlook(
   { isAbout, memory = {}, ...backend }: OutlookQuestion,
   days: NodeDaysCache | undefined,
 ): Promise<Snapshot> {
-  const { limitSurveys, waitsTimer, readDiskHours = createDiskHoursReader() } = memory;
+  const { limitScanner, waitsTimer, readDiskHours = createDiskHoursReader() } = memory;
   const silences: KnownSilences = memory.silences ?? new Map();
   const isWanted = ({ pods }: RankedNode): boolean =>
     isAbout === undefined || pods.some(({ pod }) => isAbout(pod));
@@ -62,7 +62,7 @@ export async function withOutlook(
     readDiskGrowth(joined, readDiskHours).catch(
       report('the growth of disks', 'Only their current headroom counts.'),
     ),
-    readNearLimits(question, limitSurveys).catch(
+    readNearLimits(question, limitScanner).catch(
       report('the limits of containers', 'OOM kills are not announced.', limitsSubject),
     ),
     days?.update(question).catch(report('the daily peaks of nodes', 'Some days are unknown.')),

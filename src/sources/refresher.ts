@@ -15,7 +15,7 @@ import { createCpuCache } from './cpu-cache.ts';
 import { createDiskHoursReader } from './disk-cycles.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { ledgerFileOf } from './ledger/saved-ledger.ts';
-import { createLimitSurveys } from './limit-survey.ts';
+import { createLimitScanner } from './limit-survey.ts';
 import { createNodeDaysCache } from './node-days-cache.ts';
 import { createPipeline, type Pipeline } from './pipeline.ts';
 import { createPlanCache } from './plan-cache.ts';
@@ -96,7 +96,7 @@ export function createRefresher(
     ledger: { advance, read: ledger.read },
     nodeDays: createNodeDaysCache(windowMs, nodeDaysMs),
     outlookMemory: {
-      limitSurveys: createLimitSurveys(),
+      limitScanner: createLimitScanner(),
       waitsTimer: createTimer('waits'),
       readDiskHours: createDiskHoursReader(),
       silences: new Map(),

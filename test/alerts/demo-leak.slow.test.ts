@@ -36,7 +36,7 @@ test("the countdown of the demo's leak is never late, ends at the kill, and has 
   const rules = readFileSync('alerts/evictrank.rules.yaml', 'utf8');
   const firing = (alert: string) => firingSteps(rules, alert, scrapesOf(served));
   // The next replica's countdown may begin meanwhile.
-  const pod = served[0]?.news?.countdowns.toSorted((a, b) => a.killAtMs - b.killAtMs)[0]?.pod;
+  const pod = served[0]?.alertState?.countdowns.toSorted((a, b) => a.killAtMs - b.killAtMs)[0]?.pod;
   const ofPod = scrapesOf(served).map((text) =>
     text.replaceAll(new RegExp(`^evictrank_container_(?!.*"${pod}").*\n`, 'gm'), ''),
   );

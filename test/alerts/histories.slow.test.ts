@@ -111,7 +111,7 @@ it.each<[string, (minute: number) => number | undefined, number, number[]]>([
       : `kubelet_evictions{node="n1",job="kubelet",eviction_signal="memory.available"} ${countAt(minute)}
 process_start_time_seconds{node="n1",job="kubelet"} ${timeOf(minute < 122 ? 0 : startMinute) / 1000}`;
   const [served] = await serveAt(await storeOf(range(0, 126), kubelet), [timeOf(125)]);
-  expect(served?.news?.evictions.map(({ count }) => count)).toEqual(expected);
+  expect(served?.alertState?.evictions.map(({ count }) => count)).toEqual(expected);
 });
 
 it('counts the eviction of a node that joins, evicts and is deleted within minutes', async () => {
@@ -121,5 +121,5 @@ it('counts the eviction of a node that joins, evicts and is deleted within minut
       : `kubelet_evictions{node="n2",job="kubelet",eviction_signal="memory.available"} 1
 process_start_time_seconds{node="n2",job="kubelet"} ${timeOf(120) / 1000}`;
   const [served] = await serveAt(await storeOf(range(0, 130), kubelet), [timeOf(129)]);
-  expect(served?.news?.evictions).toMatchObject([{ node: 'n2', count: 1 }]);
+  expect(served?.alertState?.evictions).toMatchObject([{ node: 'n2', count: 1 }]);
 });

@@ -2,7 +2,12 @@
 import { remoteWrite } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { recentMs } from '../../src/dangers/danger.ts';
-import { evictionsSince, newsMinutes, type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import {
+  evictionsSince,
+  reportedMinutes,
+  type ServedSnapshot,
+  withAlertState,
+} from '../../src/dangers/news.ts';
 import { createLogger } from '../../src/foundation/logger.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
@@ -25,7 +30,9 @@ export async function serveAt(url: string, timesMs: readonly number[]): Promise<
     const snapshot = await refresh(nowMs, createStageTimes());
     const sinceMs = nowMs - recentMs;
     const history = await findEvictions(nowMs);
-    served.push(withNews(snapshot, { ...history, kills: ledger.killsSince(sinceMs) }, served.at(-1)?.news));
+    served.push(
+      withAlertState(snapshot, { ...history, kills: ledger.killsSince(sinceMs) }, served.at(-1)?.alertState),
+    );
   }
   return served;
 }
@@ -39,6 +46,6 @@ export async function storeServed(url: string, served: readonly ServedSnapshot[]
 /** The values of `evictrank_node_recent_evictions` by node, from a service that starts at that time. */
 export async function servedEvictions(url: string, nowMs: number): Promise<Record<string, number>> {
   const history = await createEvictionSearch({ client: clientFor(url), scope: plainScope })(nowMs);
-  const nodes = evictionsSince(nowMs - newsMinutes * 60_000, history);
+  const nodes = evictionsSince(nowMs - reportedMinutes * 60_000, history);
   return Object.fromEntries(nodes.map(({ node, count }) => [node, count]));
 }

@@ -3,7 +3,12 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Node } from '../../src/cluster/cluster.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { workloadText } from '../../src/cluster/workload.ts';
-import { afterFailure, type RecentEnds, type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import {
+  afterFailure,
+  type RecentEnds,
+  type ServedSnapshot,
+  withAlertState,
+} from '../../src/dangers/news.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
 import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
@@ -50,7 +55,11 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
       const snapshot = at(minute);
       served.push(
         snapshot &&
-          withNews({ ...snapshot, evaluatedAtMs: timeOf(minute) }, endsAt(minute), served.at(-1)?.news),
+          withAlertState(
+            { ...snapshot, evaluatedAtMs: timeOf(minute) },
+            endsAt(minute),
+            served.at(-1)?.alertState,
+          ),
       );
     }
     return served;

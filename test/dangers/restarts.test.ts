@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import { type News, withNews } from '../../src/dangers/news.ts';
+import { type AlertState, withAlertState } from '../../src/dangers/news.ts';
 import { deployed, nowMs, service } from '../ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
@@ -21,19 +21,19 @@ test('a service that has just started warns in the same minute as one that kept 
   const { url, stop } = await startPrometheusWith([...seriesOf(cluster, period)]);
   onTestFinished(() => stop());
   const flags = { 'window.duration': '1h' };
-  const isDue = (news?: News) => news?.nodes[0]?.waits['memory.available']?.isDue;
+  const isDue = (alertState?: AlertState) => alertState?.nodes[0]?.waits['memory.available']?.isDue;
 
   const running = await service(url, minutesAgo(58), flags);
   const seen = new Map<number, boolean | undefined>();
-  let news: News | undefined;
+  let alertState: AlertState | undefined;
   for (let minutes = 57; minutes >= 25; minutes--) {
-    news = withNews(await running.at(minutesAgo(minutes)), {}, news).news;
-    seen.set(minutes, isDue(news));
+    alertState = withAlertState(await running.at(minutesAgo(minutes)), {}, alertState).alertState;
+    seen.set(minutes, isDue(alertState));
   }
   expect([seen.get(38), seen.get(25)]).toEqual([false, true]);
   for (const minutes of [38, 33, 27]) {
     const restarted = await service(url, minutesAgo(minutes), flags);
-    expect(isDue(withNews(await restarted.until(0), {}).news), `${minutes} minutes ago`).toBe(
+    expect(isDue(withAlertState(await restarted.until(0), {}).alertState), `${minutes} minutes ago`).toBe(
       seen.get(minutes),
     );
   }

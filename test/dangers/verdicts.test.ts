@@ -4,7 +4,7 @@ import { judgePod, urgencyLookup } from '../../src/advice/judge-pod.ts';
 import { closestPodOf } from '../../src/advice/named-workload.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
-import { withNews } from '../../src/dangers/news.ts';
+import { withAlertState } from '../../src/dangers/news.ts';
 import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { sortBy } from '../../src/foundation/sort.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
@@ -138,14 +138,14 @@ test.each([
 test('the alert about a kill waits for its workload, but not for ever', () => {
   const reported = (minutes: number) => {
     const kill = killOf(replicas, { beforeMs: replicas.evaluatedAtMs - minutes * 60_000 });
-    return withNews(replicas, { kills: [kill] }).news?.kills.length;
+    return withAlertState(replicas, { kills: [kill] }).alertState?.kills.length;
   };
   expect([reported(5), reported(8)]).toEqual([0, 1]);
 });
 
 test('a kill of unknown age raises no alert', () => {
   const reported = (facts: Partial<PodEnd>) =>
-    withNews(replicas, { kills: [killOf(replicas, { workload, ...facts })] }).news?.kills.length;
+    withAlertState(replicas, { kills: [killOf(replicas, { workload, ...facts })] }).alertState?.kills.length;
   expect([reported({}), reported({ afterMs: undefined })]).toEqual([1, 0]);
 });
 

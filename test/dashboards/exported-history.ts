@@ -3,7 +3,7 @@ import type { WrittenSeries } from '../../demo/remote-write.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { loadConfig } from '../../src/config/options.ts';
 import { recentMs } from '../../src/dangers/danger.ts';
-import { type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { type ServedSnapshot, withAlertState } from '../../src/dangers/news.ts';
 import { isEviction } from '../../src/history/pod-end.ts';
 import { queryScope } from '../../src/inputs/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
@@ -79,7 +79,7 @@ export async function exportedHistory(
       evictions: recentEnds?.filter(isEviction),
       kills: parts.ledger.killsSince(timeMs - recentMs),
     };
-    const snapshot = withNews(refreshed, ends, before?.news);
+    const snapshot = withAlertState(refreshed, ends, before?.alertState);
     const lastDurationSeconds = (performance.now() - startedAt) / 1000;
     for (const rank of await watchEvictions(before, timeMs)) for (const one of services) one.podEvicted(rank);
     before = snapshot;

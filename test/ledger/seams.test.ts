@@ -7,7 +7,7 @@ import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { withNews } from '../../src/dangers/news.ts';
+import { withAlertState } from '../../src/dangers/news.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import { killsIn } from '../../src/ledger/kills.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
@@ -295,7 +295,10 @@ test('page and command give a pod the same verdict after its sibling was killed'
     deployed('api-a1-y', [99], { ...full, usage: mi(300), restarts: killed(10 / 60) }),
   ]);
   const { at, refresher } = await service(url, nowMs - minuteMs);
-  const snapshot = withNews(await at(nowMs), { evictions: [], kills: refresher.ledger.killsSince(ago(1)) });
+  const snapshot = withAlertState(await at(nowMs), {
+    evictions: [],
+    kills: refresher.ledger.killsSince(ago(1)),
+  });
   const api = await startApi(snapshot);
   const states = ['api-a1-x', 'api-a1-y'].map(async (name) => {
     const { verdict } = JSON.parse(await command('pod', `shop/${name}`, '--output=json'));

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { withNews } from '../../src/dangers/news.ts';
+import { withAlertState } from '../../src/dangers/news.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
@@ -47,15 +47,15 @@ test.each([4, 25])(
     ];
     const running = await service(behind.url, stalledMs);
     const { ledger } = running.refresher;
-    const report = (snapshot: Snapshot, before?: ReturnType<typeof withNews>) =>
-      withNews(
+    const report = (snapshot: Snapshot, before?: ReturnType<typeof withAlertState>) =>
+      withAlertState(
         snapshot,
         {
           evictions: [],
           kills: ledger.killsSince(snapshot.evaluatedAtMs - hourMs),
           killsKnownUntilMs: ledger.killsKnownUntilMs(),
         },
-        before?.news,
+        before?.alertState,
       );
     const endMs = stalledMs + (minutes + 0.1) * minuteMs;
     const lagging = report(await running.until(endMs, minuteMs));
@@ -70,7 +70,7 @@ test.each([4, 25])(
     Object.assign(running.wire.client, clientFor(caughtUp.url));
     const after = report(await running.until(endMs + minuteMs), lagging);
     expect(summaryOf(after, 'api')).toMatchObject({ oomKills: 1, recommended: 4096 });
-    expect([kindsOf(after), summaryOf(after, 'calm').recommended, after.news?.kills.length]).toEqual([
+    expect([kindsOf(after), summaryOf(after, 'calm').recommended, after.alertState?.kills.length]).toEqual([
       [],
       464,
       1,
@@ -247,7 +247,7 @@ test('evictions stay in the list while kills are unknown', async () => {
     nowMs,
   );
   const eviction = { namespace: 'shop', name: 'a', node: 'n1', cause: 'evicted', beforeMs: nowMs };
-  expect(withNews(snapshot, { evictions: [eviction as never] })).toMatchObject({
+  expect(withAlertState(snapshot, { evictions: [eviction as never] })).toMatchObject({
     recentEnds: [eviction],
     areEndsMissing: true,
   });

@@ -142,7 +142,7 @@ it.each([
 it('names all pods that were evicted in a row in the alert, but no rejected pod and no old eviction', async () => {
   const query = 'evictrank_node_recent_evictions{node="storm"}';
   const [served] = await serveAt(prometheus.url, [Date.parse('2026-12-25T21:55:00Z')]);
-  const ends = served?.news?.evictions.find(({ node }) => node === 'storm')?.ends ?? [];
+  const ends = served?.alertState?.evictions.find(({ node }) => node === 'storm')?.ends ?? [];
   expect(ends.map(({ name }) => name.slice(-5)).sort()).toEqual([
     '26l4l',
     'g9xfj',

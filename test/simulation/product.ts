@@ -6,7 +6,7 @@ import type { NodeRow } from '../../src/answers/nodes.ts';
 import { workloadListOf } from '../../src/answers/workloads.ts';
 import { quietKinds } from '../../src/cluster/problem.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { type ServedSnapshot, withNews } from '../../src/dangers/news.ts';
+import { type ServedSnapshot, withAlertState } from '../../src/dangers/news.ts';
 import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
 import { nullForUnknown } from '../../src/foundation/json.ts';
@@ -128,7 +128,11 @@ export function startService(store: Store, flags: Flags): Service {
       try {
         const refreshed = await refresh(nowMs, createStageTimes());
         const ends = await readRecentEnds(refreshed.evaluatedAtMs);
-        snapshot = withNews(refreshed, ends, await withEarlierNews(snapshot?.news, refreshed.evaluatedAtMs));
+        snapshot = withAlertState(
+          refreshed,
+          ends,
+          await withEarlierNews(snapshot?.alertState, refreshed.evaluatedAtMs),
+        );
       } catch (error) {
         if (error instanceof EvictrankError) return describeError(error);
         throw error;
@@ -198,7 +202,7 @@ function slowed(client: PrometheusClient, store: Store): PrometheusClient {
 const asJson = (answer: unknown) => JSON.parse(JSON.stringify(answer, nullForUnknown));
 
 function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
-  const { nodes, problems, news, recentEnds = [] } = snapshot;
+  const { nodes, problems, alertState, recentEnds = [] } = snapshot;
   const pods = nodes.flatMap(({ node, pods: ranked }) =>
     ranked.map(({ pod, now: { rank, group, usageBytes } }) => ({
       pod: pod.name,
@@ -212,7 +216,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
   const verdicts = nodes.flatMap((node) =>
     node.pods.map((ranked) => [ranked.pod.name, podVerdict({ node, ranked }, undefined, snapshot).state]),
   );
-  const kills = (news?.kills ?? []).map((end) => ({ ...end, killCause: killCause(end.kill ?? {}) }));
+  const kills = (alertState?.kills ?? []).map((end) => ({ ...end, killCause: killCause(end.kill ?? {}) }));
   return {
     pods: asJson(pods),
     workloads: asJson(workloadListOf(snapshot, {}).workloads),
@@ -224,7 +228,7 @@ function answersOf(snapshot: ServedSnapshot): ServiceAnswers {
     })),
     coverageRatio: snapshot.windowCoverageRatio,
     gauges: parseGauges(Buffer.concat([...renderSnapshot(snapshot)]).toString()),
-    evictingNodes: (news?.evictions ?? [])
+    evictingNodes: (alertState?.evictions ?? [])
       .filter(({ count, ends }) => count > ends.length)
       .map(({ node }) => node),
     criticalNodes: nodes

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { RankedNode } from '../../src/ranking/snapshot.ts';
 import { growthAt } from '../../src/sources/container-runs.ts';
-import { createLimitSurveys, surveyLimits } from '../../src/sources/limit-survey.ts';
+import { createLimitScanner, scanLimits } from '../../src/sources/limit-survey.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
 import { fixedMoment } from '../support/moment.ts';
@@ -45,11 +45,11 @@ it('follows each leak by the minute in which it can be announced, and no steady 
     scope: plainScope,
     nodes: [{ pods: [] }, { pods: [] }] as unknown as RankedNode[],
   };
-  const survey = createLimitSurveys();
+  const scan = createLimitScanner();
   const announced = new Set<string>();
   for (let minute = 0; minute < 45; minute++) {
     const question = { ...backend, timeMs: at(minute) };
-    const [paced, fresh] = await Promise.all([survey(question), surveyLimits(question)]);
+    const [paced, fresh] = await Promise.all([scan(question), scanLimits(question)]);
     expect(paced.pods).not.toContain('steady');
     for (const [key, runs] of fresh.runs) {
       if (growthAt(runs, at(minute), limit) === undefined) continue;

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { hasProc } from './proc.ts';
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** True if every thread has stopped, which may take a moment after `kill` returns (`man 5 proc`, `stat`). */
 function isStopped(pid: number): boolean {
@@ -20,7 +20,7 @@ function isStopped(pid: number): boolean {
 export async function whileSuspended<T>(pid: number, act: () => Promise<T>): Promise<T> {
   process.kill(pid, 'SIGSTOP');
   try {
-    for (const deadlineMs = performance.now() + patienceMs; !isStopped(pid); await delay(5)) {
+    for (const deadlineMs = performance.now() + timeoutMs; !isStopped(pid); await delay(5)) {
       if (performance.now() > deadlineMs) throw new Error(`process ${pid} has not stopped`);
     }
     return await act();

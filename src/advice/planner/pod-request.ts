@@ -2,13 +2,13 @@
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { placesAfter } from '../counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
-import type { Place } from '../node-order.ts';
+import type { RankOnNode } from '../node-order.ts';
 import { failedCheck, leaksWithoutLimit } from '../proposals.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
   readonly requestBytes: number;
-  readonly place: Place;
+  readonly place: RankOnNode;
   /** By the smallest shortage that evicts the pod today; empty if only the order of its node is known. */
   readonly evictedInstead: readonly RankedPod[];
 }

@@ -1,11 +1,11 @@
 /** Which pod to delete from a node that runs short of any signal. */
 import type { Pod } from '../../cluster/pod.ts';
-import type { Place, SignalRow } from '../../ranking/signal-row.ts';
+import type { PodInOrder, SignalRow } from '../../ranking/signal-row.ts';
 import { tightAmount } from '../../ranking/signal-state.ts';
 import { evictedAt } from '../simulate-signal.ts';
 
 export interface Removal {
-  readonly place: Place;
+  readonly place: PodInOrder;
   /** Other pods that are no longer evicted if usage grows by `tightAmount`. */
   readonly saved: readonly Pod[];
   /** Both right after the deletion. */
@@ -31,7 +31,7 @@ export function planRemoval(row: SignalRow): Removal | undefined {
   // The node contradicts an assumed threshold.
   if (untilEviction < 0 && row.state !== 'evicting') return undefined;
   const growth = plannedGrowth(row);
-  const evictedWithout = (removed: Place, extra: number): readonly Place[] =>
+  const evictedWithout = (removed: PodInOrder, extra: number): readonly PodInOrder[] =>
     evictedAt(
       order.filter((place) => place !== removed),
       untilEviction + removed.freed - extra,
@@ -59,7 +59,7 @@ export function planRemoval(row: SignalRow): Removal | undefined {
   };
 }
 
-function removable(places: readonly Place[], atRisk: readonly Place[]): readonly Place[] {
+function removable(places: readonly PodInOrder[], atRisk: readonly PodInOrder[]): readonly PodInOrder[] {
   if (atRisk.length === 0) return [];
   const lowest = Math.min(...atRisk.map(({ pod }) => pod.priority));
   return places.filter((place) => {

@@ -3,11 +3,11 @@ import type { Parameters } from './parameters.ts';
 export type Severity = 'info' | 'warning' | 'critical';
 
 /** What an alert is about; its description must name all of it. */
-export type Subject = 'pod' | 'node' | 'workload' | 'cluster' | 'service';
+export type AlertSubject = 'pod' | 'node' | 'workload' | 'cluster' | 'service';
 
 export interface AlertDefinition {
   readonly alert: string;
-  readonly about: Subject;
+  readonly about: AlertSubject;
   readonly severity: Severity;
   readonly expr: string;
   /** How long the expression must hold; left out where it looks at an event that is over. */

@@ -59,7 +59,7 @@ export async function reportWishes(given: ReportOptions, { clock }: CommandConte
   };
 }
 
-interface Reading {
+interface ReviewedSource {
   readonly snapshot: Snapshot;
   readonly source: Exclude<Source, SourceOfNow>;
   readonly context: CommandContext;
@@ -68,7 +68,7 @@ interface Reading {
 /** Undefined without `--team-label`. @throws UsageError, NotFoundError, PrometheusError */
 export async function loadTeams(
   { teamLabel, teams }: ReportWishes,
-  { snapshot, source, context }: Reading,
+  { snapshot, source, context }: ReviewedSource,
 ): Promise<TeamLookup | undefined> {
   if (teamLabel === undefined) return undefined;
   if (source.kind === 'snapshot')
@@ -86,7 +86,7 @@ export async function loadTeams(
 export async function loadReport(
   review: ScopedReview,
   { teamLabel, price, earlier, includeSmall }: ReportWishes,
-  { snapshot, source, context }: Reading,
+  { snapshot, source, context }: ReviewedSource,
 ): Promise<Report> {
   const facts =
     source.kind === 'snapshot'

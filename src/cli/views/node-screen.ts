@@ -14,7 +14,7 @@ import { hitText, subjectName, whenText, workloadName } from '../../dangers/word
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../ranking/memory-eviction.ts';
-import { type Place, type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
+import { type PodInOrder, type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import type { NodeHistory } from '../../sources/node-history.ts';
 import { bar, fills } from '../terminal/charts.ts';
@@ -198,26 +198,26 @@ function queueLines(
 }
 
 /** The kubelet ignores the class, so a narrow terminal omits it first. */
-const qosColumn: Column<readonly Place[]> = {
+const qosColumn: Column<readonly PodInOrder[]> = {
   title: 'QOS',
   text: ([first]) => first?.pod.qosClass ?? '?',
   dropOrder: 1,
 };
 
-const groupText = ([first]: readonly Place[]): string =>
+const groupText = ([first]: readonly PodInOrder[]): string =>
   first?.now.group ? groupNames[first.now.group] : '?';
 
-const groupColumn: Column<readonly Place[]> = {
+const groupColumn: Column<readonly PodInOrder[]> = {
   title: 'GROUP',
   text: groupText,
   shortText: (same) => groupText(same).replace(' request', ''),
   dropOrder: 3,
 };
 
-function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<readonly Place[]>[] {
+function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<readonly PodInOrder[]>[] {
   const text = (amount: number | undefined): string =>
     amount === undefined ? '?' : amountText(amount, signal);
-  const column = (title: string, cell: (first: Place) => string): Column<readonly Place[]> => ({
+  const column = (title: string, cell: (first: PodInOrder) => string): Column<readonly PodInOrder[]> => ({
     title,
     align: 'right',
     text: ([first]) => (first === undefined ? '' : cell(first)),

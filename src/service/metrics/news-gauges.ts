@@ -6,7 +6,7 @@ import type { Danger } from '../../dangers/danger.ts';
 import { evictedFor } from '../../dangers/end-dangers.ts';
 import type { KillCount } from '../../dangers/kill-counts.ts';
 import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
-import { endKinds, type News, type NodeEvictions, newsMinutes } from '../../dangers/news.ts';
+import { type AlertState, endKinds, type NodeEvictions, reportedMinutes } from '../../dangers/news.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import { killCauses } from '../../kubelet/kill-cause.ts';
 import { waitMinutes } from '../../ranking/warning-wait.ts';
@@ -69,7 +69,7 @@ export const evictionGauges = {
   nodeRecentEvictions: evicting({
     name: 'evictrank_node_recent_evictions',
     labels: ['cause', 'pods'],
-    help: `Evictions from the node in the last ${newsMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
+    help: `Evictions from the node in the last ${reportedMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
     samples: ({ count, ends }, add) => add(count, evictedFor(ends), podNames(ends)),
   }),
 } as const;
@@ -78,7 +78,7 @@ export const killGauges = {
   workloadRecentKills: killed({
     name: 'evictrank_workload_recent_oom_kills',
     labels: ['pod', 'container', 'cause', 'step', 'fix'],
-    help: `OOM kills of the workload in the last ${newsMinutes} minutes, if there were any; just after a first start or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
+    help: `OOM kills of the workload in the last ${reportedMinutes} minutes, if there were any; just after a first start or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
     samples({ danger: { ends, cause }, step, fix }, add) {
       add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '', fix);
     },
@@ -86,7 +86,7 @@ export const killGauges = {
 } as const;
 
 export const progressGauges = {
-  endsKnown: gaugesOf<Pick<News, 'known'> & { readonly cluster: string | undefined }>()({
+  endsKnown: gaugesOf<Pick<AlertState, 'known'> & { readonly cluster: string | undefined }>()({
     name: 'evictrank_ends_known_timestamp_seconds',
     labels: ['kind'],
     help: 'Until when this instance knows the kills, and the evictions. After a restart, evictrank reads this series from Prometheus, so that it neither repeats nor skips an alert.',

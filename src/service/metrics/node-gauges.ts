@@ -4,7 +4,7 @@ import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { isSignalNearEviction } from '../../ranking/near-eviction.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
-import type { Place } from '../../ranking/signal-row.ts';
+import type { PodInOrder } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
@@ -14,8 +14,8 @@ const node = gaugesOf<RankedNode>('node');
 const diskPodsPerNode = 3;
 
 interface DiskPods {
-  readonly first: readonly Place[];
-  readonly largest: readonly Place[];
+  readonly first: readonly PodInOrder[];
+  readonly largest: readonly PodInOrder[];
 }
 
 /** Two gauges need the order for disk, which is built at each use. */

@@ -2,7 +2,7 @@ import { killFix } from '../../advice/kill-fix.ts';
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
 import { endDangers } from '../../dangers/end-dangers.ts';
-import { noNews, type ServedSnapshot } from '../../dangers/news.ts';
+import { noAlertState, type ServedSnapshot } from '../../dangers/news.ts';
 import { stepFor } from '../../dangers/steps.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sizingOfKill } from '../../history/kill-sizing.ts';
@@ -63,7 +63,7 @@ export function* renderSnapshot(
   choosePods?: ChoosePods,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
-  const { nodes, workloads, hasClusterLabel, news = noNews } = snapshot;
+  const { nodes, workloads, hasClusterLabel, alertState = noAlertState } = snapshot;
   const within = (cluster: string | undefined, labels: Labels = {}): Labels =>
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
@@ -95,7 +95,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(countdownGauges, disabled),
-    news.countdowns,
+    alertState.countdowns,
     ({ cluster, namespace, pod, node, container }) => within(cluster, { namespace, pod, node, container }),
     text,
   );
@@ -125,13 +125,13 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(waitGauges, disabled),
-    news.nodes,
+    alertState.nodes,
     ({ cluster, node }) => within(cluster, { node }),
     text,
   );
   yield* renderGauges(
     enabledGauges(evictionGauges, disabled),
-    news.evictions,
+    alertState.evictions,
     ({ cluster, node }) => within(cluster, { node }),
     text,
   );
@@ -149,7 +149,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(killGauges, disabled),
-    endDangers({ ...snapshot, recentEnds: news.kills }).map((danger) => {
+    endDangers({ ...snapshot, recentEnds: alertState.kills }).map((danger) => {
       const last = danger.ends[0] as PodEnd;
       return { danger, step: stepFor(danger, snapshot), fix: killFix(last, sizingOfKill(last, snapshot)) };
     }),
@@ -158,7 +158,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(killCounters, disabled),
-    news.killCounts.counts,
+    alertState.killCounts.counts,
     ({ workload }) => labelsOfWorkload(workload),
     text,
   );
@@ -186,7 +186,10 @@ export function* renderSnapshot(
   yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
   yield* renderGauges(
     enabledGauges(progressGauges, disabled),
-    [...new Set(nodes.map(({ node }) => node.cluster))].map((cluster) => ({ cluster, known: news.known })),
+    [...new Set(nodes.map(({ node }) => node.cluster))].map((cluster) => ({
+      cluster,
+      known: alertState.known,
+    })),
     ({ cluster }) => within(cluster),
     text,
   );

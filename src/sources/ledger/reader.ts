@@ -19,13 +19,13 @@ import type { History } from '../../sizing/history.ts';
 import { historyAt } from './history-at.ts';
 import { createBacklog, type LedgerReading, type LedgerRefresh, type ReadTarget } from './reading.ts';
 import type { LedgerFile } from './saved-ledger.ts';
-import { type Subject, select } from './selection.ts';
+import { type PodSelection, select } from './selection.ts';
 import { type LedgerTaskName, ledgerTasks, taskOf } from './steps.ts';
 
 export interface ReaderSettings extends Backend {
   /** Rounded up to whole hours. */
   readonly windowMs: number;
-  readonly subject?: Subject;
+  readonly subject?: PodSelection;
   /** True for the service, whose reader follows the schedule and checks its hours. Otherwise each call reads all pods' usage. */
   readonly isKept?: boolean;
   /** How far reading may be behind a refresh before it counts as late. */

@@ -9,7 +9,7 @@ import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';
 import type { NodeLives } from './read-nodes.ts';
 import type { LedgerAccess, UsageQuestion } from './read-usage.ts';
-import type { Selection, Subject } from './selection.ts';
+import type { PodSelection, Selection } from './selection.ts';
 
 export interface LedgerRefresh {
   readonly evaluatedAtMs: number;
@@ -80,7 +80,7 @@ export function createBacklog(): Backlog {
 }
 
 export interface LedgerReading extends Backend, LedgerAccess {
-  readonly subject: Subject;
+  readonly subject: PodSelection;
   readonly windowMs: number;
   /** True for the service. A command reads each hour once, so it needs neither updates nor checks. */
   readonly isKept: boolean;

@@ -12,7 +12,7 @@ import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
  * `all`: every pod of the window. `running`: only the pods of the refresh, as for one node. A function: the workloads of the
  * pods that it accepts, and the peaks of the other pods on their nodes.
  */
-export type Subject = 'all' | 'running' | ((pod: Pod) => boolean);
+export type PodSelection = 'all' | 'running' | ((pod: Pod) => boolean);
 
 export interface Part {
   readonly namespace?: string | undefined;
@@ -48,7 +48,7 @@ export function partsByName(names: readonly string[]): Part[] {
   }));
 }
 
-export function select(subject: Subject, pods: readonly Pod[]): Selection {
+export function select(subject: PodSelection, pods: readonly Pod[]): Selection {
   if (subject === 'all') {
     const { length } = pods;
     return {

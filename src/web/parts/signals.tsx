@@ -60,10 +60,10 @@ export function Signals({ node, scope }: { readonly node: SignalFacts; readonly 
 }
 
 type Shortage = NonNullable<PastEviction['pressure']>;
-type Place = Shortage['order'][number];
+type PastPodInOrder = Shortage['order'][number];
 
 /** Only the present order has distances. */
-type Row = Place & { readonly distance?: number | null };
+type Row = PastPodInOrder & { readonly distance?: number | null };
 
 interface OrderProps {
   readonly signal: Signal;

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { replayLimitAlert } from '../../../../src/alerts/replay-limits.ts';
 import type { KillList } from '../../../../src/answers/kills.ts';
 import { compareText } from '../../../../src/foundation/text.ts';
-import { createLimitSurveys } from '../../../../src/sources/limit-survey.ts';
+import { createLimitScanner } from '../../../../src/sources/limit-survey.ts';
 import { readNearLimits } from '../../../../src/sources/near-limits.ts';
 import { startSession } from '../../../cli/session.ts';
 import { clientFor } from '../../../prometheus/settings.ts';
@@ -78,7 +78,7 @@ describe('shared memory', () => {
     ]);
   });
 
-  it('is followed with one query between two surveys, with the same result', async () => {
+  it('is followed with one query between two scans, with the same result', async () => {
     const pods = [podOf({ namespace: 'shop', name: 'postgres-0' })];
     const { nodes } = snapshotOf([nodeOf({ pods }), nodeOf({ name: 'other', pods: [] })]);
     const client = clientFor(programs.url);
@@ -88,10 +88,10 @@ describe('shared memory', () => {
       nodes,
       timeMs: Date.parse(at(`${minute}:00`)),
     });
-    const surveys = createLimitSurveys();
-    for (const minute of [48, 49, 50, 51]) await readNearLimits(question(minute), surveys);
+    const scans = createLimitScanner();
+    for (const minute of [48, 49, 50, 51]) await readNearLimits(question(minute), scans);
     const queries = [vi.spyOn(client, 'instant'), vi.spyOn(client, 'range')];
-    const followed = [...(await readNearLimits(question(52), surveys)).values()];
+    const followed = [...(await readNearLimits(question(52), scans)).values()];
     expect(queries.map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
     expect(followed).toEqual([...(await readNearLimits(question(52))).values()]);
     // It was killed at 23:55:01.

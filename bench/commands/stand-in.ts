@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { groupBy } from '../../src/foundation/maps.ts';
-import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';
 import type { BenchPod } from '../cluster.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail } from '../wire-answers.ts';

@@ -20,11 +20,11 @@ const modules = [
 
 type Parts = typeof import('../../src/config/options.ts') &
   typeof import('../../src/foundation/logger.ts') &
-  typeof import('../../src/inputs/scope.ts') &
+  typeof import('../../src/inputs/queries/scope.ts') &
   typeof import('../../src/prometheus/http-client.ts') &
   typeof import('../../src/service/eviction-watch.ts') &
   typeof import('../../src/sources/refresh.ts') &
-  typeof import('../../src/sources/refresher.ts');
+  typeof import('../../src/sources/refresher/refresher.ts');
 
 /** The refresh of another commit, from its source, so that it can run at any time. */
 export async function loadRefresh(

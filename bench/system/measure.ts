@@ -4,7 +4,7 @@ import { startPrometheus } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';

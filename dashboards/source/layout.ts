@@ -19,7 +19,7 @@ import {
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { importantPriority } from '../../src/advice/node-state.ts';
+import { importantPriority } from '../../src/advice/nodes/node-state.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { type Board, boards, titleOf } from './links.ts';

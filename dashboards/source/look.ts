@@ -5,7 +5,7 @@ import {
   ThresholdsMode,
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { groupNames } from '../../src/advice/wording.ts';
+import { groupNames } from '../../src/advice/words/wording.ts';
 import { dangerTimes } from '../../src/dangers/danger.ts';
 import { tightRatio } from '../../src/ranking/signal-state.ts';
 import {

@@ -1,5 +1,5 @@
-import { type AnyInputId, allInputs, reviewInputIds } from '../../src/inputs/catalogue.ts';
-import { stagedInputs } from '../../src/inputs/detail-inputs.ts';
+import { type AnyInputId, allInputs, reviewInputIds } from '../../src/inputs/catalogue/catalogue.ts';
+import { stagedInputs } from '../../src/inputs/catalogue/detail-inputs.ts';
 
 /** What reviews and other answers read in addition to the inputs of a refresh: input, metrics, cost. */
 export function reviewInputRows(): string[][] {

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../src/foundation/time.ts';
-import { type ScheduledTask, schedule } from '../../src/inputs/schedule.ts';
+import { type ScheduledTask, schedule } from '../../src/inputs/refresh/schedule.ts';
 
 function ageOf({ intervalMs }: ScheduledTask): string {
   if (intervalMs === Infinity) return 'read once';

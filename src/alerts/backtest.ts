@@ -7,7 +7,7 @@ import { hasSignal, isForMemory } from '../history/evictions.ts';
 import { assumedSignalCaveat } from '../history/history-wording.ts';
 import { rankBefore } from '../history/past-eviction.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
-import { hourMs } from '../inputs/hours.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
 import { nodeBefore } from '../sources/history/past-eviction.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { RefreshParts } from '../sources/refresh.ts';

@@ -1,12 +1,12 @@
 import { podKey } from '../cluster/keys.ts';
-import { askByName, type Backend } from '../inputs/ask-in-parts.ts';
-import { containerLimitQuery, containerUsageQuery } from '../inputs/container-limits.ts';
-import { inCluster, series } from '../inputs/scope.ts';
+import { containerLimitQuery, containerUsageQuery } from '../inputs/containers/container-limits.ts';
+import { askByName, type Backend } from '../inputs/queries/ask-in-parts.ts';
+import { inCluster, series } from '../inputs/queries/scope.ts';
 import type { RangeQuery, Series } from '../prometheus/client.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
 import { type GrowingContainer, growingContainer } from '../ranking/near-eviction.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { containerKey } from '../sources/node-growth.ts';
+import { containerKey } from '../sources/outlook/node-growth.ts';
 
 /** Returns the containers that were on a node at each step of a period. @throws PrometheusError */
 export async function readContainers(

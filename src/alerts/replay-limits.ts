@@ -2,18 +2,18 @@
 import { clusterOf } from '../cluster/keys.ts';
 import { workloadLookup } from '../cluster/workload.ts';
 import { countdownMinutes } from '../dangers/countdowns.ts';
-import { askByName, askSamples, type Backend, type Question } from '../inputs/ask-in-parts.ts';
-import { limitsQuery } from '../inputs/limit-queries.ts';
-import { collectOwners } from '../inputs/owner-inputs.ts';
-import { highest, ofPod } from '../inputs/source.ts';
+import { limitsQuery } from '../inputs/containers/limit-queries.ts';
+import { askByName, askSamples, type Backend, type Question } from '../inputs/queries/ask-in-parts.ts';
+import { highest, ofPod } from '../inputs/queries/source.ts';
+import { collectOwners } from '../inputs/workloads/owner-inputs.ts';
 import type { Series } from '../prometheus/client.ts';
 import { oneOf } from '../prometheus/promql.ts';
 import { isWarmUp } from '../ranking/limit-growth.ts';
-import { growthAt, readRuns } from '../sources/container-runs.ts';
-import { askCandidates, askSuspectsSince } from '../sources/limit-candidates.ts';
-import { podNames } from '../sources/near-limits.ts';
-import { containerKey } from '../sources/node-growth.ts';
-import { readUsualLevel } from '../sources/usual-level.ts';
+import { growthAt, readRuns } from '../sources/outlook/container-runs.ts';
+import { askCandidates, askSuspectsSince } from '../sources/outlook/limit-candidates.ts';
+import { podNames } from '../sources/outlook/near-limits.ts';
+import { containerKey } from '../sources/outlook/node-growth.ts';
+import { readUsualLevel } from '../sources/outlook/usual-level.ts';
 import type { ReplayRange } from './replay.ts';
 
 export interface LimitAlert {

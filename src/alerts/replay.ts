@@ -1,9 +1,9 @@
 import { formatDuration } from '../foundation/time.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { askSamples } from '../inputs/ask-in-parts.ts';
-import { hourMs } from '../inputs/hours.ts';
-import { nodeQueries } from '../inputs/node-hour.ts';
-import { inCluster, series } from '../inputs/scope.ts';
+import { nodeQueries } from '../inputs/history/node-hour.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
+import { askSamples } from '../inputs/queries/ask-in-parts.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
+import { inCluster, series } from '../inputs/queries/scope.ts';
 import { add, subtract } from '../kubelet/headroom.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
 import {

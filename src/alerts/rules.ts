@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
-import { importantPriority } from '../advice/node-state.ts';
-import type { QueryScope } from '../inputs/scope.ts';
-import { podUsageSources, recordedPeaks } from '../inputs/usage-sources.ts';
+import { importantPriority } from '../advice/nodes/node-state.ts';
+import type { QueryScope } from '../inputs/queries/scope.ts';
+import { podUsageSources, recordedPeaks } from '../inputs/queries/usage-sources.ts';
 import { oneOf } from '../prometheus/promql.ts';
 import type { Alert } from './alert.ts';
 import { readParameters } from './classic/parameters.ts';

@@ -1,6 +1,6 @@
 /** The list of dangers, as the API and `-o json` serve it. */
 import { z } from 'zod';
-import { signalUnits, unitOf } from '../advice/signal-wording.ts';
+import { signalUnits, unitOf } from '../advice/words/signal-wording.ts';
 import {
   causeTypes,
   type Danger,

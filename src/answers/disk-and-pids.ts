@@ -1,6 +1,6 @@
 /** Disk and process IDs in detail: the order of pods, what fills the disk, and the limits of pods. */
 import { z } from 'zod';
-import { diskUseOf } from '../advice/disk-use.ts';
+import { diskUseOf } from '../advice/causes/disk-use.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { STORAGE_LIMIT_KINDS } from '../kubelet/storage-limits.ts';
 import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../kubelet/threshold.ts';

@@ -1,8 +1,8 @@
 /** What the command and the page say first about the OOM kills of a pod or workload. */
 import { z } from 'zod';
-import { type KillSizing, killFix } from '../advice/kill-fix.ts';
-import { killCauseNames, killSentence } from '../advice/kill-wording.ts';
-import { sentences } from '../advice/wording.ts';
+import { type KillSizing, killFix } from '../advice/remedies/kill-fix.ts';
+import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
+import { sentences } from '../advice/words/wording.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { momentOf, type PodEnd } from '../history/pod-end.ts';

@@ -1,10 +1,10 @@
 /** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
 
 import { z } from 'zod';
-import { actionKinds } from '../advice/commands.ts';
-import { pageCacheNote } from '../advice/distance.ts';
-import { describeKernelVictim } from '../advice/kernel-victim.ts';
+import { pageCacheNote } from '../advice/explain/distance.ts';
+import { describeKernelVictim } from '../advice/nodes/kernel-victim.ts';
 import { signalActions } from '../advice/planner/actions.ts';
+import { actionKinds } from '../advice/remedies/commands.ts';
 import { orderWarning } from '../cluster/order-doubts.ts';
 import { compareText } from '../foundation/text.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';

@@ -1,15 +1,15 @@
 /** The released field `danger` of pods and nodes, and the gauges like it: one threat each, or else the eviction for memory. */
 import { z } from 'zod';
-import { judgeNode } from '../advice/judge-node.ts';
-import { judgePod, judgePods } from '../advice/judge-pod.ts';
-import { signalUnits } from '../advice/signal-wording.ts';
+import { judgeNode } from '../advice/threats/judge-node.ts';
+import { judgePod, judgePods } from '../advice/threats/judge-pod.ts';
 import {
   nearestFirst,
   type PodThreat,
   type ThreatCause,
   threatCauses,
   unitOfCause,
-} from '../advice/threat.ts';
+} from '../advice/threats/threat.ts';
+import { signalUnits } from '../advice/words/signal-wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { type NodeState, nextPodOf, nodeStates, type RowSignal, rowOf } from '../ranking/signal-row.ts';

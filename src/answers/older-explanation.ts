@@ -1,8 +1,9 @@
 /** Fields of a pod's explanation that only clients of earlier releases read. */
-import { fits, placesAfter, placeText } from '../advice/counterfactuals.ts';
+
 import type { BasisExplanation, PodExplanation } from '../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../advice/explain/resources.ts';
-import { requestText, size } from '../advice/wording.ts';
+import { fits, placesAfter, placeText } from '../advice/remedies/counterfactuals.ts';
+import { requestText, size } from '../advice/words/wording.ts';
 import type { Basis, FoundPod } from '../ranking/snapshot.ts';
 
 export const olderKinds = ['request_covers_now', 'request_covers_peak', 'own_peak'] as const;

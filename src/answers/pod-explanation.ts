@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { type ExplanationExtras, explainPod } from '../advice/explain/pod-explanation.ts';
-import { nearestLimitDanger } from '../advice/near-limit.ts';
-import { limitsOf } from '../advice/own-limits.ts';
 import { limitActions } from '../advice/planner/limit-actions.ts';
-import { podWarnings, pressureWarnings } from '../advice/pod-warnings.ts';
+import { nearestLimitDanger } from '../advice/threats/near-limit.ts';
+import { limitsOf } from '../advice/threats/own-limits.ts';
+import { podWarnings, pressureWarnings } from '../advice/threats/pod-warnings.ts';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { verdictOf } from '../ranking/worst-signal.ts';

@@ -1,6 +1,6 @@
 /** What the command and the page say first about a pod. */
 import { z } from 'zod';
-import { type Action, kubectl } from '../advice/commands.ts';
+import { type Action, kubectl } from '../advice/remedies/commands.ts';
 import { type Danger, dangerKinds } from '../dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../dangers/pod-verdict.ts';
 import { stepFor } from '../dangers/steps.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { urgencyLookup } from '../advice/judge-pod.ts';
+import { urgencyLookup } from '../advice/threats/judge-pod.ts';
 import { podFilter } from '../cluster/pod.ts';
 import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';

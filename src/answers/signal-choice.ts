@@ -1,6 +1,6 @@
 /** Nodes judged by one chosen signal instead of their worst. */
-import { describeSignal } from '../advice/signal-sentences.ts';
-import { enumerate } from '../advice/wording.ts';
+import { describeSignal } from '../advice/nodes/signal-sentences.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { isDiskOrPidSignal, isSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';

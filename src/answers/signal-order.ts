@@ -1,9 +1,9 @@
 /** The pods of a node in eviction order, for any signal. */
 
-import { type DiskUse, diskUseOf } from '../advice/disk-use.ts';
-import { describePastSignal } from '../advice/past-state.ts';
+import { type DiskUse, diskUseOf } from '../advice/causes/disk-use.ts';
+import { describePastSignal } from '../advice/nodes/past-state.ts';
+import { describeSignal } from '../advice/nodes/signal-sentences.ts';
 import { nodeActions, signalActions } from '../advice/planner/actions.ts';
-import { describeSignal } from '../advice/signal-sentences.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';

@@ -1,6 +1,6 @@
 /** What the kubelet evicts if nodes use more disk space, inodes or process IDs. */
-import type { Scenario } from '../advice/scenario.ts';
-import { evictedAt } from '../advice/simulate-signal.ts';
+import type { Scenario } from '../advice/simulation/scenario.ts';
+import { evictedAt } from '../advice/threats/simulate-signal.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';

@@ -1,8 +1,8 @@
 /** The signals of a node: which is worst, and how much is left of each. */
 
 import { z } from 'zod';
-import { describeWorstSignal } from '../advice/signal-sentences.ts';
-import { signalUnits, unitOf } from '../advice/signal-wording.ts';
+import { describeWorstSignal } from '../advice/nodes/signal-sentences.ts';
+import { signalUnits, unitOf } from '../advice/words/signal-wording.ts';
 import { mountOf } from '../cluster/disk-and-pids.ts';
 import { extend } from '../foundation/objects.ts';
 import { PRESSURE_CONDITIONS } from '../kubelet/conditions.ts';

@@ -1,6 +1,6 @@
 import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
-import { nearestName } from '../advice/nearest-name.ts';
+import { nearestName } from '../advice/names/nearest-name.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { kindMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';

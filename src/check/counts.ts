@@ -1,4 +1,4 @@
-import type { CollectedInput } from '../inputs/collect.ts';
+import type { CollectedInput } from '../inputs/refresh/collect.ts';
 
 /** `unchecked`: not tried, because an input that it depends on is missing. */
 export type InputOutcome = CollectedInput['outcome'] | 'unchecked';

@@ -1,10 +1,10 @@
 import { hasNoPods } from '../cluster/nodes.ts';
-import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
-import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
-import type { CollectedInputs } from '../inputs/collect.ts';
-import { series } from '../inputs/scope.ts';
-import type { InputSpec } from '../inputs/source.ts';
-import { substitutes } from '../inputs/substitutes.ts';
+import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
+import { askSamples, type Backend } from '../inputs/queries/ask-in-parts.ts';
+import { series } from '../inputs/queries/scope.ts';
+import type { InputSpec } from '../inputs/queries/source.ts';
+import { substitutes } from '../inputs/queries/substitutes.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { type Collector, collectors } from './collectors.ts';

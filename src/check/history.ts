@@ -1,9 +1,9 @@
 import { usualClusterLabels } from '../config/cluster-selector.ts';
 import { gapTexts } from '../history/history-wording.ts';
-import { askSamples } from '../inputs/ask-in-parts.ts';
 import { counterMetric, findHistoryGaps, reasonMetric } from '../inputs/history/eviction-series.ts';
-import { series } from '../inputs/scope.ts';
-import { oomEventsMetric } from '../inputs/sizing-inputs.ts';
+import { oomEventsMetric } from '../inputs/ledger/sizing-inputs.ts';
+import { askSamples } from '../inputs/queries/ask-in-parts.ts';
+import { series } from '../inputs/queries/scope.ts';
 import type { Finding, Probing } from './findings.ts';
 import { notChecked } from './not-checked.ts';
 

@@ -1,10 +1,10 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { askInParts, askSamples } from '../inputs/ask-in-parts.ts';
-import { type InputId, inputCatalogue } from '../inputs/catalogue.ts';
-import type { CollectedInputs } from '../inputs/collect.ts';
-import { type LabelKeys, narrow } from '../inputs/scope.ts';
-import type { InputSource } from '../inputs/source.ts';
+import { type InputId, inputCatalogue } from '../inputs/catalogue/catalogue.ts';
+import { askInParts, askSamples } from '../inputs/queries/ask-in-parts.ts';
+import { type LabelKeys, narrow } from '../inputs/queries/scope.ts';
+import type { InputSource } from '../inputs/queries/source.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { Probing } from './findings.ts';

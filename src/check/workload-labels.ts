@@ -1,5 +1,5 @@
 import type { WorkloadLabels } from '../config/workload-labels.ts';
-import { collectLabeledPods } from '../inputs/pod-labels.ts';
+import { collectLabeledPods } from '../inputs/workloads/pod-labels.ts';
 import type { Finding, Probing } from './findings.ts';
 
 /** The labels of the settings that no pod has in Prometheus. @throws PrometheusError */

@@ -1,4 +1,4 @@
-import { enumerate, size } from '../advice/wording.ts';
+import { enumerate, size } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { closestName } from '../advice/nearest-name.ts';
-import { enumerate } from '../advice/wording.ts';
+import { closestName } from '../advice/names/nearest-name.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { EvictrankError, UsageError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';

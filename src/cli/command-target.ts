@@ -1,4 +1,4 @@
-import type { Target } from '../advice/commands.ts';
+import type { Target } from '../advice/remedies/commands.ts';
 import type { Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 

@@ -1,5 +1,5 @@
-import type { KillSizing } from '../advice/kill-fix.ts';
-import { sentences } from '../advice/wording.ts';
+import type { KillSizing } from '../advice/remedies/kill-fix.ts';
+import { sentences } from '../advice/words/wording.ts';
 import {
   type EvictionList,
   evictionListOf,

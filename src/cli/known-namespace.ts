@@ -1,9 +1,9 @@
-import { nearestName } from '../advice/nearest-name.ts';
-import { enumerate } from '../advice/wording.ts';
+import { nearestName } from '../advice/names/nearest-name.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { describeError, NotFoundError } from '../foundation/errors.ts';
 import { compareText } from '../foundation/text.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { readNamespaces } from '../sources/namespaces.ts';
+import { readNamespaces } from '../sources/namespaces/namespaces.ts';
 import type { Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';

@@ -1,7 +1,7 @@
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
 import { canHost } from '../placement/place-pods.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { readScheduling } from '../sources/scheduling.ts';
+import { readScheduling } from '../sources/review/scheduling.ts';
 import type { Loaded, Needs, Source } from '../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from './command-context.ts';
 import { load, sourceContext } from './load-source.ts';

@@ -1,4 +1,4 @@
-import { type ReviewNeeds, type ReviewReading, readForReview } from '../sources/review.ts';
+import { type ReviewNeeds, type ReviewReading, readForReview } from '../sources/review/review.ts';
 import type { Source, SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';

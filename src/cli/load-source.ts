@@ -1,5 +1,5 @@
-import { kubectl } from '../advice/commands.ts';
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { kubectl } from '../advice/remedies/commands.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { fileTitle } from '../foundation/file-limits.ts';

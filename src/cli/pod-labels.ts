@@ -1,9 +1,9 @@
 import { joinKey, podKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { collectLabeledPods } from '../inputs/pod-labels.ts';
+import { collectLabeledPods } from '../inputs/workloads/pod-labels.ts';
 import type { LabelRequirement } from '../kubernetes/label-selector.ts';
 import { matchesSelector } from '../placement/selectors.ts';
-import type { PodLabels } from '../sources/object-labels.ts';
+import type { PodLabels } from '../sources/pods/object-labels.ts';
 import type { Source } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';

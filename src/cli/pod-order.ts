@@ -1,8 +1,8 @@
 /** `pods --sort-by`. As in `kubectl top`, amounts are sorted largest first; as in `kubectl get`, fields ascending. */
 
 import { InvalidArgumentError, Option } from 'commander';
-import { judgePod, urgencyLookup } from '../advice/judge-pod.ts';
-import { comparableDistance } from '../advice/threat.ts';
+import { judgePod, urgencyLookup } from '../advice/threats/judge-pod.ts';
+import { comparableDistance } from '../advice/threats/threat.ts';
 import type { PlaceRow } from '../answers/disk-and-pids.ts';
 import { podDanger } from '../answers/nearest-threat.ts';
 import { podOrders } from '../answers/pods.ts';

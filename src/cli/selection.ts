@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { asUsage, priorityOf } from '../advice/scenario.ts';
+import { asUsage, priorityOf } from '../advice/simulation/scenario.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Selection } from './views/selection.ts';

@@ -1,6 +1,6 @@
 /** Who sets the requests of a workload, if its template doesn't. A patch of the template would be overwritten. */
-import type { AnyInputId } from '../inputs/catalogue.ts';
-import type { Collected } from '../inputs/collect.ts';
+import type { AnyInputId } from '../inputs/catalogue/catalogue.ts';
+import type { Collected } from '../inputs/refresh/collect.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, joinKey } from './keys.ts';
 import type { WorkloadKey } from './pod.ts';

@@ -1,9 +1,9 @@
 /** The audit of the inputs: attaches each contradiction between the sources to the nodes and workloads that it concerns. */
 import { groupBy, valueAt } from '../foundation/maps.ts';
-import type { PodEvidence } from '../inputs/audit-answers.ts';
-import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
-import type { CollectedInputs } from '../inputs/collect.ts';
-import { leastUnexplainedBytes } from '../inputs/pod-evidence.ts';
+import { leastUnexplainedBytes } from '../inputs/audit/pod-evidence.ts';
+import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
+import type { PodEvidence } from '../inputs/refresh/audit-answers.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { Node } from './cluster.ts';
 import { possibleOwnersOf } from './generated-name.ts';

@@ -1,8 +1,8 @@
 import type { DiskPaths } from '../config/disk-settings.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
-import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue.ts';
-import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
+import { type InputId, inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
+import type { CollectedInput, CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { auditNodes, withoutDeleted } from './audit.ts';
 import { clockProblems } from './clock-problems.ts';

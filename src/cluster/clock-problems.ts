@@ -1,4 +1,4 @@
-import type { CollectedInputs } from '../inputs/collect.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import { type InputProblem, problem } from './problem.ts';
 
 /** A usual scrape interval. */

@@ -1,4 +1,4 @@
-import type { LabelKeys } from '../inputs/scope.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 
 type Labelled = Pick<Sample, 'labels'>;

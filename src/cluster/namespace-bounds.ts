@@ -2,7 +2,7 @@
 
 import { groupBy } from '../foundation/maps.ts';
 import { parseQuantity, quantityOfBytes } from '../foundation/quantity.ts';
-import type { CollectedBounds } from '../inputs/collect.ts';
+import type { CollectedBounds } from '../inputs/refresh/collect.ts';
 import type { ResourceList } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { clusterOf, joinKey } from './keys.ts';

@@ -1,9 +1,9 @@
 import { groupBy } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
-import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
-import { shortHostName } from '../inputs/host-name.ts';
-import type { LabelKeys } from '../inputs/scope.ts';
+import { shortHostName } from '../inputs/queries/host-name.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
+import type { CollectedInput, CollectedInputs } from '../inputs/refresh/collect.ts';
 import { availableMemory, withheldMemory } from '../kubelet/headroom.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { Sample } from '../prometheus/client.ts';

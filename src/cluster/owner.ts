@@ -1,7 +1,7 @@
 /** Which workload a pod belongs to. Sources differ only in how they learn the owner of a controller. */
 
 import type { WorkloadLabels } from '../config/workload-labels.ts';
-import { oneTemplateKinds } from '../inputs/owner-kinds.ts';
+import { oneTemplateKinds } from '../inputs/workloads/owner-kinds.ts';
 import type { KubernetesJob, KubernetesPod } from '../kubernetes/objects.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { joinKey } from './keys.ts';

@@ -1,4 +1,4 @@
-import type { LabelKeys } from '../inputs/scope.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
 import type { Labels } from '../prometheus/client.ts';
 import { podSpecsRemedy } from './order-doubts.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';

@@ -1,8 +1,8 @@
 import { NotFoundError } from '../foundation/errors.ts';
 import { type Quantity, type QuantityFormat, quantityOfBytes } from '../foundation/quantity.ts';
 import { compareText } from '../foundation/text.ts';
-import { allInputs, type ContainerInputId } from '../inputs/catalogue.ts';
-import type { CollectedPodDetail } from '../inputs/collect.ts';
+import { allInputs, type ContainerInputId } from '../inputs/catalogue/catalogue.ts';
+import type { CollectedPodDetail } from '../inputs/refresh/collect.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { NamespaceBounds } from './namespace-bounds.ts';

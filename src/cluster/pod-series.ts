@@ -1,8 +1,8 @@
 import { valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
-import type { InputId } from '../inputs/catalogue.ts';
-import type { CollectedInputs } from '../inputs/collect.ts';
-import type { LabelKeys } from '../inputs/scope.ts';
+import type { InputId } from '../inputs/catalogue/catalogue.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Labels, Sample } from '../prometheus/client.ts';
 
 const none: readonly never[] = [];

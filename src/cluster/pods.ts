@@ -1,4 +1,4 @@
-import type { CollectedInputs } from '../inputs/collect.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import { isNodeCriticalPod } from '../kubelet/critical.ts';
 import type { QosClass } from '../kubelet/qos.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';

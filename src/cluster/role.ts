@@ -4,7 +4,7 @@
  */
 // cspell:ignore Flink aeiou
 import { groupBy } from '../foundation/maps.ts';
-import { oneTemplateKinds } from '../inputs/owner-kinds.ts';
+import { oneTemplateKinds } from '../inputs/workloads/owner-kinds.ts';
 
 /** No Kubernetes object with pods has this in its name. */
 const separator = ':';

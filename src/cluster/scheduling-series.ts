@@ -1,7 +1,7 @@
 import { groupBy } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
-import type { CollectedInput, CollectedInputs } from '../inputs/collect.ts';
-import type { CpuSamples } from '../inputs/scheduling-inputs.ts';
+import type { CpuSamples } from '../inputs/catalogue/scheduling-inputs.ts';
+import type { CollectedInput, CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
 import type { Sample } from '../prometheus/client.ts';
 import type { NodeRestrictions } from './cluster.ts';

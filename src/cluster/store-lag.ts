@@ -1,6 +1,6 @@
 /** How far the store's newest samples lag behind the clock, and what that means for a refresh. */
 import { formatDuration } from '../foundation/time.ts';
-import type { NewestSamples } from '../inputs/store-time.ts';
+import type { NewestSamples } from '../inputs/ledger/store-time.ts';
 import type { Pod } from './pod.ts';
 import { type InputProblem, problem } from './problem.ts';
 

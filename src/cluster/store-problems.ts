@@ -1,9 +1,9 @@
 /** The part of the audit that is about the store as a whole: its labels, names and clusters. */
 import { usualClusterLabels } from '../config/cluster-selector.ts';
 import { compareText } from '../foundation/text.ts';
-import type { CollectedInputs } from '../inputs/collect.ts';
-import { labeledMetrics, renamedLabels, type SettableLabel } from '../inputs/renamed-labels.ts';
-import type { Exporter } from '../inputs/scope.ts';
+import { labeledMetrics, renamedLabels, type SettableLabel } from '../inputs/queries/renamed-labels.ts';
+import type { Exporter } from '../inputs/queries/scope.ts';
+import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 

@@ -5,9 +5,9 @@ import {
   containerInputIds,
   type ReviewInputId,
   reviewInputIds,
-} from '../inputs/catalogue.ts';
-import type { CollectedReview } from '../inputs/collect.ts';
-import { stagedInputs } from '../inputs/detail-inputs.ts';
+} from '../inputs/catalogue/catalogue.ts';
+import { stagedInputs } from '../inputs/catalogue/detail-inputs.ts';
+import type { CollectedReview } from '../inputs/refresh/collect.ts';
 import type { PodSpec } from '../kubelet/pod-spec.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { PrometheusError } from '../prometheus/failures.ts';

@@ -1,6 +1,6 @@
 import { groupBy, valueAt } from '../foundation/maps.ts';
-import type { OwnerInputs } from '../inputs/owner-inputs.ts';
-import { addedLabels } from '../inputs/role-inputs.ts';
+import type { OwnerInputs } from '../inputs/workloads/owner-inputs.ts';
+import { addedLabels } from '../inputs/workloads/role-inputs.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { clusterOf, joinKey, podKey } from './keys.ts';
 import { NameMap } from './name-map.ts';

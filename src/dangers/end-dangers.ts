@@ -1,6 +1,6 @@
 /** Evictions and OOM kills that have just happened. */
-import { killCauseNames, killSentence } from '../advice/kill-wording.ts';
-import { count, enumerate } from '../advice/wording.ts';
+import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
+import { count, enumerate } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';

@@ -1,9 +1,14 @@
 /** A workload whose pods are near a memory or storage limit of their own. */
 
-import { judgePods } from '../advice/judge-pod.ts';
-import { distanceText, type LimitDanger, nearestLimitDanger, resizeText } from '../advice/near-limit.ts';
-import { nearStorageLimit } from '../advice/own-limits.ts';
-import { isLimit, nearestFirst, type PodThreat } from '../advice/threat.ts';
+import { judgePods } from '../advice/threats/judge-pod.ts';
+import {
+  distanceText,
+  type LimitDanger,
+  nearestLimitDanger,
+  resizeText,
+} from '../advice/threats/near-limit.ts';
+import { nearStorageLimit } from '../advice/threats/own-limits.ts';
+import { isLimit, nearestFirst, type PodThreat } from '../advice/threats/threat.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { heldOf } from '../cluster/memory-limits.ts';
 import { ownerText } from '../cluster/workload.ts';

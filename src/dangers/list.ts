@@ -1,8 +1,9 @@
 /**
  * The one list of dangers: the threats of all nodes and pods, grouped by subject, plus the evictions and kills of the last hour.
  */
-import { judgeNode } from '../advice/judge-node.ts';
-import { findSystemUse } from '../advice/system-use.ts';
+
+import { findSystemUse } from '../advice/causes/system-use.ts';
+import { judgeNode } from '../advice/threats/judge-node.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { compareValues } from '../foundation/sort.ts';

@@ -1,7 +1,7 @@
 /** What uses up a node. It is often not the pod that is evicted next. */
-import { diskCulpritOf } from '../advice/disk-culprit.ts';
-import { amountText } from '../advice/signal-wording.ts';
-import { describeSystemUse, type SystemUse } from '../advice/system-use.ts';
+import { diskCulpritOf } from '../advice/causes/disk-culprit.ts';
+import { describeSystemUse, type SystemUse } from '../advice/causes/system-use.ts';
+import { amountText } from '../advice/words/signal-wording.ts';
 import type { LastShortage } from '../cluster/cluster.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';

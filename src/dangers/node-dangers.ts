@@ -1,7 +1,8 @@
 /** A node that runs short of memory, disk space, inodes or process IDs. */
-import { amountText } from '../advice/signal-wording.ts';
-import type { SystemUseOf } from '../advice/system-use.ts';
-import type { NodeThreat } from '../advice/threat.ts';
+
+import type { SystemUseOf } from '../advice/causes/system-use.ts';
+import type { NodeThreat } from '../advice/threats/threat.ts';
+import { amountText } from '../advice/words/signal-wording.ts';
 import { conditionOf } from '../kubelet/conditions.ts';
 import { SIGNALS, type StarvedResource } from '../kubelet/threshold.ts';
 import { rowOf, type SignalRow } from '../ranking/signal-row.ts';

@@ -1,8 +1,9 @@
 /** The verdict about one pod, from its threats and the kills of its workload. */
-import { judgePod } from '../advice/judge-pod.ts';
-import { findSystemUse } from '../advice/system-use.ts';
-import type { PodThreat } from '../advice/threat.ts';
-import { count } from '../advice/wording.ts';
+
+import { findSystemUse } from '../advice/causes/system-use.ts';
+import { judgePod } from '../advice/threats/judge-pod.ts';
+import type { PodThreat } from '../advice/threats/threat.ts';
+import { count } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { limitsSubject } from '../cluster/problem.ts';
 import { readableBytes } from '../foundation/byte-text.ts';

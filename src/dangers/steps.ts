@@ -1,11 +1,12 @@
 /** What to do about a danger: stop its cause, safest first. */
-import { type Action, ifValid, kubectl } from '../advice/commands.ts';
-import { openShell } from '../advice/disk-commands.ts';
-import { needsAction } from '../advice/need-for-action.ts';
+
+import { findSystemUse } from '../advice/causes/system-use.ts';
 import { safeActions, signalActions } from '../advice/planner/actions.ts';
 import { kubeletCheck } from '../advice/planner/disk-actions.ts';
 import { limitActions } from '../advice/planner/limit-actions.ts';
-import { findSystemUse } from '../advice/system-use.ts';
+import { type Action, ifValid, kubectl } from '../advice/remedies/commands.ts';
+import { openShell } from '../advice/remedies/disk-commands.ts';
+import { needsAction } from '../advice/threats/need-for-action.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';

@@ -1,5 +1,5 @@
 /** The subject, the time and the pods of a danger, in the words of every output. */
-import { count, enumerate } from '../advice/wording.ts';
+import { count, enumerate } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';

@@ -1,7 +1,7 @@
-import type { EndingAdvice } from '../advice/ending-advice.ts';
-import { type KillSizing, killFix } from '../advice/kill-fix.ts';
-import { howToTell, killSentence } from '../advice/kill-wording.ts';
-import { sentences } from '../advice/wording.ts';
+import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
+import { type KillSizing, killFix } from '../advice/remedies/kill-fix.ts';
+import { howToTell, killSentence } from '../advice/words/kill-wording.ts';
+import { sentences } from '../advice/words/wording.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
 import type { PodEnd } from './pod-end.ts';

@@ -1,6 +1,6 @@
 /** What used up the memory of a node, by the best evidence of that moment. */
-import { type explainNodeHour, notableBytes } from '../advice/node-memory.ts';
-import { nameOf } from '../advice/node-order.ts';
+import { type explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
+import { nameOf } from '../advice/nodes/node-order.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';

@@ -3,7 +3,7 @@ import { groupBy } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { EvictionInputs } from '../inputs/history/eviction-inputs.ts';
 import { createdLabel, type PeriodInputs, type PodTimes } from '../inputs/history/eviction-period.ts';
-import type { LabelKeys } from '../inputs/scope.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
 import { subtract } from '../kubelet/headroom.ts';
 import type { Sample, Series } from '../prometheus/client.ts';
 import type { Interval, Suspect } from './eviction-matching.ts';

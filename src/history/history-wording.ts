@@ -1,4 +1,4 @@
-import { count, periodText } from '../advice/wording.ts';
+import { count, periodText } from '../advice/words/wording.ts';
 import type { HistoryGap } from '../inputs/history/eviction-series.ts';
 import { isMemorySignal, isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 

@@ -1,10 +1,10 @@
 /** Reconstructs the memory that a node would have needed after an eviction, had it kept its pods. */
 
-import { nameOf } from '../advice/node-order.ts';
-import { type NodeTotals, sumUpNode } from '../advice/node-sums.ts';
+import { type NodeTotals, sumUpNode } from '../advice/causes/node-sums.ts';
+import { nameOf } from '../advice/nodes/node-order.ts';
 import type { Shortage } from '../advice/planner/trial.ts';
-import { hourMs } from '../inputs/hours.ts';
-import type { NodeHour } from '../inputs/node-hour.ts';
+import type { NodeHour } from '../inputs/history/node-hour.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
 import { leastFreed, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { timesUntil } from '../prometheus/range-until.ts';

@@ -1,5 +1,5 @@
-import { summaryOfPod } from '../advice/covering-request.ts';
-import type { KillSizing } from '../advice/kill-fix.ts';
+import { summaryOfPod } from '../advice/remedies/covering-request.ts';
+import type { KillSizing } from '../advice/remedies/kill-fix.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { PodEnd } from './pod-end.ts';

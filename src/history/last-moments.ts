@@ -1,7 +1,7 @@
 /** What the samples closest to an eviction and the kubelet's message show. A pod can fill its node between two scrapes. */
 
-import { notableBytes } from '../advice/node-memory.ts';
-import { nameOf } from '../advice/node-order.ts';
+import { notableBytes } from '../advice/causes/node-memory.ts';
+import { nameOf } from '../advice/nodes/node-order.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { ownerText } from '../cluster/workload.ts';
 import { readableBytes } from '../foundation/byte-text.ts';

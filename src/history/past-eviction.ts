@@ -1,11 +1,11 @@
-import { explainNodeHour, notableBytes } from '../advice/node-memory.ts';
-import { isRanked, nameOf, rankNodeAgain } from '../advice/node-order.ts';
-import { summarize } from '../advice/summary.ts';
-import { sentences } from '../advice/wording.ts';
+import { explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
+import { summarize } from '../advice/explain/summary.ts';
+import { isRanked, nameOf, rankNodeAgain } from '../advice/nodes/node-order.ts';
+import { sentences } from '../advice/words/wording.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { CloseSamples } from '../inputs/history/close-samples.ts';
-import type { NodeHour } from '../inputs/node-hour.ts';
+import type { NodeHour } from '../inputs/history/node-hour.ts';
 import type { PodInOrder } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import { type EvictionCause, findCause } from './eviction-cause.ts';

@@ -1,9 +1,7 @@
 /** What would have kept an evicted pod through its whole incident. */
 
-import { fits } from '../advice/counterfactuals.ts';
-import { coveringRequest, highestUsage, workloadOfPod } from '../advice/covering-request.ts';
-import { notableBytes } from '../advice/node-memory.ts';
-import { nameOf } from '../advice/node-order.ts';
+import { notableBytes } from '../advice/causes/node-memory.ts';
+import { nameOf } from '../advice/nodes/node-order.ts';
 import {
   evictedBy,
   insteadText,
@@ -13,8 +11,10 @@ import {
   type Trial,
   tryChanges,
 } from '../advice/planner/trial.ts';
-import { type Change, otherPriorities, proposeChanges } from '../advice/proposals.ts';
-import { requestText, sentences } from '../advice/wording.ts';
+import { fits } from '../advice/remedies/counterfactuals.ts';
+import { coveringRequest, highestUsage, workloadOfPod } from '../advice/remedies/covering-request.ts';
+import { type Change, otherPriorities, proposeChanges } from '../advice/remedies/proposals.ts';
+import { requestText, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { nearestThreshold, subtract } from '../kubelet/headroom.ts';

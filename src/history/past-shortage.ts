@@ -1,11 +1,11 @@
 /** Explains a past eviction for disk space, inodes or process IDs by the data of its own signal. */
 
-import { nameOf } from '../advice/node-order.ts';
-import { mountText } from '../advice/signal-sentences.ts';
-import { amountText, unitOf } from '../advice/signal-wording.ts';
-import { requestText, sentences } from '../advice/wording.ts';
+import { nameOf } from '../advice/nodes/node-order.ts';
+import { mountText } from '../advice/nodes/signal-sentences.ts';
+import { amountText, unitOf } from '../advice/words/signal-wording.ts';
+import { requestText, sentences } from '../advice/words/wording.ts';
 import { mountOf } from '../cluster/disk-and-pids.ts';
-import { availableField } from '../inputs/disk-inputs.ts';
+import { availableField } from '../inputs/catalogue/disk-inputs.ts';
 import { isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../kubelet/threshold.ts';
 import type { Series } from '../prometheus/client.ts';

@@ -1,7 +1,7 @@
 /** What the ledger drops, so that its memory is bounded. */
 import { workloadText } from '../cluster/workload.ts';
-import { hourAt, hourMs } from '../inputs/hours.ts';
-import { mayNameReturn } from '../inputs/lifetimes.ts';
+import { hourAt, hourMs } from '../inputs/queries/hours.ts';
+import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';
 import {

@@ -1,6 +1,6 @@
 /** Which hours of the ledger have data, and which differ from the store. */
 import type { HourlyTotal, TotalName } from '../inputs/history/hour-totals.ts';
-import type { HourRange } from '../inputs/hours.ts';
+import type { HourRange } from '../inputs/queries/hours.ts';
 import type { Ledger } from './ledger.ts';
 
 export function hoursIn({ first, last }: HourRange): number[] {

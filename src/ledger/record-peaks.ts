@@ -3,10 +3,10 @@
 import { clusterOf, podKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { type HourlySeries, hourAt, hourMs } from '../inputs/hours.ts';
-import type { ColumnName } from '../inputs/ledger-columns.ts';
-import type { Slice } from '../inputs/ledger-inputs.ts';
-import type { LabelKeys } from '../inputs/scope.ts';
+import type { ColumnName } from '../inputs/ledger/ledger-columns.ts';
+import type { Slice } from '../inputs/ledger/ledger-inputs.ts';
+import { type HourlySeries, hourAt, hourMs } from '../inputs/queries/hours.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { raise } from './hour-rows.ts';
 import {

@@ -7,11 +7,11 @@ import { workloadText } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
-import type { HourlySeries, HourRange } from '../inputs/hours.ts';
-import { type OwnedKind, ownedLabels, type SpecPart } from '../inputs/ledger-inputs.ts';
-import { mayNameReturn } from '../inputs/lifetimes.ts';
-import { addedLabels } from '../inputs/role-inputs.ts';
-import type { LabelKeys } from '../inputs/scope.ts';
+import { type OwnedKind, ownedLabels, type SpecPart } from '../inputs/ledger/ledger-inputs.ts';
+import type { HourlySeries, HourRange } from '../inputs/queries/hours.ts';
+import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
+import { addedLabels } from '../inputs/workloads/role-inputs.ts';
 import type { Sample } from '../prometheus/client.ts';
 import {
   type Ledger,

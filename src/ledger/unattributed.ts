@@ -4,7 +4,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
-import type { HourRange } from '../inputs/hours.ts';
+import type { HourRange } from '../inputs/queries/hours.ts';
 import { highest, listHours } from './hour-rows.ts';
 import type { Ledger, Template } from './ledger.ts';
 import { ownerOfTemplate } from './workloads.ts';

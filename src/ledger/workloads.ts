@@ -3,7 +3,7 @@ import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { rolesOfSiblings } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
-import type { HourRange } from '../inputs/hours.ts';
+import type { HourRange } from '../inputs/queries/hours.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';
 import { keyOfPod } from './pod-peaks.ts';

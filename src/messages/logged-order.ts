@@ -7,8 +7,8 @@ import {
   isRanked,
   nameOf,
   rankNodeAgain,
-} from '../advice/node-order.ts';
-import { count, enumerate, ordinal, sentences } from '../advice/wording.ts';
+} from '../advice/nodes/node-order.ts';
+import { count, enumerate, ordinal, sentences } from '../advice/words/wording.ts';
 import type { EvictionCandidate } from '../kubelet/rank.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 

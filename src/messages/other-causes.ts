@@ -1,6 +1,6 @@
 /** Recognizes what is often mistaken for an eviction by the kubelet. */
 // cspell:ignore klog nodeutilization Descheduled
-import type { EndingAdvice } from '../advice/ending-advice.ts';
+import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
 import { comparableSizes } from './amounts.ts';
 import { squeezedPattern } from './plain-text.ts';
 

@@ -1,6 +1,6 @@
 /** What new pods do to the memory of a node. */
 
-import { simulateEvictions } from '../advice/simulate.ts';
+import { simulateEvictions } from '../advice/simulation/simulate.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { add } from '../kubelet/headroom.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';

@@ -1,6 +1,6 @@
 /** Chooses nodes for pods with the scheduler's filters. */
 
-import { canSimulate } from '../advice/simulate.ts';
+import { canSimulate } from '../advice/simulation/simulate.ts';
 import { comparePods, type Pod } from '../cluster/pod.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';

@@ -1,6 +1,6 @@
 /** How ResourceQuotas count pods (pkg/quota/v1/evaluator/core/pods.go). */
 
-import { enumerate } from '../advice/wording.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { formatQuantity, parseQuantity, type Quantity } from '../foundation/quantity.ts';
 import { hasPodLevelResources, listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';

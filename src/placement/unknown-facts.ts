@@ -1,6 +1,6 @@
 /** Names what a placement could not consider. */
 
-import { enumerate, sentences } from '../advice/wording.ts';
+import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { selectsNodes } from './node-filters.ts';

@@ -1,6 +1,6 @@
 /** The few findings to act on first. */
 
-import { count, sentences } from '../advice/wording.ts';
+import { count, sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';

@@ -1,6 +1,6 @@
 /** The first screen of a report and its closing notes. Both include the workloads that `--top` hides. */
 
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { compareText } from '../foundation/text.ts';
 import { gapCaveat } from '../history/history-wording.ts';
 import { mostSpareNodes } from '../placement/node-loss.ts';

@@ -2,12 +2,12 @@
 
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
-import { count } from '../advice/wording.ts';
+import { count } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { printableLine } from '../foundation/text.ts';
 import { formatMoment } from '../foundation/time.ts';
-import { hourMs } from '../inputs/hours.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
 import type { Finding } from '../review/findings.ts';
 import type { NodeReview, WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';

@@ -1,6 +1,6 @@
 import { lossText } from '../advice/planner/short-node.ts';
 import { insteadText, podNames } from '../advice/planner/trial.ts';
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';

@@ -1,5 +1,5 @@
 /** The plan in a report: its headline, and the workloads that need more than a patch. */
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { entryOf } from '../review/plan.ts';

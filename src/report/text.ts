@@ -1,6 +1,6 @@
 /** The words and columns that all formats of the review share. */
 
-import { sentences } from '../advice/wording.ts';
+import { sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';

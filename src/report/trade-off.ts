@@ -1,7 +1,7 @@
 /** What the patches of a team do in a shortage, next to what `protect` says about the same pods. */
 import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
 import { type Protection, planInSteps } from '../advice/planner/protection.ts';
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';

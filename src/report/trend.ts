@@ -1,5 +1,5 @@
 /** What changed since an earlier review. */
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { clusterNames } from '../cluster/names.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';

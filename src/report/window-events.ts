@@ -1,5 +1,5 @@
 /** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';

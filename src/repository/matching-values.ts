@@ -2,7 +2,7 @@
  * Finds a request in the values of a release or custom resource that can't be rendered, because its chart or operator is not
  * available. Only the amount and the keys above it can identify the value.
  */
-import { enumerate } from '../advice/wording.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import {
   belongsToAnother,

@@ -1,5 +1,5 @@
 /** Which workloads a report shows, and in which order. */
-import { sentences } from '../advice/wording.ts';
+import { sentences } from '../advice/words/wording.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../cluster/workload-name.ts';

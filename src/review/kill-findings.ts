@@ -1,5 +1,5 @@
 /** What a review says about OOM kills. */
-import { enumerate } from '../advice/wording.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { causeByProof, type KillProof, killProof } from '../kubelet/kill-cause.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';

@@ -2,7 +2,7 @@
 
 import { shortageOf, takeMemory } from '../advice/planner/short-node.ts';
 import { evictedBy, type Trial, tryChanges } from '../advice/planner/trial.ts';
-import { canSimulate } from '../advice/simulate.ts';
+import { canSimulate } from '../advice/simulation/simulate.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';

@@ -1,5 +1,5 @@
 /** The part of the plan that is about the chosen workloads, as patches and lists of what is left out. */
-import { enumerate } from '../advice/wording.ts';
+import { enumerate } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';

@@ -1,5 +1,5 @@
 /** What the plan says about a change, next to its status. Each note starts in lowercase and has no period. */
-import { sentences } from '../advice/wording.ts';
+import { sentences } from '../advice/words/wording.ts';
 import type { AmountSetter } from '../cluster/amount-setters.ts';
 import { hasRole, isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';

@@ -1,5 +1,5 @@
 /** The totals of the plan, and their words. The page computes them too, for the rows that it shows. */
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { type PlanEntry, type PlanStatus, planStatusIds } from '../sizing/plan-entry.ts';
 

@@ -1,6 +1,6 @@
 /** The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it. */
 
-import { count, enumerate } from '../advice/wording.ts';
+import { count, enumerate } from '../advice/words/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { fitsNodes } from '../sizing/gate.ts';

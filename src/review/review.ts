@@ -1,5 +1,5 @@
-import { excessiveSystemUse } from '../advice/system-use.ts';
-import { sentences } from '../advice/wording.ts';
+import { excessiveSystemUse } from '../advice/causes/system-use.ts';
+import { sentences } from '../advice/words/wording.ts';
 import { providerLookup } from '../cluster/amount-setters.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';

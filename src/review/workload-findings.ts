@@ -1,4 +1,4 @@
-import { count } from '../advice/wording.ts';
+import { count } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';

@@ -1,13 +1,14 @@
 /** The one query of each refresh that shows whether a pod may have been evicted. */
-import { askSamples, type Backend } from '../inputs/ask-in-parts.ts';
+
 import {
   counterMetric,
   counterQuery,
   endedByKubelet,
   reasonMetric,
 } from '../inputs/history/eviction-series.ts';
-import { labelNames, series } from '../inputs/scope.ts';
-import { ofPod } from '../inputs/source.ts';
+import { askSamples, type Backend } from '../inputs/queries/ask-in-parts.ts';
+import { labelNames, series } from '../inputs/queries/scope.ts';
+import { ofPod } from '../inputs/queries/source.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { maxBy } from '../prometheus/promql.ts';
 

@@ -5,7 +5,7 @@ import { hasSignal } from '../history/evictions.ts';
 import { rankWithout } from '../history/past-eviction.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { mayBeSamePod } from '../history/pod-end.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import { evictedReason } from '../kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { RecentEnds } from '../dangers/alert-state.ts';
 import { recentMs } from '../dangers/danger.ts';
-import type { RecentEnds } from '../dangers/news.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { createTimer, runTimed } from '../inputs/schedule.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
+import { createTimer, runTimed } from '../inputs/refresh/schedule.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { LedgerReader } from '../sources/ledger/reader.ts';
-import type { ShortageReader } from '../sources/shortages.ts';
+import type { ShortageReader } from '../sources/outlook/shortages.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 
 /**

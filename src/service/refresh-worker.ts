@@ -4,24 +4,29 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
-import { type AlertState, afterFailure, type ServedSnapshot, withAlertState } from '../dangers/news.ts';
+import {
+  type AlertState,
+  afterFailure,
+  type ServedSnapshot,
+  withAlertState,
+} from '../dangers/alert-state.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
 import type { SearchRange } from '../inputs/history/last-samples.ts';
-import { queryScope } from '../inputs/scope.ts';
+import { queryScope } from '../inputs/queries/scope.ts';
 import type { PrometheusClient, QueryObserver } from '../prometheus/client.ts';
 import { createPrometheusClient } from '../prometheus/http-client.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { knownKillsOf } from '../sources/history/known-kills.ts';
+import { createShortageReader } from '../sources/outlook/shortages.ts';
 import { createPastReader } from '../sources/past.ts';
-import { createPodDetailReader } from '../sources/pod-detail.ts';
+import { createPodDetailReader } from '../sources/pods/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
-import { createRefresher } from '../sources/refresher.ts';
-import { createShortageReader } from '../sources/shortages.ts';
+import { createRefresher } from '../sources/refresher/refresher.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
-import { createEarlierNewsReader } from './earlier-news.ts';
+import { createEarlierNewsReader } from './earlier-alert-state.ts';
 import { createEvictionSigns } from './eviction-signs.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
 import { limitGrowthOfLargeHeap } from './heap-growth.ts';

@@ -2,7 +2,7 @@
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
-import { type HourRange, hourMs } from '../inputs/hours.ts';
+import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { killKey, killsByTemplate } from '../ledger/kills.ts';
 import { firstHourOf, type Ledger, type Template, type TemplateContainer } from '../ledger/ledger.ts';

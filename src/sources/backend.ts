@@ -1,6 +1,6 @@
 import type { Config } from '../config/options.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { narrow, queryScope } from '../inputs/scope.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
+import { narrow, queryScope } from '../inputs/queries/scope.ts';
 import { createCurrentThresholds } from '../kubernetes/current-thresholds.ts';
 import { withKubectl } from '../kubernetes/kubectl.ts';
 import { type ClassValues, readClassesOfPods } from '../kubernetes/priority-classes.ts';

@@ -1,4 +1,4 @@
-import { count, enumerate, sentences } from '../advice/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { workloadLabelsOf } from '../config/workload-labels.ts';

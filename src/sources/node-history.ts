@@ -1,6 +1,6 @@
-import { explainNodeHour } from '../advice/node-memory.ts';
-import { collectNodeHour } from '../inputs/node-hour.ts';
-import { inCluster } from '../inputs/scope.ts';
+import { explainNodeHour } from '../advice/causes/node-memory.ts';
+import { collectNodeHour } from '../inputs/history/node-hour.ts';
+import { inCluster } from '../inputs/queries/scope.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
 import { readPodSpecs } from './pod-specs.ts';

@@ -1,5 +1,5 @@
 import type { Config } from '../config/options.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
 import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
 import {

@@ -6,7 +6,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { type History, noHistory } from '../sizing/history.ts';
 import type { SourceBackend } from './backend.ts';
 import { createLedgerReader } from './ledger/reader.ts';
-import { createNodeDaysCache } from './node-days-cache.ts';
+import { createNodeDaysCache } from './outlook/node-days-cache.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce } from './refresh.ts';

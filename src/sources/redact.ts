@@ -1,7 +1,7 @@
 import type { WorkloadRef } from '../cluster/pod.ts';
 import type { KeptAmounts, KeptScheduling } from '../cluster/scheduling.ts';
 import { valueAt } from '../foundation/maps.ts';
-import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
+import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
 import { minorVersion } from '../kubelet/kubelet-version.ts';
 import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';
 import { countPods } from '../ranking/rank-node.ts';

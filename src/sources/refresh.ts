@@ -17,21 +17,21 @@ import {
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
-import type { Backend } from '../inputs/ask-in-parts.ts';
-import { inputCatalogue, inputIds } from '../inputs/catalogue.ts';
-import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/collect.ts';
-import { type AuditedCollector, withEvidence } from '../inputs/evidence.ts';
-import { withOwnUsage } from '../inputs/own-usage.ts';
-import { renamedLabels } from '../inputs/renamed-labels.ts';
-import { askOperatorContainers } from '../inputs/role-inputs.ts';
-import type { QueryScope } from '../inputs/scope.ts';
+import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
+import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
 import {
   askNewestState,
   askNewestUsage,
   type LagQuestion,
   type NewestSamples,
-} from '../inputs/store-time.ts';
-import { podUsageSources } from '../inputs/usage-sources.ts';
+} from '../inputs/ledger/store-time.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
+import { renamedLabels } from '../inputs/queries/renamed-labels.ts';
+import type { QueryScope } from '../inputs/queries/scope.ts';
+import { podUsageSources } from '../inputs/queries/usage-sources.ts';
+import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/refresh/collect.ts';
+import { withOwnUsage } from '../inputs/refresh/own-usage.ts';
+import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
@@ -39,8 +39,8 @@ import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/buil
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
 import { type History, noHistory } from '../sizing/history.ts';
 import type { LedgerReader } from './ledger/reader.ts';
-import type { NodeDaysCache } from './node-days-cache.ts';
-import { type OutlookMemory, withOutlook } from './node-outlook.ts';
+import type { NodeDaysCache } from './outlook/node-days-cache.ts';
+import { type OutlookMemory, withOutlook } from './outlook/node-outlook.ts';
 
 /** Stages of a refresh, in order. */
 export const refreshStages = ['collect', 'join', 'window', 'rank', 'render'] as const;

@@ -1,5 +1,5 @@
 import { type ComponentType, render } from 'preact';
-import { count, windowName } from '../advice/wording.ts';
+import { count, windowName } from '../advice/words/wording.ts';
 import type { Status } from '../answers/status.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';

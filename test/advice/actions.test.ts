@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { describeNode } from '../../src/advice/node-state.ts';
+import { describeSystemUse, findSystemUse } from '../../src/advice/causes/system-use.ts';
+import { describeNode } from '../../src/advice/nodes/node-state.ts';
 import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
-import { describeSystemUse, findSystemUse } from '../../src/advice/system-use.ts';
 import { nodeFacts } from '../../src/answers/memory-order.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { findCounterfactuals } from '../../src/advice/counterfactuals.ts';
-import { requestText } from '../../src/advice/wording.ts';
+import { findCounterfactuals } from '../../src/advice/remedies/counterfactuals.ts';
+import { requestText } from '../../src/advice/words/wording.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { problem } from '../../src/cluster/problem.ts';
 import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { coveringRequest } from '../../src/advice/covering-request.ts';
+import { coveringRequest } from '../../src/advice/remedies/covering-request.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { seedFiles } from '../cli/kubectl-output.ts';
 import { answerRecorded, startRecordedApi } from '../cli/recorded-api.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { describeWorstSignal } from '../../src/advice/nodes/signal-sentences.ts';
 import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
-import { podWarnings } from '../../src/advice/pod-warnings.ts';
-import { describeWorstSignal } from '../../src/advice/signal-sentences.ts';
+import { podWarnings } from '../../src/advice/threats/pod-warnings.ts';
 import { nodeDetailOf } from '../../src/answers/nodes.ts';
 import type { NodeDiskAndPids, Store } from '../../src/cluster/disk-and-pids.ts';
 import type { Pod } from '../../src/cluster/pod.ts';

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
-import { findCounterfactuals } from '../../src/advice/counterfactuals.ts';
 import { planRequest } from '../../src/advice/planner/pod-request.ts';
 import { planInSteps } from '../../src/advice/planner/protection.ts';
+import { findCounterfactuals } from '../../src/advice/remedies/counterfactuals.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { startSession } from '../cli/session.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { closestPodOf } from '../../src/advice/named-workload.ts';
-import { nearestLimitDanger } from '../../src/advice/near-limit.ts';
+import { closestPodOf } from '../../src/advice/names/named-workload.ts';
 import { limitActions } from '../../src/advice/planner/limit-actions.ts';
+import { nearestLimitDanger } from '../../src/advice/threats/near-limit.ts';
 import { podListOf, podListParameters } from '../../src/answers/pods.ts';
 import type { NearMemoryLimit } from '../../src/cluster/memory-limits.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { peakName } from '../../src/advice/peak-name.ts';
+import { peakName } from '../../src/advice/words/peak-name.ts';
 import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 
 test.each([

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { findCounterfactuals } from '../../src/advice/counterfactuals.ts';
 import { nodeActions, podActions, whyNoRequest } from '../../src/advice/planner/actions.ts';
 import { planProtection } from '../../src/advice/planner/protection.ts';
-import { simulateScenario } from '../../src/advice/simulate.ts';
+import { findCounterfactuals } from '../../src/advice/remedies/counterfactuals.ts';
+import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { readableBytes } from '../../src/foundation/byte-text.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';

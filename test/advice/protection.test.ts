@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Protection, planProtection } from '../../src/advice/planner/protection.ts';
-import { simulateScenario } from '../../src/advice/simulate.ts';
+import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { nearestThreshold } from '../../src/kubelet/headroom.ts';

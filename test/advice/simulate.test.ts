@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../../src/advice/scenario.ts';
-import { simulateScenario } from '../../src/advice/simulate.ts';
+import { ScenarioError } from '../../src/advice/simulation/scenario.ts';
+import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
 import { UsageError } from '../../src/foundation/errors.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import type { RankedNode } from '../../src/ranking/snapshot.ts';

@@ -1,20 +1,20 @@
 /** Runs the steps of the service at chosen times, on a real Prometheus. */
 import { remoteWrite } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { recentMs } from '../../src/dangers/danger.ts';
 import {
   evictionsSince,
   reportedMinutes,
   type ServedSnapshot,
   withAlertState,
-} from '../../src/dangers/news.ts';
+} from '../../src/dangers/alert-state.ts';
+import { recentMs } from '../../src/dangers/danger.ts';
 import { createLogger } from '../../src/foundation/logger.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createEvictionSearch } from '../../src/service/recent-ends.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
-import { createRefresher } from '../../src/sources/refresher.ts';
+import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { ServedSnapshot } from '../../src/dangers/news.ts';
+import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 

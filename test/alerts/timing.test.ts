@@ -8,7 +8,7 @@ import {
   type RecentEnds,
   type ServedSnapshot,
   withAlertState,
-} from '../../src/dangers/news.ts';
+} from '../../src/dangers/alert-state.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
 import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import type { PlanEntry } from '../../src/sizing/plan-entry.ts';

@@ -152,7 +152,7 @@ describe('the structure', () => {
   it('detects each kind of violation', () => {
     expect(brokenImports([{ file: 'src/kubelet/rank.ts', target: '../ranking/build.ts' }])).toHaveLength(1);
     expect(brokenImports([{ file: 'src/cluster/pod.ts', target: '../app.ts' }])).toHaveLength(1);
-    expect(strayUsers([{ file: 'src/inputs/collect.ts', target: 'axios' }])).toHaveLength(1);
+    expect(strayUsers([{ file: 'src/inputs/refresh/collect.ts', target: 'axios' }])).toHaveLength(1);
   });
 });
 

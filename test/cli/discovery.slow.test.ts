@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findTool } from '../../demo/tools.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { type NamedService, parseServiceChoice } from '../../src/config/service-choice.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { addressText, proxyPath } from '../../src/kubernetes/services.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { findCandidates, namedCandidate } from '../../src/sources/discovery/candidates.ts';

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { findTool } from '../../demo/tools.ts';
-import { cordon, shellWord } from '../../src/advice/commands.ts';
+import { cordon, shellWord } from '../../src/advice/remedies/commands.ts';
 import { printedFlags, sourceFlagsOf } from '../../src/cli/command-target.ts';
 import { patchFile } from '../../src/report/patch-file.ts';
 import { workloadPatch } from '../../src/sizing/workload-patch.ts';

@@ -2,7 +2,7 @@ import { parser } from '@prometheus-io/lezer-promql';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { checkInputs } from '../../src/check/report.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { Answer, InstantQuery, Sample } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -1,8 +1,8 @@
 import { buildCluster } from '../../src/cluster/build.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
-import { type InputId, inputCatalogue, inputIds } from '../../src/inputs/catalogue.ts';
-import type { CollectedInput, CollectedInputs } from '../../src/inputs/collect.ts';
+import { type InputId, inputCatalogue, inputIds } from '../../src/inputs/catalogue/catalogue.ts';
+import type { CollectedInput, CollectedInputs } from '../../src/inputs/refresh/collect.ts';
 import type { Labels } from '../../src/prometheus/client.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

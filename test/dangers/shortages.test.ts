@@ -6,7 +6,7 @@ import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { findDangers, unknownNodes } from '../../src/dangers/list.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createShortageReader } from '../../src/sources/shortages.ts';
+import { createShortageReader } from '../../src/sources/outlook/shortages.ts';
 import { deployed, nowMs, service } from '../ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { judgePod, urgencyLookup } from '../../src/advice/judge-pod.ts';
-import { closestPodOf } from '../../src/advice/named-workload.ts';
+import { closestPodOf } from '../../src/advice/names/named-workload.ts';
+import { judgePod, urgencyLookup } from '../../src/advice/threats/judge-pod.ts';
+import { withAlertState } from '../../src/dangers/alert-state.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
-import { withAlertState } from '../../src/dangers/news.ts';
 import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { sortBy } from '../../src/foundation/sort.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';

@@ -2,10 +2,10 @@ import type { DemoCluster } from '../../demo/cluster/description.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { loadConfig } from '../../src/config/options.ts';
+import { type ServedSnapshot, withAlertState } from '../../src/dangers/alert-state.ts';
 import { recentMs } from '../../src/dangers/danger.ts';
-import { type ServedSnapshot, withAlertState } from '../../src/dangers/news.ts';
 import { isEviction } from '../../src/history/pod-end.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
@@ -14,10 +14,10 @@ import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
-import { createNodeDaysCache } from '../../src/sources/node-days-cache.ts';
-import { createPlanCache } from '../../src/sources/plan-cache.ts';
+import { createNodeDaysCache } from '../../src/sources/outlook/node-days-cache.ts';
 import { type RefreshParts, refreshOnce } from '../../src/sources/refresh.ts';
-import { copyHistory, type SnapshotHistory } from '../../src/sources/review.ts';
+import { createPlanCache } from '../../src/sources/refresher/plan-cache.ts';
+import { copyHistory, type SnapshotHistory } from '../../src/sources/review/review.ts';
 
 interface ExportedHistory {
   readonly series: readonly WrittenSeries[];

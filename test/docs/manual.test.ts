@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { allInputs } from '../../src/inputs/catalogue.ts';
+import { allInputs } from '../../src/inputs/catalogue/catalogue.ts';
 import { startSession } from '../cli/session.ts';
 
 const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n');

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareText } from '../../src/foundation/text.ts';
-import { askByName, askInParts } from '../../src/inputs/ask-in-parts.ts';
+import { askByName, askInParts } from '../../src/inputs/queries/ask-in-parts.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 
 const failure = (kind: 'too_large' | 'timeout'): PrometheusError =>

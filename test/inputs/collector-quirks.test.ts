@@ -4,7 +4,7 @@ import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { limitNote } from '../../src/answers/limit-range.ts';
 import type { EvictionList } from '../../src/answers/past.ts';
-import { leastHeldQuery } from '../../src/inputs/memory-kinds.ts';
+import { leastHeldQuery } from '../../src/inputs/queries/memory-kinds.ts';
 import { startSession } from '../cli/session.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { collectInputs } from '../../src/inputs/collect.ts';
-import { narrow } from '../../src/inputs/scope.ts';
+import { narrow } from '../../src/inputs/queries/scope.ts';
+import { collectInputs } from '../../src/inputs/refresh/collect.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collectLabeledPods } from '../../src/inputs/pod-labels.ts';
+import { collectLabeledPods } from '../../src/inputs/workloads/pod-labels.ts';
 import { readSelector } from '../../src/kubernetes/label-selector.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { buildCluster } from '../../src/cluster/build.ts';
 import { createKnownPods } from '../../src/cluster/pod-series.ts';
-import type { Question } from '../../src/inputs/ask-in-parts.ts';
-import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import type { Question } from '../../src/inputs/queries/ask-in-parts.ts';
+import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
 import type { PrometheusClient, Sample } from '../../src/prometheus/client.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

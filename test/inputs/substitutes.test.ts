@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckReport } from '../../src/check/report.ts';
-import { collectInputs } from '../../src/inputs/collect.ts';
 import { findKills } from '../../src/inputs/history/kill-series.ts';
-import { createInputCollector } from '../../src/inputs/refresh-inputs.ts';
+import { collectInputs } from '../../src/inputs/refresh/collect.ts';
+import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
 import { killsIn } from '../../src/ledger/kills.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';

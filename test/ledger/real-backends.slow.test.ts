@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Pod } from '../../src/cluster/pod.ts';
-import { podUsageSources } from '../../src/inputs/usage-sources.ts';
+import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
 import type { History } from '../../src/sizing/history.ts';
 import type { ReaderSettings } from '../../src/sources/ledger/reader.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { withAlertState } from '../../src/dangers/news.ts';
+import { withAlertState } from '../../src/dangers/alert-state.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';

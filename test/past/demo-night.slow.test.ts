@@ -7,7 +7,7 @@ import type { EvictionRow, PastEviction } from '../../src/answers/past.ts';
 import { type Config, loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { answerApi } from '../../src/service/api.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';

@@ -4,7 +4,7 @@ import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { dayMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { EvictionRow, PastEviction } from '../../src/answers/past.ts';
-import { collectDiskHour } from '../../src/inputs/node-hour.ts';
+import { collectDiskHour } from '../../src/inputs/history/node-hour.ts';
 import { rangeUntil, timesUntil } from '../../src/prometheus/range-until.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';

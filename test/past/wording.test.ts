@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { periodText } from '../../src/advice/wording.ts';
+import { periodText } from '../../src/advice/words/wording.ts';
 import { type EvictionList, evictionList, evictionListOf } from '../../src/answers/past.ts';
 import { written } from '../../src/answers/schema.ts';
 import { evictionListFormats } from '../../src/cli/views/eviction-list.ts';

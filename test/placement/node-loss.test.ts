@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { simulateScenario } from '../../src/advice/simulate.ts';
+import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { nearestThreshold } from '../../src/kubelet/headroom.ts';
 import { countSpareNodes, loseNodes } from '../../src/placement/node-loss.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeWorstSignal } from '../../src/advice/signal-sentences.ts';
+import { describeWorstSignal } from '../../src/advice/nodes/signal-sentences.ts';
 import { createKubeletThresholdReader } from '../../src/kubernetes/kubelet-thresholds.ts';
 import { rankNode } from '../../src/ranking/rank-node.ts';
 import { nodeOf } from './sample-snapshot.ts';

@@ -1,7 +1,7 @@
 /** One situation, once as memory and once as disk space. */
 import { describe, expect, it } from 'vitest';
 import { signalActions } from '../../src/advice/planner/actions.ts';
-import { simulateEvictions } from '../../src/advice/simulate.ts';
+import { simulateEvictions } from '../../src/advice/simulation/simulate.ts';
 import { simulateSignal } from '../../src/answers/signal-simulation.ts';
 import { parseQuantity } from '../../src/foundation/quantity.ts';
 import { projectGrowth } from '../../src/ranking/near-eviction.ts';

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest';
 import { type Config, loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { listen } from '../../src/service/listen.ts';
 import { packSnapshot } from '../../src/service/metrics/render.ts';
@@ -9,7 +9,7 @@ import { createServiceMetrics } from '../../src/service/metrics/service-metrics.
 import type { startRefreshThread as StartRefreshThread } from '../../src/service/refresh-thread.ts';
 import { createWebApp } from '../../src/service/server.ts';
 import { createStageTimes } from '../../src/sources/refresh.ts';
-import { createRefresher } from '../../src/sources/refresher.ts';
+import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { type ServiceClient, serviceClient } from '../support/service.ts';
 import { startApi } from './api/api-server.ts';
 

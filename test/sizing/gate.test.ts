@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { proposeChanges } from '../../src/advice/proposals.ts';
+import { proposeChanges } from '../../src/advice/remedies/proposals.ts';
 import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { reviewPatches } from '../../src/report/patch.ts';

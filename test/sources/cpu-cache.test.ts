@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { countSpareNodes } from '../../src/placement/node-loss.ts';
-import { createCpuCache } from '../../src/sources/cpu-cache.ts';
+import { createCpuCache } from '../../src/sources/refresher/cpu-cache.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';

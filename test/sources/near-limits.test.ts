@@ -3,7 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { replayLimitAlert } from '../../src/alerts/replay-limits.ts';
-import { askCandidates, askSuspectsSince } from '../../src/sources/limit-candidates.ts';
+import { askCandidates, askSuspectsSince } from '../../src/sources/outlook/limit-candidates.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';

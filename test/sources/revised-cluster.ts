@@ -2,7 +2,7 @@
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { queryScope } from '../../src/inputs/scope.ts';
+import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';

@@ -13,9 +13,6 @@ import {
 } from '../../ranking/snapshot.ts';
 import { exceptionText } from '../../sizing/exceptions.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
-import { findCounterfactuals } from '../counterfactuals.ts';
-import { summaryOfPod } from '../covering-request.ts';
-import { explainDistance, pageCacheNote } from '../distance.ts';
 import {
   comparedValues,
   evictableOf,
@@ -25,11 +22,14 @@ import {
   type NodeOrder,
   nameOf,
   rankNodeAgain,
-} from '../node-order.ts';
+} from '../nodes/node-order.ts';
 import { podActions, whyNoRequest } from '../planner/actions.ts';
-import { summarize } from '../summary.ts';
-import { requestText, sentences } from '../wording.ts';
+import { findCounterfactuals } from '../remedies/counterfactuals.ts';
+import { summaryOfPod } from '../remedies/covering-request.ts';
+import { requestText, sentences } from '../words/wording.ts';
+import { explainDistance, pageCacheNote } from './distance.ts';
 import { explainResources, type MemoryQosChoice } from './resources.ts';
+import { summarize } from './summary.ts';
 
 export interface ExplanationExtras {
   /** The containers of the pod, or why they are unknown. */

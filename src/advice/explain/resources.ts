@@ -13,8 +13,8 @@ import { listContainers, type PodSpec, type Resources } from '../../kubelet/pod-
 import { explainQosClass, explainReportedClass, type QosClass } from '../../kubelet/qos.ts';
 import { cgroupRequest, podRequest } from '../../kubelet/request.ts';
 import type { FoundPod, RankedPod } from '../../ranking/snapshot.ts';
-import { describeKernelPlace } from '../kernel-victim.ts';
-import { sentences, size } from '../wording.ts';
+import { describeKernelPlace } from '../nodes/kernel-victim.ts';
+import { sentences, size } from '../words/wording.ts';
 
 export type ResourceExplanation = ReturnType<typeof explainResources>;
 

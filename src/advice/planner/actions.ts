@@ -13,12 +13,12 @@ import {
   type MeasuredSpec,
   raiseRequestTo,
 } from '../../sizing/request-change.ts';
-import { type Action, cordon, listProcesses, requestActions, type Target } from '../commands.ts';
-import { fits, placeText } from '../counterfactuals.ts';
-import { workloadOfPod } from '../covering-request.ts';
-import { needsAction } from '../need-for-action.ts';
-import { findSystemUse, type SystemUseOf } from '../system-use.ts';
-import { ordinal } from '../wording.ts';
+import { findSystemUse, type SystemUseOf } from '../causes/system-use.ts';
+import { type Action, cordon, listProcesses, requestActions, type Target } from '../remedies/commands.ts';
+import { fits, placeText } from '../remedies/counterfactuals.ts';
+import { workloadOfPod } from '../remedies/covering-request.ts';
+import { needsAction } from '../threats/need-for-action.ts';
+import { ordinal } from '../words/wording.ts';
 import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
 import { obstacleTexts, planRequest } from './pod-request.ts';
 import { planRemoval } from './removal.ts';

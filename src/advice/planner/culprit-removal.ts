@@ -1,8 +1,8 @@
 /** Whether to delete the pod that fills a disk, however important it is. */
 import type { SignalRow } from '../../ranking/signal-row.ts';
 import { tightAmount } from '../../ranking/signal-state.ts';
-import type { DiskCulprit } from '../disk-culprit.ts';
-import { evictedAt } from '../simulate-signal.ts';
+import type { DiskCulprit } from '../causes/disk-culprit.ts';
+import { evictedAt } from '../threats/simulate-signal.ts';
 import { plannedGrowth, type Removal } from './removal.ts';
 
 /** Undefined unless that ends the pressure, and the pod keeps growing or evicting the pods before it is not enough. */

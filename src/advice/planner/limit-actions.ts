@@ -15,11 +15,18 @@ import { injectorOf } from '../../sizing/injected-containers.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { memoryOf } from '../../sizing/memory-amount.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
-import { type Action, ifValid, kubectl, raiseLimit, restartWorkload, rollingKinds } from '../commands.ts';
-import { summaryOfPod, workloadOfPod } from '../covering-request.ts';
-import { limitToSet } from '../kill-fix.ts';
-import { nearestLimitDanger } from '../near-limit.ts';
-import { requestText } from '../wording.ts';
+import {
+  type Action,
+  ifValid,
+  kubectl,
+  raiseLimit,
+  restartWorkload,
+  rollingKinds,
+} from '../remedies/commands.ts';
+import { summaryOfPod, workloadOfPod } from '../remedies/covering-request.ts';
+import { limitToSet } from '../remedies/kill-fix.ts';
+import { nearestLimitDanger } from '../threats/near-limit.ts';
+import { requestText } from '../words/wording.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */
 export interface KnownSpec {

@@ -1,9 +1,9 @@
 /** Whether a higher request helps one pod. */
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
-import { placesAfter } from '../counterfactuals.ts';
-import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../covering-request.ts';
-import type { RankOnNode } from '../node-order.ts';
-import { failedCheck, leaksWithoutLimit } from '../proposals.ts';
+import type { RankOnNode } from '../nodes/node-order.ts';
+import { placesAfter } from '../remedies/counterfactuals.ts';
+import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../remedies/covering-request.ts';
+import { failedCheck, leaksWithoutLimit } from '../remedies/proposals.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {

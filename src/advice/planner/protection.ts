@@ -15,12 +15,12 @@ import {
 } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
-import { fits } from '../counterfactuals.ts';
-import { coveringRequest, highestUsage } from '../covering-request.ts';
-import { peakName } from '../peak-name.ts';
-import { type FailedCheck, failedCheck } from '../proposals.ts';
-import { preemptionEffect } from '../side-effects.ts';
-import { count, enumerate, requestText, sentences } from '../wording.ts';
+import { fits } from '../remedies/counterfactuals.ts';
+import { coveringRequest, highestUsage } from '../remedies/covering-request.ts';
+import { type FailedCheck, failedCheck } from '../remedies/proposals.ts';
+import { preemptionEffect } from '../remedies/side-effects.ts';
+import { peakName } from '../words/peak-name.ts';
+import { count, enumerate, requestText, sentences } from '../words/wording.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
 import { insteadText, podNames, tryChanges } from './trial.ts';

@@ -1,11 +1,11 @@
 /** The command for a planned deletion, with what it achieves and costs. */
 import { conditionOf } from '../../kubelet/conditions.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
-import { type Action, deletePod, type Target } from '../commands.ts';
-import { openShell } from '../disk-commands.ts';
-import { nameOf } from '../node-order.ts';
-import { amountText } from '../signal-wording.ts';
-import { count, enumerate } from '../wording.ts';
+import { nameOf } from '../nodes/node-order.ts';
+import { type Action, deletePod, type Target } from '../remedies/commands.ts';
+import { openShell } from '../remedies/disk-commands.ts';
+import { amountText } from '../words/signal-wording.ts';
+import { count, enumerate } from '../words/wording.ts';
 import type { Removal } from './removal.ts';
 
 export function removalActions(removal: Removal, signal: RowSignal, target: Target): readonly Action[] {

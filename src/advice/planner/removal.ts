@@ -2,7 +2,7 @@
 import type { Pod } from '../../cluster/pod.ts';
 import type { PodInOrder, SignalRow } from '../../ranking/signal-row.ts';
 import { tightAmount } from '../../ranking/signal-state.ts';
-import { evictedAt } from '../simulate-signal.ts';
+import { evictedAt } from '../threats/simulate-signal.ts';
 
 export interface Removal {
   readonly place: PodInOrder;

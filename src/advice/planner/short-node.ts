@@ -3,8 +3,8 @@ import type { PodCandidate } from '../../cluster/memory-candidates.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { nearestThreshold } from '../../kubelet/headroom.ts';
 import type { Basis, RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import { rankNodeAgain } from '../node-order.ts';
-import { canSimulate } from '../simulate.ts';
+import { rankNodeAgain } from '../nodes/node-order.ts';
+import { canSimulate } from '../simulation/simulate.ts';
 import type { Shortage } from './trial.ts';
 
 /** By default, a node loses its headroom and this share of its allocatable memory. */

@@ -2,9 +2,9 @@
 
 import type { PodFigures } from '../../cluster/memory-candidates.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../ranking/snapshot.ts';
-import { nameOf } from '../node-order.ts';
-import { canSimulate, simulateEvictions } from '../simulate.ts';
-import { enumerate } from '../wording.ts';
+import { nameOf } from '../nodes/node-order.ts';
+import { canSimulate, simulateEvictions } from '../simulation/simulate.ts';
+import { enumerate } from '../words/wording.ts';
 
 /** A node with more memory in use. Amounts are relative to its snapshot. */
 export interface Shortage {

@@ -9,8 +9,8 @@ import { compareByPolicy, memoryPolicy } from '../../kubelet/rank.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import { roundUp } from '../../sizing/memory-amount.ts';
-import { coveringRequest } from '../covering-request.ts';
-import { type Change, proposeChanges } from '../proposals.ts';
+import { coveringRequest } from '../remedies/covering-request.ts';
+import { type Change, proposeChanges } from '../remedies/proposals.ts';
 import { type ShortNode, shortageOf } from './short-node.ts';
 import { evictedBy, type PodChanges } from './trial.ts';
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { enumerate, sentences } from '../../advice/wording.ts';
+import { enumerate, sentences } from '../../advice/words/wording.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
 import { manifestName } from '../../kubernetes/manifests.ts';
 import { admitWorkloads, isPartlyChecked } from '../../placement/admission.ts';
 import { wantedWorkloads } from '../../placement/wanted-workloads.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
-import { readNamespaceObjects } from '../../sources/namespace-objects.ts';
+import { readNamespaceObjects } from '../../sources/namespaces/namespace-objects.ts';
 import { readingText } from '../../sources/source.ts';
 import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';

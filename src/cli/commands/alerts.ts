@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { z } from 'zod';
-import { importantPriority } from '../../advice/node-state.ts';
-import { asUsage, priorityOf } from '../../advice/scenario.ts';
+import { importantPriority } from '../../advice/nodes/node-state.ts';
+import { asUsage, priorityOf } from '../../advice/simulation/scenario.ts';
 import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
 import { commonSettings } from '../../alerts/tuning.ts';
 import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';

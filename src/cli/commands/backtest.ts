@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { count, sentences } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/words/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
 import { replayLimitAlert } from '../../alerts/replay-limits.ts';
@@ -11,7 +11,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
 import { unattributedTitle } from '../../history/history-wording.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
-import { backtestSizing } from '../../sources/sizing-backtest.ts';
+import { backtestSizing } from '../../sources/review/sizing-backtest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { withBackend } from '../prometheus-source.ts';
 import { addPrometheusOptions, prometheusSource, type SettingOptions } from '../source-options.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { enumerate } from '../../advice/wording.ts';
+import { enumerate } from '../../advice/words/wording.ts';
 import { checkCluster } from '../../check/cluster.ts';
 import { isProblem } from '../../check/findings.ts';
 import { type CheckReport, checkInputs } from '../../check/report.ts';

@@ -3,7 +3,7 @@ import { clusterField } from '../../answers/schema.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { loseNodes } from '../../placement/node-loss.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
-import { withPastNodes } from '../../sources/scheduling.ts';
+import { withPastNodes } from '../../sources/review/scheduling.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';

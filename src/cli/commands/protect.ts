@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { requireWorkload } from '../../advice/named-workload.ts';
+import { requireWorkload } from '../../advice/names/named-workload.ts';
 import { planProtection } from '../../advice/planner/protection.ts';
-import { asUsage, bytesOf } from '../../advice/scenario.ts';
+import { asUsage, bytesOf } from '../../advice/simulation/scenario.ts';
 import { type BoundsLookup, noBounds } from '../../cluster/namespace-bounds.ts';
 import { podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
@@ -12,9 +12,9 @@ import {
   nodesNeeded,
   protectionPatches,
 } from '../../review/protection-rollout.ts';
-import { readObjectBounds } from '../../sources/namespace-bounds.ts';
-import { objectLabels } from '../../sources/object-labels.ts';
-import { factsFromObjects } from '../../sources/review.ts';
+import { readObjectBounds } from '../../sources/namespaces/namespace-bounds.ts';
+import { objectLabels } from '../../sources/pods/object-labels.ts';
+import { factsFromObjects } from '../../sources/review/review.ts';
 import { isOfNow, type Source } from '../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { kubectl } from '../../advice/commands.ts';
-import { requireWorkload } from '../../advice/named-workload.ts';
-import { sentences } from '../../advice/wording.ts';
+import { requireWorkload } from '../../advice/names/named-workload.ts';
+import { kubectl } from '../../advice/remedies/commands.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { clustersIn, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
@@ -11,8 +11,8 @@ import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../re
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
 import { unusedExceptionText } from '../../sizing/exceptions.ts';
+import { readTemplates } from '../../sources/review/workload-templates.ts';
 import { isOfNow } from '../../sources/source.ts';
-import { readTemplates } from '../../sources/workload-templates.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { ownTarget } from '../command-target.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';

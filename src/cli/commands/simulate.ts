@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander';
-import { scenarioOf } from '../../advice/scenario.ts';
-import { describeKill, simulateWithinLimits } from '../../advice/scenario-limits.ts';
-import { enumerate, sentences } from '../../advice/wording.ts';
+import { scenarioOf } from '../../advice/simulation/scenario.ts';
+import { describeKill, simulateWithinLimits } from '../../advice/simulation/scenario-limits.ts';
+import { enumerate, sentences } from '../../advice/words/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { signalChoice, signalGaps, signalNamed } from '../../answers/signal-choice.ts';
 import { extraUsageOf, simulateSignal } from '../../answers/signal-simulation.ts';
 import { fullName } from '../../cluster/names.ts';
-import { limitScenario } from '../../sources/limited-scenario.ts';
+import { limitScenario } from '../../sources/pods/limited-scenario.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
 import { detailOf } from '../explain-pod.ts';

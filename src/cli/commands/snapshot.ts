@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import { redactSnapshot } from '../../sources/redact.ts';
-import { readScheduling } from '../../sources/scheduling.ts';
+import { readScheduling } from '../../sources/review/scheduling.ts';
 import { serializeSnapshot, writeSnapshotFile } from '../../sources/snapshot-file/file.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { load, noteProblems, sourceContext } from '../load-source.ts';

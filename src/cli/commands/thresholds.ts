@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { asUsage, bytesOf } from '../../advice/scenario.ts';
-import { sentences } from '../../advice/wording.ts';
+import { asUsage, bytesOf } from '../../advice/simulation/scenario.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { FileError, fileTitle, inFile } from '../../foundation/file-limits.ts';

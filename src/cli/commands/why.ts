@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { findNamed } from '../../advice/named-subject.ts';
+import { findNamed } from '../../advice/names/named-subject.ts';
 import { readWorkloadName } from '../../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';

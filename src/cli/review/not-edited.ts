@@ -1,12 +1,12 @@
 /** What `review --write` tells the user about the workloads that are not in the pull request. */
-import { enumerate, sentences } from '../../advice/wording.ts';
+import { enumerate, sentences } from '../../advice/words/wording.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import type { Section } from '../../report/report.ts';
 import type { AmountChange } from '../../repository/workload.ts';
 import { nameOf } from '../../review/review.ts';
 import { memoryList } from '../../sizing/workload-patch.ts';
-import type { OtherResource } from '../../sources/other-resources.ts';
+import type { OtherResource } from '../../sources/pods/other-resources.ts';
 import type { Proposal } from './pull-request.ts';
 
 export interface Remainder {

@@ -1,6 +1,6 @@
 /** The text of the pull request that `review --write` prepares, in Markdown. It has only the workloads that are edited. */
 
-import { count, sentences, windowName } from '../../advice/wording.ts';
+import { count, sentences, windowName } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';

@@ -1,6 +1,6 @@
 /** The options of `review` that shape its report, and the data that they need. */
 import type { Command } from 'commander';
-import { enumerate } from '../../advice/wording.ts';
+import { enumerate } from '../../advice/words/wording.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
 import { compareText } from '../../foundation/text.ts';
@@ -10,8 +10,8 @@ import type { Report } from '../../report/report.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
 import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
-import { createCpuCache } from '../../sources/cpu-cache.ts';
 import { readReportFacts, readTeams } from '../../sources/history/report-facts.ts';
+import { createCpuCache } from '../../sources/refresher/cpu-cache.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
 import type { CommandContext } from '../command-context.ts';
 import { withBackend } from '../prometheus-source.ts';

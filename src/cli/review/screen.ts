@@ -1,6 +1,6 @@
 /** The review on one screen: the plan, by status. */
-import { findSystemUse } from '../../advice/system-use.ts';
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { findSystemUse } from '../../advice/causes/system-use.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';

@@ -1,6 +1,6 @@
 /** The review in a terminal and in Markdown. */
 
-import { count, sentences } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/words/wording.ts';
 import { printable } from '../../foundation/text.ts';
 import { firstChangesTitle } from '../../report/first-changes.ts';
 import { groupTable } from '../../report/group-totals.ts';

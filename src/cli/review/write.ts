@@ -2,13 +2,13 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import { count, enumerate } from '../../advice/wording.ts';
+import { count, enumerate } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { describeFileFailure } from '../../foundation/files.ts';
 import { withCleanup } from '../../foundation/scratch-folder.ts';
 import { printable } from '../../foundation/text.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { cautionNotes, patchSections } from '../../report/patch.ts';
@@ -27,7 +27,7 @@ import { nameOf, type Review, type WorkloadReview } from '../../review/review.ts
 import type { ReviewFacts } from '../../review/workload-sizing.ts';
 import { withPrometheus } from '../../sources/backend.ts';
 import { findEndHistory } from '../../sources/history/series-ends.ts';
-import { readOtherResources } from '../../sources/other-resources.ts';
+import { readOtherResources } from '../../sources/pods/other-resources.ts';
 import type { Source } from '../../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
 import { sourceContext } from '../load-source.ts';

@@ -1,5 +1,5 @@
 /** The one shape of a view for people: a verdict, and a few labeled lines below it. */
-import type { Action } from '../../advice/commands.ts';
+import type { Action } from '../../advice/remedies/commands.ts';
 import { printable } from '../../foundation/text.ts';
 import { type Column, foldedLines, table, wrap } from './table.ts';
 import type { Color, Layout } from './terminal.ts';

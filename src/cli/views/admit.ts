@@ -1,4 +1,4 @@
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { manifestName, type UncheckedObject } from '../../kubernetes/manifests.ts';
 import type { Admission } from '../../placement/admission.ts';

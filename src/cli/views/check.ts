@@ -1,4 +1,4 @@
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { InputRow, SourceReport } from '../../check/cluster.ts';
 import { type Finding, isProblem } from '../../check/findings.ts';
 import { csvText } from '../terminal/output.ts';

@@ -1,5 +1,5 @@
-import type { LimitDanger } from '../../advice/near-limit.ts';
-import { count } from '../../advice/wording.ts';
+import type { LimitDanger } from '../../advice/threats/near-limit.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { ContainerUse } from '../../answers/containers.ts';
 import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';
 import type { Unwritten } from '../../answers/schema.ts';

@@ -1,8 +1,8 @@
 /** The list of dangers, as `evictrank` shows it. */
-import { kubectl } from '../../advice/commands.ts';
-import { amountText } from '../../advice/signal-wording.ts';
-import { verbsFor } from '../../advice/tense.ts';
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { kubectl } from '../../advice/remedies/commands.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
+import { verbsFor } from '../../advice/words/tense.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import type { Danger, DangerTime, WatchedSnapshot } from '../../dangers/danger.ts';
 import { isRecent, lastEndMs } from '../../dangers/end-dangers.ts';

@@ -1,4 +1,4 @@
-import { sentences } from '../../advice/wording.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
 import { killLeadOf } from '../../answers/kill-lead.ts';
 import { formatMoment } from '../../foundation/time.ts';

@@ -1,4 +1,4 @@
-import { noEvictions } from '../../advice/wording.ts';
+import { noEvictions } from '../../advice/words/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import type { EvictionList, UnattributedRow } from '../../answers/past.ts';
 import { compareText } from '../../foundation/text.ts';

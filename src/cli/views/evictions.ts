@@ -1,6 +1,6 @@
-import { describeWithoutCause } from '../../advice/node-memory.ts';
-import { amountText } from '../../advice/signal-wording.ts';
-import { periodText, sentences } from '../../advice/wording.ts';
+import { describeWithoutCause } from '../../advice/causes/node-memory.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
+import { periodText, sentences } from '../../advice/words/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';

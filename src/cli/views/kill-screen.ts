@@ -1,6 +1,6 @@
 /** The OOM kills of a pod or workload, on one screen. */
-import type { KillSizing } from '../../advice/kill-fix.ts';
-import { howToTell } from '../../advice/kill-wording.ts';
+import type { KillSizing } from '../../advice/remedies/kill-fix.ts';
+import { howToTell } from '../../advice/words/kill-wording.ts';
 import { type KillsOfSubject, killLeadOf } from '../../answers/kill-lead.ts';
 import { spanText, workloadName } from '../../dangers/wording.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';

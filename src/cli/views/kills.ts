@@ -1,5 +1,5 @@
-import { killCauseNames } from '../../advice/kill-wording.ts';
-import { count, enumerate } from '../../advice/wording.ts';
+import { killCauseNames } from '../../advice/words/kill-wording.ts';
+import { count, enumerate } from '../../advice/words/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
 import { joinKey } from '../../cluster/keys.ts';

@@ -1,4 +1,4 @@
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
 import type { LimitAlert } from '../../alerts/replay-limits.ts';
 import { clusterField } from '../../answers/schema.ts';

@@ -1,4 +1,4 @@
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import type { HostOutcome, PodSummary } from '../../placement/host-outcome.ts';
 import type { NodeLoss } from '../../placement/node-loss.ts';

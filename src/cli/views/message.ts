@@ -1,5 +1,5 @@
-import type { EndingAdvice } from '../../advice/ending-advice.ts';
-import { sentences } from '../../advice/wording.ts';
+import type { EndingAdvice } from '../../advice/remedies/ending-advice.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
 import { compareOrder } from '../../messages/kubelet-log.ts';

@@ -1,6 +1,6 @@
-import { nameOf } from '../../advice/node-order.ts';
-import { daysText, describeDays, describeGrowth } from '../../advice/node-outlook.ts';
-import { sentences } from '../../advice/wording.ts';
+import { nameOf } from '../../advice/nodes/node-order.ts';
+import { daysText, describeDays, describeGrowth } from '../../advice/nodes/node-outlook.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { firstAtPeaks } from '../../ranking/node-days.ts';

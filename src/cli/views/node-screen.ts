@@ -1,10 +1,10 @@
 /** One node on one screen. */
 
-import { daysText } from '../../advice/node-outlook.ts';
-import { amountText } from '../../advice/signal-wording.ts';
-import { outsideBytes } from '../../advice/system-use.ts';
-import { verbsFor } from '../../advice/tense.ts';
-import { count, groupNames, sentences } from '../../advice/wording.ts';
+import { outsideBytes } from '../../advice/causes/system-use.ts';
+import { daysText } from '../../advice/nodes/node-outlook.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
+import { verbsFor } from '../../advice/words/tense.ts';
+import { count, groupNames, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { orderWarning } from '../../cluster/order-doubts.ts';
 import type { Danger, WatchedSnapshot } from '../../dangers/danger.ts';

@@ -1,8 +1,8 @@
-import type { Action } from '../../advice/commands.ts';
-import { softText } from '../../advice/node-state.ts';
-import { describePastConditions } from '../../advice/past-state.ts';
-import { describeConditions } from '../../advice/signal-sentences.ts';
-import { comparatorNames, count, limitNames, sentences } from '../../advice/wording.ts';
+import { softText } from '../../advice/nodes/node-state.ts';
+import { describePastConditions } from '../../advice/nodes/past-state.ts';
+import { describeConditions } from '../../advice/nodes/signal-sentences.ts';
+import type { Action } from '../../advice/remedies/commands.ts';
+import { comparatorNames, count, limitNames, sentences } from '../../advice/words/wording.ts';
 import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
 import type { Danger } from '../../dangers/danger.ts';
 import { furtherSteps } from '../../dangers/steps.ts';

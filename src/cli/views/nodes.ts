@@ -1,6 +1,6 @@
-import { pastStateNames, stateNames } from '../../advice/node-state.ts';
-import { causeName } from '../../advice/threat-names.ts';
-import { sentences } from '../../advice/wording.ts';
+import { pastStateNames, stateNames } from '../../advice/nodes/node-state.ts';
+import { causeName } from '../../advice/threats/threat-names.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
 import { listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { SignalChoice } from '../../answers/signal-choice.ts';

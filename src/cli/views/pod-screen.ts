@@ -1,10 +1,10 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
-import { kubectl, rollingKinds, type Target } from '../../advice/commands.ts';
-import { highestUsage, type KnownWorkload } from '../../advice/covering-request.ts';
-import { killFix } from '../../advice/kill-fix.ts';
-import { killSentence } from '../../advice/kill-wording.ts';
-import { verbsFor } from '../../advice/tense.ts';
-import { count, sentences } from '../../advice/wording.ts';
+import { kubectl, rollingKinds, type Target } from '../../advice/remedies/commands.ts';
+import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
+import { killFix } from '../../advice/remedies/kill-fix.ts';
+import { killSentence } from '../../advice/words/kill-wording.ts';
+import { verbsFor } from '../../advice/words/tense.ts';
+import { count, sentences } from '../../advice/words/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';

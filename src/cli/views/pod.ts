@@ -1,10 +1,10 @@
-import { placeText } from '../../advice/counterfactuals.ts';
 import type { BasisExplanation } from '../../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../../advice/explain/resources.ts';
-import { isHelpful } from '../../advice/helpful-change.ts';
-import { preemptionEffect, throttlingEffect } from '../../advice/side-effects.ts';
-import { type Verbs, verbsFor } from '../../advice/tense.ts';
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { placeText } from '../../advice/remedies/counterfactuals.ts';
+import { isHelpful } from '../../advice/remedies/helpful-change.ts';
+import { preemptionEffect, throttlingEffect } from '../../advice/remedies/side-effects.ts';
+import { type Verbs, verbsFor } from '../../advice/words/tense.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';

@@ -1,6 +1,6 @@
-import { isLimit } from '../../advice/threat.ts';
-import { causeName } from '../../advice/threat-names.ts';
-import { groupNames } from '../../advice/wording.ts';
+import { isLimit } from '../../advice/threats/threat.ts';
+import { causeName } from '../../advice/threats/threat-names.ts';
+import { groupNames } from '../../advice/words/wording.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
 import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
 import type { NodeRow } from '../../answers/nodes.ts';

@@ -1,5 +1,5 @@
 import type { Protection } from '../../advice/planner/protection.ts';
-import { enumerate, sentences } from '../../advice/wording.ts';
+import { enumerate, sentences } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { patchFile } from '../../report/patch-file.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';

@@ -1,9 +1,9 @@
 /** `pods` and `simulate` for disk and process IDs. */
 
-import type { LimitUse } from '../../advice/own-limits.ts';
-import { amountText } from '../../advice/signal-wording.ts';
-import { causeName } from '../../advice/threat-names.ts';
-import { count } from '../../advice/wording.ts';
+import type { LimitUse } from '../../advice/threats/own-limits.ts';
+import { causeName } from '../../advice/threats/threat-names.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { PlaceRow } from '../../answers/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signal-simulation.ts';
 import { podFilter } from '../../cluster/pod.ts';

@@ -1,6 +1,11 @@
-import { type Scenario, ScenarioError } from '../../advice/scenario.ts';
-import { availableAt, missingMemory, type Simulation, simulateEvictions } from '../../advice/simulate.ts';
-import { count, enumerate, groupNames, limitNames } from '../../advice/wording.ts';
+import { type Scenario, ScenarioError } from '../../advice/simulation/scenario.ts';
+import {
+  availableAt,
+  missingMemory,
+  type Simulation,
+  simulateEvictions,
+} from '../../advice/simulation/simulate.ts';
+import { count, enumerate, groupNames, limitNames } from '../../advice/words/wording.ts';
 import { orderedPodFields } from '../../answers/memory-order.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';

@@ -3,10 +3,10 @@ import { groupBy } from '../../foundation/maps.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { maxBy, oneOf, withLabel } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
-import { askByName, type Question } from '../ask-in-parts.ts';
-import { onKubelets } from '../host-name.ts';
-import { inCluster, narrow } from '../scope.ts';
-import { podUsageSources } from '../usage-sources.ts';
+import { askByName, type Question } from '../queries/ask-in-parts.ts';
+import { onKubelets } from '../queries/host-name.ts';
+import { inCluster, narrow } from '../queries/scope.ts';
+import { podUsageSources } from '../queries/usage-sources.ts';
 import { atScrapes } from './eviction-period.ts';
 
 export interface UsageSample {

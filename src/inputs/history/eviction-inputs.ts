@@ -5,11 +5,11 @@ import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import { together } from '../../prometheus/together.ts';
-import { askByName, askInParts, askSamples, type Question } from '../ask-in-parts.ts';
-import { hourMs } from '../hours.ts';
-import { collectOwners, valuesOf } from '../owner-inputs.ts';
-import { type LabelKeys, labelNames, series } from '../scope.ts';
-import { ofPod } from '../source.ts';
+import { askByName, askInParts, askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { hourMs } from '../queries/hours.ts';
+import { type LabelKeys, labelNames, series } from '../queries/scope.ts';
+import { ofPod } from '../queries/source.ts';
+import { collectOwners, valuesOf } from '../workloads/owner-inputs.ts';
 import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
 import {
   counterQuery,

@@ -2,10 +2,10 @@ import { evictedReason, terminatedByKubelet } from '../../kubelet/eviction-evide
 import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
-import { askByName, askSamples, type Question } from '../ask-in-parts.ts';
-import { valuesOf } from '../owner-inputs.ts';
-import { type LabelKeys, series } from '../scope.ts';
-import { creationTime } from '../substitutes.ts';
+import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { type LabelKeys, series } from '../queries/scope.ts';
+import { creationTime } from '../queries/substitutes.ts';
+import { valuesOf } from '../workloads/owner-inputs.ts';
 import { counterQuery, endedByKubelet, reasonMetric } from './eviction-series.ts';
 import { collectStarts } from './kubelet-restarts.ts';
 

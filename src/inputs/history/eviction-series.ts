@@ -1,7 +1,7 @@
 import { evictedReason, terminatedByKubelet } from '../../kubelet/eviction-evidence.ts';
 import { maxBy, oneOf } from '../../prometheus/promql.ts';
-import { askSamples, type Question } from '../ask-in-parts.ts';
-import { type QueryScope, series } from '../scope.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { type QueryScope, series } from '../queries/scope.ts';
 
 export const reasonMetric = 'kube_pod_status_reason';
 export const counterMetric = 'kubelet_evictions';

@@ -1,6 +1,6 @@
 import { type KillEvidence, killCause, killProof } from '../../kubelet/kill-cause.ts';
 import { limitInForce } from '../../kubelet/limit-in-force.ts';
-import type { Question } from '../ask-in-parts.ts';
+import type { Question } from '../queries/ask-in-parts.ts';
 import { collectKillEvidence, collectLowestLimit, type KilledAt } from './kill-evidence.ts';
 import { collectCgroupRecord, highWaterOf, hitOfLimit } from './limit-evidence.ts';
 

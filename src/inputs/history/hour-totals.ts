@@ -1,9 +1,9 @@
 /** Small aggregates of each hour in the store. The ledger is checked against them. */
 import { sumBy, withLabel } from '../../prometheus/promql.ts';
-import { askHours, type HourlySeries, type HoursQuestion } from '../hours.ts';
-import { containerPeakQuery, listedPodsQuery } from '../ledger-inputs.ts';
-import { type Exporter, narrow, type QueryScope } from '../scope.ts';
-import type { UsageSource } from '../usage-sources.ts';
+import { containerPeakQuery, listedPodsQuery } from '../ledger/ledger-inputs.ts';
+import { askHours, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
+import { type Exporter, narrow, type QueryScope } from '../queries/scope.ts';
+import type { UsageSource } from '../queries/usage-sources.ts';
 import { killReasonSeries } from './kill-queries.ts';
 
 interface Total {

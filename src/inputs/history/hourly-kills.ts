@@ -4,8 +4,8 @@
  */
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { labelList, labelMatcher, maxBy } from '../../prometheus/promql.ts';
-import { labelNames, type QueryScope, series } from '../scope.ts';
-import { ofContainer, ofPod } from '../source.ts';
+import { labelNames, type QueryScope, series } from '../queries/scope.ts';
+import { ofContainer, ofPod } from '../queries/source.ts';
 
 export const containerFamilies = ['kube_pod_container', 'kube_pod_init_container'] as const;
 export type ContainerFamily = (typeof containerFamilies)[number];

@@ -3,18 +3,18 @@
 import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
 import { limitInForce } from '../../kubelet/limit-in-force.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
-import { askSamples, type Question } from '../ask-in-parts.ts';
-import { onKubelets } from '../host-name.ts';
+import { oomEventsMetric } from '../ledger/sizing-inputs.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { onKubelets } from '../queries/host-name.ts';
 import {
   cgroupLimitMetric,
   fieldsIn,
   fieldsQuery,
   withoutCacheQuery,
   workingSetMetric,
-} from '../memory-kinds.ts';
-import { inCluster, type LabelKeys, narrow, series } from '../scope.ts';
-import { oomEventsMetric } from '../sizing-inputs.ts';
-import { podCgroupSeries } from '../usage-sources.ts';
+} from '../queries/memory-kinds.ts';
+import { inCluster, type LabelKeys, narrow, series } from '../queries/scope.ts';
+import { podCgroupSeries } from '../queries/usage-sources.ts';
 
 export interface KilledAt {
   readonly cluster?: string | undefined;

@@ -1,10 +1,10 @@
 /** Which scrapes show an OOM kill. The queries return only the steps with one. */
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { labelList, labelMatcher, maxBy, minBy, overRange, withLabel } from '../../prometheus/promql.ts';
-import { labelNames, type QueryScope, series } from '../scope.ts';
-import { oomEventsMetric } from '../sizing-inputs.ts';
-import { highest, ofContainer, ofPod } from '../source.ts';
-import { creationTime } from '../substitutes.ts';
+import { oomEventsMetric } from '../ledger/sizing-inputs.ts';
+import { labelNames, type QueryScope, series } from '../queries/scope.ts';
+import { highest, ofContainer, ofPod } from '../queries/source.ts';
+import { creationTime } from '../queries/substitutes.ts';
 import {
   type ContainerFamily as Family,
   containerFamilies as families,

@@ -13,10 +13,10 @@ import {
   fewNamesBytes,
   namesBytesFor,
   type Question,
-} from '../ask-in-parts.ts';
-import { hourAt, hourMs } from '../hours.ts';
-import { valuesOf } from '../owner-inputs.ts';
-import type { LabelKeys, QueryScope } from '../scope.ts';
+} from '../queries/ask-in-parts.ts';
+import { hourAt, hourMs } from '../queries/hours.ts';
+import type { LabelKeys, QueryScope } from '../queries/scope.ts';
+import { valuesOf } from '../workloads/owner-inputs.ts';
 import { type KillSign, type Search, searches } from './kill-queries.ts';
 
 export interface KillQuestion extends Question {

@@ -1,9 +1,9 @@
 /** A kubelet counts from 0 after a restart. If it reaches its old count before the next scrape, only its start time shows that. */
 import type { Series } from '../../prometheus/client.ts';
 import { maxBy, oneOf } from '../../prometheus/promql.ts';
-import { askByName } from '../ask-in-parts.ts';
-import { valuesOf } from '../owner-inputs.ts';
-import { type QueryScope, series } from '../scope.ts';
+import { askByName } from '../queries/ask-in-parts.ts';
+import { type QueryScope, series } from '../queries/scope.ts';
+import { valuesOf } from '../workloads/owner-inputs.ts';
 import { counterMetric } from './eviction-series.ts';
 
 /** The start time is derived from the boot time, which moves when the clock is corrected. */

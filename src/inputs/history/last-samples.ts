@@ -2,9 +2,9 @@ import { formatDuration } from '../../foundation/time.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import type { Labels, Sample } from '../../prometheus/client.ts';
 import { labelMatcher, maxBy, overRange } from '../../prometheus/promql.ts';
-import { askSamples, type Backend } from '../ask-in-parts.ts';
-import { inCluster, labelNames, series } from '../scope.ts';
-import { creationTime } from '../substitutes.ts';
+import { askSamples, type Backend } from '../queries/ask-in-parts.ts';
+import { inCluster, labelNames, series } from '../queries/scope.ts';
+import { creationTime } from '../queries/substitutes.ts';
 
 export interface WantedPod {
   readonly namespace?: string | undefined;

@@ -2,7 +2,7 @@
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type KillEvidence, nearRatio, reachedRatio } from '../../kubelet/kill-cause.ts';
 import { labelMatcher, oneOf } from '../../prometheus/promql.ts';
-import { askSamples, type Question } from '../ask-in-parts.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
 import {
   activeCacheMetric,
   cacheMetric,
@@ -11,9 +11,9 @@ import {
   inactiveCacheMetric,
   type SelectMetric,
   workingSetMetric,
-} from '../memory-kinds.ts';
-import { inCluster, type LabelKeys, narrow, series } from '../scope.ts';
-import { containerSeries, podCgroupSeries } from '../usage-sources.ts';
+} from '../queries/memory-kinds.ts';
+import { inCluster, type LabelKeys, narrow, series } from '../queries/scope.ts';
+import { containerSeries, podCgroupSeries } from '../queries/usage-sources.ts';
 import type { KilledAt } from './kill-evidence.ts';
 
 /** What the cgroups of a pod recorded around a kill. */

@@ -1,9 +1,3 @@
-import { clusterGauges, totalGauges } from './cluster-gauges.ts';
-import { compactGauges } from './compact-gauges.ts';
-import { containerGauges } from './container-gauges.ts';
-import { dangerListGauges } from './danger-list-gauges.ts';
-import { excessGauges } from './excess-gauges.ts';
-import { kernelGauges } from './kernel-gauges.ts';
 import {
   countdownGauges,
   evictionGauges,
@@ -11,7 +5,13 @@ import {
   killGauges,
   progressGauges,
   waitGauges,
-} from './news-gauges.ts';
+} from './alert-gauges.ts';
+import { clusterGauges, totalGauges } from './cluster-gauges.ts';
+import { compactGauges } from './compact-gauges.ts';
+import { containerGauges } from './container-gauges.ts';
+import { dangerListGauges } from './danger-list-gauges.ts';
+import { excessGauges } from './excess-gauges.ts';
+import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
 import { planGauges } from './plan-gauges.ts';

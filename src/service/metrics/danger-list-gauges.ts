@@ -1,5 +1,5 @@
 /** The list of dangers. The labels of an entry's subject stay the same while the danger lasts. */
-import type { Action } from '../../advice/commands.ts';
+import type { Action } from '../../advice/remedies/commands.ts';
 import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { lastEndMs } from '../../dangers/end-dangers.ts';
 import { findDangers, mostDetailed } from '../../dangers/list.ts';

@@ -1,3 +1,4 @@
+import { evictionGauges, killGauges, waitGauges } from './alert-gauges.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
@@ -5,7 +6,6 @@ import { dangerListGauges } from './danger-list-gauges.ts';
 import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import { evictionGauges, killGauges, waitGauges } from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
 import { podGauges } from './pod-gauges.ts';

@@ -1,4 +1,4 @@
-import { outsideBytes } from '../../advice/system-use.ts';
+import { outsideBytes } from '../../advice/causes/system-use.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../kubelet/conditions.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';

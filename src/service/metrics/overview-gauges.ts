@@ -1,6 +1,6 @@
 /** What the first screens of the dashboards show, so that a panel only selects it. */
-import { killCauseNames } from '../../advice/kill-wording.ts';
-import { sentences } from '../../advice/wording.ts';
+import { killCauseNames } from '../../advice/words/kill-wording.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { type Danger, type DangerKind, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { isRecent } from '../../dangers/end-dangers.ts';
 import { unknownNodes } from '../../dangers/list.ts';

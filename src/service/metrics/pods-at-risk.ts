@@ -3,8 +3,8 @@
  * panels name.
  */
 
-import { importantPriority } from '../../advice/node-state.ts';
-import { comparableDistance, nearestFirst } from '../../advice/threat.ts';
+import { importantPriority } from '../../advice/nodes/node-state.ts';
+import { comparableDistance, nearestFirst } from '../../advice/threats/threat.ts';
 import { podDanger, podsInDanger } from '../../answers/nearest-threat.ts';
 import { NameMap } from '../../cluster/name-map.ts';
 import type { Pod } from '../../cluster/pod.ts';

@@ -1,8 +1,8 @@
-import { killFix } from '../../advice/kill-fix.ts';
+import { killFix } from '../../advice/remedies/kill-fix.ts';
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
+import { noAlertState, type ServedSnapshot } from '../../dangers/alert-state.ts';
 import { endDangers } from '../../dangers/end-dangers.ts';
-import { noAlertState, type ServedSnapshot } from '../../dangers/news.ts';
 import { stepFor } from '../../dangers/steps.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sizingOfKill } from '../../history/kill-sizing.ts';
@@ -11,6 +11,14 @@ import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
+import {
+  countdownGauges,
+  evictionGauges,
+  killCounters,
+  killGauges,
+  progressGauges,
+  waitGauges,
+} from './alert-gauges.ts';
 import { clusterGauges, totalGauges } from './cluster-gauges.ts';
 import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
@@ -19,14 +27,6 @@ import { classic, enabledGauges } from './disabled.ts';
 import { excessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
-import {
-  countdownGauges,
-  evictionGauges,
-  killCounters,
-  killGauges,
-  progressGauges,
-  waitGauges,
-} from './news-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
 import { type PackedText, packText } from './packed-text.ts';

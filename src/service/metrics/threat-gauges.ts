@@ -1,4 +1,4 @@
-import { isLimit, type ThreatCause, unitOfCause } from '../../advice/threat.ts';
+import { isLimit, type ThreatCause, unitOfCause } from '../../advice/threats/threat.ts';
 import { type NodeDanger, nodeDanger, type PodInDanger, podsInDanger } from '../../answers/nearest-threat.ts';
 import { rowOf } from '../../ranking/signal-row.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';

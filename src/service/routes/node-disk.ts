@@ -3,7 +3,7 @@ import { diskSignal, nodeDisk } from '../../answers/node-disk.ts';
 import { at, name } from '../../answers/schema.ts';
 import { filesystemOf } from '../../cluster/disk-and-pids.ts';
 import { availablePoints } from '../../history/past-shortage.ts';
-import { collectDiskHour } from '../../inputs/node-hour.ts';
+import { collectDiskHour } from '../../inputs/history/node-hour.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 
 const stepMs = 60_000;

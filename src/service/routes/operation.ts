@@ -7,8 +7,8 @@ import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/sn
 import type { KnownKills } from '../../sources/history/known-kills.ts';
 import type { LedgerReader } from '../../sources/ledger/reader.ts';
 import type { PastReader, Whereabouts } from '../../sources/past.ts';
-import type { PodDetailReader } from '../../sources/pod-detail.ts';
-import type { Refresher } from '../../sources/refresher.ts';
+import type { PodDetailReader } from '../../sources/pods/pod-detail.ts';
+import type { Refresher } from '../../sources/refresher/refresher.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import type { RefreshState } from '../shared/refresh-state.ts';
 

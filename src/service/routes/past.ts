@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { explainNodeHour } from '../../advice/node-memory.ts';
+import { explainNodeHour } from '../../advice/causes/node-memory.ts';
 import {
   evictionList,
   evictionListOf,
@@ -11,7 +11,7 @@ import {
 } from '../../answers/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
-import { collectNodeHour } from '../../inputs/node-hour.ts';
+import { collectNodeHour } from '../../inputs/history/node-hour.ts';
 import { explainPastEviction } from '../../sources/history/past-eviction.ts';
 import { findEndHistory } from '../../sources/history/series-ends.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';

@@ -1,4 +1,4 @@
-import { workloadOfPod } from '../../advice/covering-request.ts';
+import { workloadOfPod } from '../../advice/remedies/covering-request.ts';
 import { explainedPod, podExplanation } from '../../answers/pod-explanation.ts';
 import { podLeadOf } from '../../answers/pod-lead.ts';
 import { clusterAndTime, podPath } from '../../answers/schema.ts';

@@ -1,8 +1,8 @@
 /** The report and the patches of `evictrank review`, from the history that the service already has. */
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishInTurns } from '../../foundation/steps.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
-import { inCluster } from '../../inputs/scope.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { inCluster } from '../../inputs/queries/scope.ts';
 import { countPriorities } from '../../ranking/build-snapshot.ts';
 import { historyProgress, isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
 import { reviewPatches } from '../../report/patch.ts';
@@ -10,7 +10,7 @@ import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { chooseWorkloads } from '../../review/choice.ts';
 import { reviewCapacity } from '../../review/review.ts';
 import { readReportFacts } from '../../sources/history/report-facts.ts';
-import { mostReviewedPods, readReviewFacts } from '../../sources/review.ts';
+import { mostReviewedPods, readReviewFacts } from '../../sources/review/review.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { type ApiDeps, snapshotOf } from './operation.ts';
 

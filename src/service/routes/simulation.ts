@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { ScenarioError } from '../../advice/scenario.ts';
-import { simulateWithinLimits } from '../../advice/scenario-limits.ts';
+import { ScenarioError } from '../../advice/simulation/scenario.ts';
+import { simulateWithinLimits } from '../../advice/simulation/scenario-limits.ts';
 import { at, clusterField } from '../../answers/schema.ts';
 import { simulation, simulationRequest } from '../../answers/simulation.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { limitScenario } from '../../sources/limited-scenario.ts';
+import { limitScenario } from '../../sources/pods/limited-scenario.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 

@@ -1,4 +1,4 @@
-import { count, enumerate, sentences } from '../../advice/wording.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import type { NamedService } from '../../config/service-choice.ts';
 import { describeError, EvictrankError } from '../../foundation/errors.ts';
 import { isDenied, type KubernetesApi } from '../../kubernetes/api.ts';

@@ -1,13 +1,13 @@
 /** Finds the series of one cluster in a store that may have several, or only others. */
 
-import { enumerate } from '../../advice/wording.ts';
+import { enumerate } from '../../advice/words/wording.ts';
 import { targetLabel, usualClusterLabels } from '../../config/cluster-selector.ts';
 import { EvictrankError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { askSamples, type Question } from '../../inputs/ask-in-parts.ts';
-import { inputCatalogue } from '../../inputs/catalogue.ts';
-import { valuesOf } from '../../inputs/owner-inputs.ts';
-import { type LabelKeys, narrow, series } from '../../inputs/scope.ts';
+import { inputCatalogue } from '../../inputs/catalogue/catalogue.ts';
+import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { type LabelKeys, narrow, series } from '../../inputs/queries/scope.ts';
+import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import type { ClusterIdentity, KnownPod } from '../../kubernetes/cluster-identity.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { countBy, labelMatcher, oneOf } from '../../prometheus/promql.ts';

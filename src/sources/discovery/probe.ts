@@ -1,7 +1,7 @@
 import type { Config } from '../../config/options.ts';
 import { describeError } from '../../foundation/errors.ts';
-import type { Question } from '../../inputs/ask-in-parts.ts';
-import { narrow, queryScope, series } from '../../inputs/scope.ts';
+import type { Question } from '../../inputs/queries/ask-in-parts.ts';
+import { narrow, queryScope, series } from '../../inputs/queries/scope.ts';
 import type { ClusterIdentity } from '../../kubernetes/cluster-identity.ts';
 import { type FailureKind, PrometheusError } from '../../prometheus/failures.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';

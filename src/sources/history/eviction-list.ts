@@ -1,4 +1,4 @@
-import { count, sentences } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/words/wording.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
 import { type Kill, mergeKills } from '../../history/kills.ts';
 import { isEviction, type PodEnd } from '../../history/pod-end.ts';

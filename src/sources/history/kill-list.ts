@@ -1,8 +1,8 @@
 /** OOM kills from each record that a source has. */
-import { sentences } from '../../advice/wording.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../history/kills.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import type { PrometheusSource, SourceOfNow } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';

@@ -1,5 +1,5 @@
 /** The last eviction of a pod or workload, or else how it ended. */
-import { enumerate } from '../../advice/wording.ts';
+import { enumerate } from '../../advice/words/wording.ts';
 import { asPodName, podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
 import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { lastEvictionOrEnd, noEvictionError } from '../../history/last-end.ts';

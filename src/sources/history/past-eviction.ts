@@ -12,10 +12,10 @@ import {
   type PastShortage,
 } from '../../history/past-shortage.ts';
 import type { ScrapedEviction } from '../../history/pod-end.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { collectCloseSamples } from '../../inputs/history/close-samples.ts';
-import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/node-hour.ts';
-import { inCluster } from '../../inputs/scope.ts';
+import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/history/node-hour.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { inCluster } from '../../inputs/queries/scope.ts';
 import { forHistory } from '../../prometheus/history-client.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { pastSnapshot } from '../past.ts';

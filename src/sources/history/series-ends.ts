@@ -5,7 +5,6 @@ import { joinEvictions } from '../../history/evictions.ts';
 import { endInLastSamples } from '../../history/last-samples.ts';
 import { type EndHistory, mergeEnds } from '../../history/merge-ends.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
 import { collectEvictions } from '../../inputs/history/eviction-inputs.ts';
 import {
   collectLastSamples,
@@ -14,6 +13,7 @@ import {
   type SearchRange,
   type WantedPod,
 } from '../../inputs/history/last-samples.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { forHistory } from '../../prometheus/history-client.ts';
 
 /**

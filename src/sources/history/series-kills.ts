@@ -5,13 +5,13 @@ import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { workloadLookup } from '../../cluster/workload.ts';
 import { groupBy as groupItems } from '../../foundation/maps.ts';
 import { killsInSteps, type ScrapedKill } from '../../history/kills.ts';
-import { askByName, askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { findKills, type KillQuestion } from '../../inputs/history/kill-series.ts';
 import type { SearchRange } from '../../inputs/history/last-samples.ts';
-import { collectOwners } from '../../inputs/owner-inputs.ts';
-import { labelNames, series } from '../../inputs/scope.ts';
-import { ofPod } from '../../inputs/source.ts';
+import { askByName, askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { labelNames, series } from '../../inputs/queries/scope.ts';
+import { ofPod } from '../../inputs/queries/source.ts';
+import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
 import { groupBy, oneOf, overRange } from '../../prometheus/promql.ts';
 
 export interface KillSearch extends SearchRange {

@@ -1,9 +1,9 @@
 import { unsupportedNames } from '../../cluster/store-problems.ts';
-import { askSamples, type Backend } from '../../inputs/ask-in-parts.ts';
-import { openTelemetryQuery } from '../../inputs/audit-queries.ts';
-import { inputCatalogue } from '../../inputs/catalogue.ts';
+import { openTelemetryQuery } from '../../inputs/audit/audit-queries.ts';
+import { inputCatalogue } from '../../inputs/catalogue/catalogue.ts';
 import type { SearchRange } from '../../inputs/history/last-samples.ts';
-import { series } from '../../inputs/scope.ts';
+import { askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { series } from '../../inputs/queries/scope.ts';
 import { UnusableInputsError } from '../refresh.ts';
 
 /**

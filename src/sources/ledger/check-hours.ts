@@ -3,7 +3,7 @@
  * backfilled hours and responses that were wrongly empty.
  */
 import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
-import type { HourRange } from '../../inputs/hours.ts';
+import type { HourRange } from '../../inputs/queries/hours.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';

@@ -5,7 +5,7 @@ import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
-import { hourMs } from '../../inputs/hours.ts';
+import { hourMs } from '../../inputs/queries/hours.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { type Cursor, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
 import type { PrometheusError } from '../../prometheus/failures.ts';

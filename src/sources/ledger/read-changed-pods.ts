@@ -2,9 +2,9 @@
 import { podKey } from '../../cluster/keys.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { finishInTurns, type Steps } from '../../foundation/steps.ts';
-import { askRecentPeaks, askResizedLimits } from '../../inputs/changed-pods.ts';
-import type { HourRange } from '../../inputs/hours.ts';
-import { valuesOf } from '../../inputs/owner-inputs.ts';
+import { askRecentPeaks, askResizedLimits } from '../../inputs/ledger/changed-pods.ts';
+import type { HourRange } from '../../inputs/queries/hours.ts';
+import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { highest, listHours, peakAt } from '../../ledger/hour-rows.ts';
 import { findLife, windowAt } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';

@@ -1,10 +1,10 @@
 /** Reads OOM kills into the ledger, with the evidence of their cause. */
 import pLimit from 'p-limit';
 import { recentMs } from '../../dangers/danger.ts';
-import type { Question } from '../../inputs/ask-in-parts.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
-import { type HourRange, hourMs } from '../../inputs/hours.ts';
+import type { Question } from '../../inputs/queries/ask-in-parts.ts';
+import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
 import { recordTotal } from '../../ledger/hour-states.ts';
 import {
   killKey,

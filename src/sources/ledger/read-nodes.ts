@@ -1,8 +1,8 @@
 /** Reads which nodes existed in which hours. */
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import type { NodeLife } from '../../cluster/node-supply.ts';
-import { askHours, type HourlyQuery, type HoursQuestion } from '../../inputs/hours.ts';
-import { series } from '../../inputs/scope.ts';
+import { askHours, type HourlyQuery, type HoursQuestion } from '../../inputs/queries/hours.ts';
+import { series } from '../../inputs/queries/scope.ts';
 import { maxBy, overRange } from '../../prometheus/promql.ts';
 
 /** By cluster and name. */

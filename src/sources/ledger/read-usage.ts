@@ -4,10 +4,8 @@ import { podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration } from '../../foundation/time.ts';
-import { askByName } from '../../inputs/ask-in-parts.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
-import { askHours, type HourlySeries, type HoursQuestion, hourAt, hourMs } from '../../inputs/hours.ts';
-import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger-columns.ts';
+import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger/ledger-columns.ts';
 import {
   askContainerPeaks,
   askLoweredSpecs,
@@ -18,10 +16,18 @@ import {
   askSpecs,
   type OwnedKind,
   ownedLabels,
-} from '../../inputs/ledger-inputs.ts';
-import { askCreationTimes } from '../../inputs/owner-inputs.ts';
-import { narrow, type QueryScope } from '../../inputs/scope.ts';
-import type { UsageSource } from '../../inputs/usage-sources.ts';
+} from '../../inputs/ledger/ledger-inputs.ts';
+import { askByName } from '../../inputs/queries/ask-in-parts.ts';
+import {
+  askHours,
+  type HourlySeries,
+  type HoursQuestion,
+  hourAt,
+  hourMs,
+} from '../../inputs/queries/hours.ts';
+import { narrow, type QueryScope } from '../../inputs/queries/scope.ts';
+import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
+import { askCreationTimes } from '../../inputs/workloads/owner-inputs.ts';
 import { findLife, type Ledger, lifeOf, podsNamed } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import {

@@ -1,9 +1,9 @@
 /** What the steps of the ledger's reader share. */
 import type { Pod } from '../../cluster/pod.ts';
 import type { StoreLag } from '../../cluster/store-lag.ts';
-import type { Backend } from '../../inputs/ask-in-parts.ts';
-import type { HourRange } from '../../inputs/hours.ts';
-import { podUsageSources, type UsageSource } from '../../inputs/usage-sources.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import type { HourRange } from '../../inputs/queries/hours.ts';
+import { podUsageSources, type UsageSource } from '../../inputs/queries/usage-sources.ts';
 import { lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';

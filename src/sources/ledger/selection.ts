@@ -4,8 +4,8 @@ import type { Pod } from '../../cluster/pod.ts';
 import { ownerNameOf } from '../../cluster/role.ts';
 import { ownerText } from '../../cluster/workload.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { chunksOf, fewNamesBytes, partsOfAll } from '../../inputs/ask-in-parts.ts';
-import { type Exporter, narrow, type QueryScope } from '../../inputs/scope.ts';
+import { chunksOf, fewNamesBytes, partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
+import { type Exporter, narrow, type QueryScope } from '../../inputs/queries/scope.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
 
 /**

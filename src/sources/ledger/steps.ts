@@ -1,8 +1,8 @@
-/** What the reader has to do at one time. The intervals are in inputs/schedule.ts. */
+/** What the reader has to do at one time. The intervals are in inputs/refresh/schedule.ts. */
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { type HourRange, hourAt } from '../../inputs/hours.ts';
-import type { TaskName, Timer } from '../../inputs/schedule.ts';
-import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/sizing-inputs.ts';
+import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
+import { type HourRange, hourAt } from '../../inputs/queries/hours.ts';
+import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';

@@ -1,5 +1,5 @@
 import { sampledUntilMs, witnessPods } from '../../cluster/store-lag.ts';
-import { series } from '../../inputs/scope.ts';
+import { series } from '../../inputs/queries/scope.ts';
 import { oneOf } from '../../prometheus/promql.ts';
 import type { Witness } from '../../prometheus/witness.ts';
 import type { LedgerReading, ReadTarget } from './reading.ts';

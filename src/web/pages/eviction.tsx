@@ -1,4 +1,4 @@
-import { periodText } from '../../advice/wording.ts';
+import { periodText } from '../../advice/words/wording.ts';
 import type { PastEviction } from '../../answers/past.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import type { EvictionList, EvictionRow } from '../../answers/past.ts';
 import { searchMatcher } from '../../cluster/workload-name.ts';

@@ -1,6 +1,6 @@
-import { describeDays } from '../../advice/node-outlook.ts';
-import { causeName } from '../../advice/threat-names.ts';
-import { thresholdNames, windowName } from '../../advice/wording.ts';
+import { describeDays } from '../../advice/nodes/node-outlook.ts';
+import { causeName } from '../../advice/threats/threat-names.ts';
+import { thresholdNames, windowName } from '../../advice/words/wording.ts';
 import type { DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';

@@ -1,6 +1,6 @@
-import { describeDays } from '../../advice/node-outlook.ts';
-import { resourceTitles } from '../../advice/signal-wording.ts';
-import { count } from '../../advice/wording.ts';
+import { describeDays } from '../../advice/nodes/node-outlook.ts';
+import { resourceTitles } from '../../advice/words/signal-wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';

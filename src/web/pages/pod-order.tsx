@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import { isHelpful } from '../../advice/helpful-change.ts';
-import { preemptionEffect } from '../../advice/side-effects.ts';
-import { requestText, windowName } from '../../advice/wording.ts';
+import { isHelpful } from '../../advice/remedies/helpful-change.ts';
+import { preemptionEffect } from '../../advice/remedies/side-effects.ts';
+import { requestText, windowName } from '../../advice/words/wording.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';

@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { groupNames } from '../../advice/wording.ts';
+import { groupNames } from '../../advice/words/wording.ts';
 import type { PodList, PodListParameters } from '../../answers/pods.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';

@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { Simulation } from '../../answers/simulation.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';

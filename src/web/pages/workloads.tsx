@@ -1,4 +1,4 @@
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodList } from '../../answers/pods.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';

@@ -1,4 +1,4 @@
-import { amountText, unitOf } from '../../advice/signal-wording.ts';
+import { amountText, unitOf } from '../../advice/words/signal-wording.ts';
 import { formatBounds, readableBytes } from '../../foundation/byte-text.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 

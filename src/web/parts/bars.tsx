@@ -1,4 +1,4 @@
-import { groupNames } from '../../advice/wording.ts';
+import { groupNames } from '../../advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { type Amount, Bytes, bytesText, Unknown } from './amount.tsx';

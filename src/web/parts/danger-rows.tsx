@@ -1,6 +1,6 @@
 /** The list of dangers, each with its picture. */
 import { useState } from 'preact/hooks';
-import { count, sentences } from '../../advice/wording.ts';
+import { count, sentences } from '../../advice/words/wording.ts';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
 import { apiPath, formatAddress } from '../address.ts';

@@ -1,4 +1,4 @@
-import { amountText } from '../../advice/signal-wording.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
 import type { NodeDisk } from '../../answers/node-disk.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import { apiPath, type Scope } from '../address.ts';

@@ -1,4 +1,4 @@
-import { count, periodText } from '../../advice/wording.ts';
+import { count, periodText } from '../../advice/words/wording.ts';
 import type { EvictionList, EvictionRow } from '../../answers/past.ts';
 import { searchMatcher } from '../../cluster/workload-name.ts';
 import { apiPath, formatAddress } from '../address.ts';

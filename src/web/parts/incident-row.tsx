@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { count, enumerate, periodText } from '../../advice/wording.ts';
+import { count, enumerate, periodText } from '../../advice/words/wording.ts';
 import type { KillRow } from '../../answers/kills.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { fullName } from '../../cluster/names.ts';

@@ -1,5 +1,5 @@
-import { killCauseNames } from '../../advice/kill-wording.ts';
-import { count } from '../../advice/wording.ts';
+import { killCauseNames } from '../../advice/words/kill-wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';

@@ -1,7 +1,7 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
 
-import { pastStateNames, stateNames } from '../../advice/node-state.ts';
-import { groupNames } from '../../advice/wording.ts';
+import { pastStateNames, stateNames } from '../../advice/nodes/node-state.ts';
+import { groupNames } from '../../advice/words/wording.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-row.ts';
 import { formatAddress, type Scope } from '../address.ts';

@@ -1,6 +1,6 @@
 /** Every node as a cell that is as full as the node, or has the sign of its state. One path for each state keeps thousands of them fast. */
 import { useMemo, useState } from 'preact/hooks';
-import { stateNames } from '../../advice/node-state.ts';
+import { stateNames } from '../../advice/nodes/node-state.ts';
 import type { DangerList } from '../../answers/dangers.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { sortBy } from '../../foundation/sort.ts';

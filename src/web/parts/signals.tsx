@@ -1,5 +1,5 @@
 /** Disk space, inodes and process IDs on the pages of a node and of a past eviction. */
-import { amountText } from '../../advice/signal-wording.ts';
+import { amountText } from '../../advice/words/signal-wording.ts';
 import type { PastEviction } from '../../answers/past.ts';
 import type { NodeSignal, SignalFacts } from '../../answers/signals.ts';
 import type { Signal } from '../../kubelet/threshold.ts';

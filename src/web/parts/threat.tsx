@@ -1,5 +1,5 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
-import { causeName } from '../../advice/threat-names.ts';
+import { causeName } from '../../advice/threats/threat-names.ts';
 import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
 

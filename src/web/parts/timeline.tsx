@@ -1,5 +1,5 @@
 /** The evictions and OOM kills of a week, on one line for each workload. */
-import { count } from '../../advice/wording.ts';
+import { count } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { viewAddress } from '../address.ts';

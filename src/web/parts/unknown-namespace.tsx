@@ -1,4 +1,4 @@
-import { nearestName } from '../../advice/nearest-name.ts';
+import { nearestName } from '../../advice/names/nearest-name.ts';
 import type { WorkloadRow } from '../../answers/workloads.ts';
 import { type Address, replaceParameters } from '../address.ts';
 

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Action } from '../../../src/advice/commands.ts';
+import type { Action } from '../../../src/advice/remedies/commands.ts';
 import type { NodeList } from '../../../src/answers/nodes.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { until } from '../processes.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type Action, shellWord } from '../../../src/advice/commands.ts';
+import { type Action, shellWord } from '../../../src/advice/remedies/commands.ts';
 import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';

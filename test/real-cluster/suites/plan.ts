@@ -7,7 +7,7 @@ import { policyKinds } from '../../../src/kubernetes/namespace-policies.ts';
 import { planPatchSet } from '../../../src/review/patch-set.ts';
 import { reviewCapacity } from '../../../src/review/review.ts';
 import { noFacts } from '../../../src/review/workload-sizing.ts';
-import { boundsFromObjects } from '../../../src/sources/namespace-bounds.ts';
+import { boundsFromObjects } from '../../../src/sources/namespaces/namespace-bounds.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';

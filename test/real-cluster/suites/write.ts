@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { shellWord } from '../../../src/advice/commands.ts';
+import { shellWord } from '../../../src/advice/remedies/commands.ts';
 import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { obtainProgram } from '../../support/test-programs.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';

@@ -11,7 +11,7 @@ import { createWebApp } from '../../../src/service/server.ts';
 import { HttpProblem } from '../../../src/service/shared/problem-details.ts';
 import type { RefreshState } from '../../../src/service/shared/refresh-state.ts';
 import type { PastReader } from '../../../src/sources/past.ts';
-import type { PodDetailReader } from '../../../src/sources/pod-detail.ts';
+import type { PodDetailReader } from '../../../src/sources/pods/pod-detail.ts';
 
 export interface Reply {
   readonly status: number;

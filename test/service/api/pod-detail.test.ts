@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
-import type { QueryScope } from '../../../src/inputs/scope.ts';
-import { createPodDetailReader } from '../../../src/sources/pod-detail.ts';
+import type { QueryScope } from '../../../src/inputs/queries/scope.ts';
+import { createPodDetailReader } from '../../../src/sources/pods/pod-detail.ts';
 import { clientFor } from '../../prometheus/settings.ts';
 import { startWireServer } from '../../prometheus/wire-server.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';

@@ -1,4 +1,4 @@
-import { explainNodeHour } from '../../../src/advice/node-memory.ts';
+import { explainNodeHour } from '../../../src/advice/causes/node-memory.ts';
 import { pastEvictionOf } from '../../../src/answers/past.ts';
 import type { PodDetail } from '../../../src/cluster/pod-detail.ts';
 import { problem } from '../../../src/cluster/problem.ts';

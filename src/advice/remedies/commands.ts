@@ -1,0 +1,239 @@
+/**
+ * Writes the commands that users paste. There is no command for a name that Kubernetes doesn't allow: labels can hold
+ * anything, and a forged name must not run in a shell.
+ */
+
+import type { Node } from '../../cluster/cluster.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { minorVersion } from '../../kubelet/kubelet-version.ts';
+import { listContainers } from '../../kubelet/pod-spec.ts';
+import { computeQosClass } from '../../kubelet/qos.ts';
+import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { RequestChange } from '../../sizing/request-change.ts';
+import { memoryList, workloadPatch } from '../../sizing/workload-patch.ts';
+import { enumerate, sentences } from '../words/wording.ts';
+
+export const actionKinds = ['delete_pod', 'set_memory'] as const;
+
+export interface Action {
+  /** Set for the commands that other advice has to recognize. */
+  readonly kind?: (typeof actionKinds)[number];
+  readonly command: string;
+  readonly effect: string;
+  /** The command that reverts a temporary action. */
+  readonly undo?: string;
+  /** Set if nothing brings back what it removes. */
+  readonly isFinal?: true;
+  /** An alternative with the same result that removes less. */
+  readonly instead?: Pick<Action, 'command' | 'effect'>;
+}
+
+/** The cluster that commands are for. */
+export type Target = Pick<Snapshot, 'kubectlFlags'>;
+
+/** RFC 1123 */
+const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
+
+export function ifValid(names: readonly string[], action: Action): readonly Action[] {
+  return names.every((name) => kubernetesName.test(name)) ? [action] : [];
+}
+
+/** Quotes a word for a shell. Control characters are escaped, so that a command is always one line. */
+export function shellWord(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
+  const escaped = word.replaceAll(/[\p{C}'\\]/gu, (character) =>
+    Array.from(new TextEncoder().encode(character), (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join(
+      '',
+    ),
+  );
+  return `$'${escaped}'`;
+}
+
+/** The options come last, because kubectl accepts none before the name of a plugin. */
+export function kubectl(words: readonly string[], { kubectlFlags = [] }: Target): string {
+  return ['kubectl', ...words, ...kubectlFlags].map(shellWord).join(' ');
+}
+
+export type NodeName = Pick<Node, 'name' | 'conditions'>;
+
+/** A program to run on a node, in a container of busybox and on the host. */
+interface NodeProgram {
+  readonly inContainer: string;
+  readonly onHost: string;
+  readonly effect: string;
+}
+
+/**
+ * Runs a program on a node with `kubectl debug`, because many managed nodes have no SSH. Under disk or PID pressure it uses SSH,
+ * because the kubelet would reject the debug pod.
+ */
+export function runOnNode(
+  { name, conditions = [] }: NodeName,
+  program: NodeProgram,
+  target: Target,
+): readonly Action[] {
+  const command = conditions.some((condition) => condition !== 'MemoryPressure')
+    ? `ssh ${name} ${program.onHost}`
+    : `${kubectl(['debug', `node/${name}`, '-it', '--image=busybox'], target)} -- ${program.inContainer}`;
+  return ifValid([name], { command, effect: program.effect });
+}
+
+export function listProcesses(node: NodeName, target: Target): readonly Action[] {
+  const effect = "lists the node's processes by memory: restart the service that has grown";
+  return runOnNode(node, { inContainer: 'top -m', onHost: 'ps aux --sort=-rss', effect }, target);
+}
+
+export function cordon(node: string, target: Target): readonly Action[] {
+  return ifValid([node], {
+    command: kubectl(['cordon', node], target),
+    effect: 'keeps new pods off the node',
+    undo: kubectl(['uncordon', node], target),
+  });
+}
+
+const notRetried = 'Its Job counts this as a failure, and may not start it again';
+
+/** Warnings for the kinds whose deleted pods don't simply start on another node. */
+const afterDeletion: ReadonlyMap<string, string> = new Map([
+  ['Pod', 'The pod will NOT come back: it has no controller'],
+  ['Job', notRetried],
+  ['CronJob', notRetried],
+  ['DaemonSet', 'It comes back on this node'],
+]);
+
+export function deletePod(
+  { namespace, name, workload }: Pod,
+  effect: string,
+  target: Target,
+): readonly Action[] {
+  const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
+  return ifValid([namespace, name], {
+    kind: 'delete_pod',
+    command,
+    effect: withWarnings(effect, sentences(afterDeletion.get(workload.kind))),
+    ...(workload.kind === 'Pod' && { isFinal: true }),
+  });
+}
+
+export function restartWorkload(
+  { namespace, workload }: Pod,
+  effect: string,
+  target: Target,
+): readonly Action[] {
+  if (!rollingKinds.has(workload.kind)) return [];
+  const object = `${workload.kind.toLowerCase()}/${workload.name}`;
+  const command = kubectl(['rollout', 'restart', '-n', namespace, object], target);
+  return ifValid([namespace, workload.name], { command, effect });
+}
+
+/** A new request and limit of one container. */
+export interface LimitOffer {
+  readonly container: string;
+  readonly bytes: number;
+  readonly effect: string;
+  /** Why the API server would refuse it. */
+  readonly exceeded: readonly string[];
+}
+
+export function raiseLimit(
+  { namespace, workload }: Pod,
+  offer: LimitOffer,
+  target: Target,
+): readonly Action[] {
+  if (!rollingKinds.has(workload.kind)) return [];
+  const { memory } = memoryList(offer.bytes);
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name, '-c', offer.container];
+  const amounts = [`--requests=memory=${memory}`, `--limits=memory=${memory}`];
+  return ifValid([namespace, workload.name, offer.container], {
+    kind: 'set_memory',
+    command: kubectl(['set', 'resources', ...object, ...amounts], target),
+    effect: withWarnings(offer.effect, offer.exceeded),
+  });
+}
+
+/** A higher request that is worth offering. */
+export interface RequestOffer {
+  readonly change: RequestChange;
+  /** What it achieves. */
+  readonly effect: string;
+  /** Whether the node can reserve it; undefined = unknown. */
+  readonly hasRoom: boolean | undefined;
+  /** Why the API server would refuse it for this pod, and for all pods of its workload. */
+  readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
+}
+
+/** Commands that change a request: permanently in the pod's workload, and in place if the kubelet supports that. */
+export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
+  const { pod } = found.ranked;
+  const { change, hasRoom, exceeded } = offer;
+  const effect = change.isSplitByRequests
+    ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
+    : offer.effect;
+  const isRolling = rollingKinds.has(pod.workload.kind);
+  const isResized = hasRoom === true && canResize(found, change);
+  const restart = hasRoom === false ? 'restarts its pods, which no longer fit here' : 'restarts its pods';
+  const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
+  const resize = ifValid([...names, pod.name], {
+    kind: 'set_memory',
+    command: kubectl(resizeWords(pod, change), target),
+    effect: withWarnings(
+      `${isRolling ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
+      exceeded?.byPod,
+    ),
+  });
+  const rollout = ifValid([...names, pod.workload.name], {
+    kind: 'set_memory',
+    command: kubectl(rolloutWords(pod, change), target),
+    effect: withWarnings(`${effect}; ${restart}`, exceeded?.byWorkload),
+  });
+  return [...(isRolling ? rollout : []), ...(isResized ? resize : [])];
+}
+
+function withWarnings(effect: string, warnings: readonly string[] = []): string {
+  return [effect, ...warnings.map((warning) => warning.replace(/\.$/, ''))].join('. ');
+}
+
+/** Kinds that replace their pods when the template changes. */
+export const rollingKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+/** From this minor version on, the request of a running container or sidecar can be changed (KEP-1287). */
+const firstWithResize = 33;
+
+/** The API server rejects a resize that changes the QoS class and, as of 1.34, one of a pod with pod-level resources. */
+function canResize({ ranked: { pod }, node: { node } }: FoundPod, change: RequestChange): boolean {
+  return (
+    (minorVersion(node.kubeletVersion) ?? 0) >= firstWithResize &&
+    node.platform !== 'windows' &&
+    change.patch.resources === undefined &&
+    computeQosClass(change.spec) === pod.qosClass
+  );
+}
+
+function resizeRestarts({ spec, containers }: RequestChange): string {
+  if (spec.isResizePolicyUnknown)
+    return 'restarts a container only if its resizePolicy says so, which is unknown';
+  const changed = listContainers(spec)
+    .map(({ container }) => container)
+    .filter(({ name }) => containers.some((one) => one.name === name));
+  const restarted = changed.filter(({ restartsOnResize }) => restartsOnResize).map(({ name }) => name);
+  return restarted.length === 0
+    ? 'without a restart by default'
+    : `restarts ${enumerate(restarted)} because of the resizePolicy`;
+}
+
+function resizeWords({ namespace, name }: Pod, { patch }: RequestChange): readonly string[] {
+  const text = JSON.stringify({ spec: patch });
+  return ['patch', 'pod', '-n', namespace, name, '--subresource', 'resize', '--patch', text];
+}
+
+/** One command for all containers, so that the pods restart once. */
+function rolloutWords({ cluster, namespace, workload }: Pod, change: RequestChange): readonly string[] {
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
+  const [first, ...others] = change.containers;
+  if (first !== undefined && others.length === 0 && !first.isSidecar) {
+    const { memory } = memoryList(first.requestBytes);
+    return ['set', 'resources', ...object, '-c', first.name, `--requests=memory=${memory}`];
+  }
+  const spec = workloadPatch({ cluster, namespace, ...workload }, change.patch)?.spec;
+  return ['patch', ...object, '--patch', JSON.stringify({ spec })];
+}

@@ -1,0 +1,23 @@
+/** Whether a signal in danger calls for action now. */
+import { conditionOf } from '../../kubelet/conditions.ts';
+import { isNearEviction, trendOf } from '../../ranking/near-eviction.ts';
+import type { SignalRow } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { isDanger } from '../../ranking/worst-signal.ts';
+
+export function needsAction(ranked: RankedNode, row: SignalRow): boolean {
+  return isDanger(row.state) && !canWait(ranked, row);
+}
+
+export function describeWait(ranked: RankedNode, row: SignalRow): string | false {
+  return canWait(ranked, row) && 'At the current rate no eviction is near, so the node needs no action now.';
+}
+
+/** Little is left, but the measured growth shows that no eviction is near, and nothing contradicts it. */
+function canWait({ node }: RankedNode, row: SignalRow): boolean {
+  const trend = trendOf(row);
+  const condition = conditionOf(row.signal);
+  if (row.state !== 'tight' || row.isUpperBound || node.conditions?.includes(condition)) return false;
+  if (condition === 'DiskPressure' && node.diskAndPids?.fastestPod !== undefined) return false;
+  return trend?.growth !== undefined && trend.headroom >= 0 && !isNearEviction(trend);
+}

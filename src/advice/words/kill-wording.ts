@@ -1,0 +1,56 @@
+/** What every output says about the cause of an OOM kill. */
+import { readableBytes } from '../../foundation/byte-text.ts';
+import { type KillCause, type KillEvidence, killProof } from '../../kubelet/kill-cause.ts';
+
+export const killCauseNames: Readonly<Record<KillCause, string>> = {
+  limit: 'its limit',
+  node: 'node out of memory',
+  unknown: 'limit or node',
+};
+
+export const howToTell =
+  "The line with oom-kill in the node's kernel log (dmesg) shows which it was: evictrank message reads it.";
+
+export const nodeKillRemedy =
+  'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
+
+/** A sentence on the cause of a kill, which refers to the container as "it". */
+export function killSentence(evidence: KillEvidence): string {
+  const { wantedLimitBytes } = evidence;
+  return wantedLimitBytes === undefined
+    ? causeSentence(evidence)
+    : `${causeSentence(evidence)} The resize to ${readableBytes(wantedLimitBytes)} had not been applied.`;
+}
+
+function causeSentence(evidence: KillEvidence): string {
+  const { limitBytes, usedBytes, isPodLimit } = evidence;
+  const amount = Number.isFinite(limitBytes) ? ` of ${readableBytes(limitBytes ?? 0)}` : '';
+  const limit = `${isPodLimit ? "its pod's" : 'its'} memory limit${amount}`;
+  const used = usedBytes === undefined ? '' : readableBytes(usedBytes);
+  switch (killProof(evidence)) {
+    case 'no_limit':
+      return 'It has no memory limit, so the node ran out of memory.';
+    case 'limit_above_node':
+      return `The node ran out of memory: ${limit} is more than the node has.`;
+    case 'node_report':
+      return 'The node ran out of memory: its kernel reported a system OOM at that time.';
+    case 'near_limit':
+      return `It reached ${limit}: it used ${used} just before.`;
+    case 'limit_reached':
+      return `It reached ${limit}, by the kernel's record of its pod's peak.`;
+    case 'like_earlier':
+      return `It reached ${limit}, as at its previous kill. The node was not full.`;
+    case 'node_had_room':
+      return `It reached ${limit}: most of the node's memory was free.`;
+    case 'limit_not_reached':
+      return `The node ran out of memory: its pod never used more than ${readableBytes(evidence.highWaterBytes ?? 0)}, which is below ${limit}.`;
+    case 'both':
+      return `It reached ${limit}, or the node ran out of memory: both were nearly used up.`;
+    case 'steady':
+      return `It reached ${limit}, or the node ran out of memory: it was near that limit, but had stopped growing.`;
+    case 'nothing':
+      return evidence.mayHavePodLimit
+        ? 'It has no memory limit of its own. It reached a pod-level limit, or the node ran out of memory.'
+        : `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
+  }
+}

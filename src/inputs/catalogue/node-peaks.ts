@@ -1,0 +1,43 @@
+import { formatDuration } from '../../foundation/time.ts';
+import { maxBy, overRange } from '../../prometheus/promql.ts';
+import { type LabelKeys, type QueryScope, series } from '../queries/scope.ts';
+import { podsCgroups, workingSetFromMeminfo } from './node-inputs.ts';
+
+export interface NodeQueries {
+  readonly keys: LabelKeys;
+  /** In order of preference. */
+  readonly queries: readonly string[];
+  /** How many of the first queries are plain maxima, which downsampled data can answer. */
+  readonly plainQueries: number;
+}
+
+type Field = 'workingSetBytes' | 'podsWorkingSetBytes' | 'capacityBytes' | 'pressureChanges';
+
+/** Queries for the memory of all nodes: its highest values over `rangeMs`, or the values at one time. */
+export function nodeUsageQueries(scope: QueryScope, rangeMs?: number): Partial<Record<Field, NodeQueries>> {
+  const { ksm, cadvisor } = scope.labels;
+  const range = rangeMs === undefined ? undefined : formatDuration(rangeMs);
+  const highest = (metric: string, ...matchers: readonly string[]): string =>
+    overRange(series(scope, metric, ...matchers), range);
+  const byNode = (keys: LabelKeys, plain: readonly string[], ...others: readonly string[]): NodeQueries => ({
+    keys,
+    plainQueries: plain.length,
+    queries: [...plain, ...others].map((one) =>
+      maxBy([...new Set([keys.cluster, keys.node, 'instance'])], one),
+    ),
+  });
+  const cgroups = 'container_memory_working_set_bytes';
+  const pressure = series(scope, 'kube_node_status_condition', 'condition="MemoryPressure"', 'status="true"');
+  return {
+    workingSetBytes: byNode(
+      cadvisor,
+      [highest('node_memory_working_set_bytes'), highest(cgroups, 'id="/"')],
+      overRange(`(${workingSetFromMeminfo(scope)})`, range && `${range}:1m`),
+    ),
+    podsWorkingSetBytes: byNode(cadvisor, [highest(cgroups, `id=~"${podsCgroups}"`)]),
+    ...(range !== undefined && {
+      capacityBytes: byNode(ksm, [highest('kube_node_status_capacity', 'resource="memory"')]),
+      pressureChanges: byNode(ksm, [], `changes(${pressure}[${range}]) > 0`),
+    }),
+  };
+}

@@ -1,0 +1,375 @@
+/** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
+
+import { groupBy as groupRows } from '../../foundation/maps.ts';
+import { extend } from '../../foundation/objects.ts';
+import { formatDuration } from '../../foundation/time.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { groupBy, maxBy, minBy, oneOf, overRange, sumBy, withLabel } from '../../prometheus/promql.ts';
+import {
+  askByName,
+  askDownsampled,
+  askInParts,
+  askSamples,
+  fewNamesBytes,
+  mostByName,
+  type Question,
+} from '../queries/ask-in-parts.ts';
+import {
+  askHours,
+  type HourlyQuery,
+  type HourlySeries,
+  type HoursQuestion,
+  hourMs,
+} from '../queries/hours.ts';
+import { type PodName, scopeOfName } from '../queries/lifetimes.ts';
+import { leastHeldQuery } from '../queries/memory-kinds.ts';
+import { type LabelKeys, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
+import { ofContainer, ofPod } from '../queries/source.ts';
+import {
+  containerSeries,
+  inAnyPod,
+  podCgroupSeries,
+  podUsageSources,
+  recordedPeaks,
+  type UsageSource,
+  usageKeys,
+} from '../queries/usage-sources.ts';
+import { ownerQuery } from '../workloads/owner-inputs.ts';
+import { withWorkloadLabels } from '../workloads/role-inputs.ts';
+
+const isMemory = 'resource="memory"';
+
+/** The series that describe a pod next to `kube_pod_info`, by the value of the label `spec_part`. The rarest come last. */
+const specParts = {
+  container: ['kube_pod_container_info', ''],
+  request: ['kube_pod_container_resource_requests', isMemory],
+  limit: ['kube_pod_container_resource_limits', isMemory],
+  init_container: ['kube_pod_init_container_info', ''],
+  init_request: ['kube_pod_init_container_resource_requests', isMemory],
+  init_limit: ['kube_pod_init_container_resource_limits', isMemory],
+  overhead: ['kube_pod_overhead_memory_bytes', ''],
+} as const;
+
+export type SpecPart = keyof typeof specParts | 'pod';
+
+const resizableParts = ['request', 'limit', 'init_request', 'init_limit'] as const;
+
+function partLabels(scope: QueryScope): (string | undefined)[] {
+  return labelNames(scope.labels.ksm, [...ofContainer, 'image', 'restart_policy']);
+}
+
+function partQuery(scope: QueryScope, part: keyof typeof specParts, range?: string): string {
+  const [metric, matcher] = specParts[part];
+  // The value of an info series may be NaN.
+  const aggregate = metric.endsWith('_info') ? groupBy : maxBy;
+  return aggregate(partLabels(scope), overRange(series(scope, metric, matcher), range));
+}
+
+/** One series for each pod on a node. */
+export function listedPodsQuery(scope: QueryScope, range?: string): string {
+  const keys = scope.labels.ksm;
+  return groupBy(
+    labelNames(keys, [...ofPod, 'node', 'created_by_kind', 'created_by_name']),
+    overRange(series(scope, 'kube_pod_info', `${keys.node}!=""`), range),
+  );
+}
+
+function podQuery(scope: QueryScope, range?: string): string {
+  return withWorkloadLabels(scope, listedPodsQuery(scope, range), range);
+}
+
+function partQueries(scope: QueryScope, range?: string): string[] {
+  const parts = Object.keys(specParts) as (keyof typeof specParts)[];
+  return parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range)));
+}
+
+/** Each `or` copies the series of both sides at every step, so the rare parts are joined first. */
+const anyOf = (queries: readonly string[]): string =>
+  queries.reduceRight((rarer, part) => `${part} or (${rarer})`);
+
+function specQuery(scope: QueryScope, range?: string): string {
+  return anyOf([withLabel('spec_part', 'pod', podQuery(scope, range)), ...partQueries(scope, range)]);
+}
+
+const lowestPrefix = 'lowest_';
+const lowestParts = new Map<string, string>(resizableParts.map((part) => [part, lowestPrefix + part]));
+
+/** The parts of all containers in a period, and the lowest value of those that can be resized. */
+function periodQuery(scope: QueryScope, range: string): string {
+  const lowest = resizableParts.map((part) => {
+    const selector = series(scope, specParts[part][0], isMemory);
+    return withLabel(
+      'spec_part',
+      lowestPrefix + part,
+      minBy(partLabels(scope), `min_over_time(${selector}[${range}])`),
+    );
+  });
+  return `${anyOf(partQueries(scope, range))} or (${anyOf(lowest)})`;
+}
+
+/** For fewer hours, one query is cheaper than two. */
+const leastPeriodHours = 4;
+
+/**
+ * The pods of each hour with their containers. An hour has the highest of its requests and limits, because its peak may be
+ * from either side of a resize. Most pods never change, so their containers are read once for all the hours.
+ * @throws PrometheusError
+ */
+export async function askSpecs(question: HoursQuestion): Promise<readonly HourlySeries[]> {
+  const { scope, hours } = question;
+  const keys = scope.labels.ksm;
+  const ask = (text: HourlyQuery['text'], own = scope): Promise<HourlySeries[]> =>
+    askHours(
+      { id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text },
+      { ...question, scope: own },
+    );
+  if (hours.last - hours.first + 1 < leastPeriodHours) return ask(specQuery);
+  // Prometheus would add the label again at each step.
+  const pods = (await ask(podQuery)).map((pod) => ({
+    ...pod,
+    labels: extend(pod.labels, { spec_part: 'pod' }),
+  }));
+  if (pods.length === 0) return [];
+  // Without a uid, the containers of a name may be those of several pods.
+  const parts = pods.some(({ labels }) => labels[keys.uid]) ? await askPeriod(question) : [];
+  const { steady, changing } = spreadOverHours(pods, parts, keys);
+  if (steady.length === 0 || changing.length > mostByName) return ask(specQuery);
+  const askSome = (names: readonly string[]): Promise<HourlySeries[]> =>
+    ask(specQuery, narrow(scope, [oneOf(keys.pod, names)]));
+  return steady.concat(await askByName(changing, askSome, fewNamesBytes));
+}
+
+/** Empty if the period is too long for the backend. @throws PrometheusError */
+async function askPeriod(question: HoursQuestion): Promise<readonly Sample[]> {
+  const { scope, hours } = question;
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration(timeMs - (hours.first - 1) * hourMs);
+  try {
+    return await askDownsampled('pod_specs', periodQuery(scope, range), { ...question, timeMs });
+  } catch (error) {
+    if (error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind)) return [];
+    throw error;
+  }
+}
+
+interface SpreadSpecs {
+  /** What `specQuery` would return for the pods that didn't change. */
+  readonly steady: readonly HourlySeries[];
+  /** The names of the others. That includes pods without any part, because an answer may be wrongly empty. */
+  readonly changing: readonly string[];
+}
+
+function spreadOverHours(
+  pods: readonly HourlySeries[],
+  parts: readonly Sample[],
+  keys: LabelKeys,
+): SpreadSpecs {
+  const byUid = groupRows(parts, ({ labels }) => labels[keys.uid] ?? '');
+  const changing = new Set((byUid.get('') ?? []).map(({ labels }) => labels[keys.pod] ?? ''));
+  const steady: HourlySeries[] = [];
+  for (const pod of pods) {
+    const {
+      hours,
+      labels: { [keys.uid]: uid, [keys.pod]: name = '' },
+    } = pod;
+    const own = uid === undefined ? undefined : byUid.get(uid);
+    if (own === undefined || !isSteady(own, keys)) changing.add(name);
+    steady.push(pod);
+    for (const { labels, value } of own ?? []) {
+      if (!labels.spec_part?.startsWith(lowestPrefix))
+        steady.push({ labels, hours, values: hours.map(() => value) });
+    }
+  }
+  return {
+    steady: steady.filter(({ labels }) => !changing.has(labels[keys.pod] ?? '')),
+    changing: [...changing],
+  };
+}
+
+/** Whether each part of a pod has one series, and each amount is equal to its lowest value. */
+function isSteady(parts: readonly Sample[], { container }: LabelKeys): boolean {
+  return parts.every(({ labels, value }) => {
+    const part = labels.spec_part ?? '';
+    const rowsOf = (wanted: string | undefined): Sample[] =>
+      parts.filter((one) => one.labels.spec_part === wanted && one.labels[container] === labels[container]);
+    const lowest = lowestParts.get(part);
+    return rowsOf(part).length === 1 && (lowest === undefined || rowsOf(lowest)[0]?.value === value);
+  });
+}
+
+const longestScrapeMs = 120_000;
+
+/** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
+export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> {
+  const elapsedMs = question.timeMs % hourMs;
+  // Early in the hour, include the previous one, because the current hour may have no sample yet.
+  const range = formatDuration(elapsedMs < longestScrapeMs ? elapsedMs + hourMs : elapsedMs);
+  return askInParts(question.scope.labels.ksm.pod, (matchers) => {
+    const scope = narrow(question.scope, matchers);
+    const parts = resizableParts.map((part) =>
+      withLabel('spec_part', part, `${partQuery(scope, part)} < ${partQuery(scope, part, range)}`),
+    );
+    return askSamples('pod_specs', parts.join(' or '), question);
+  });
+}
+
+/**
+ * Like `askSpecs`, but only at every twelfth hour and the last one, which reads almost no samples.
+ * @throws PrometheusError
+ */
+export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
+  const stepHours = 12;
+  const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
+  const ask = (startMs: number, endMs: number, stepMs: number): ReturnType<typeof client.range> =>
+    client.range({
+      id: 'pod_specs',
+      query: specQuery(scope),
+      startMs,
+      endMs,
+      stepMs,
+      allowsDownsampled: true,
+    });
+  const lastMs = hours.last * hourMs;
+  // A query frontend aligns the start to the step, so the last hour needs its own query.
+  const answers = await Promise.all([
+    ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
+    ask(lastMs, lastMs, hourMs),
+  ]);
+  const bySeries = groupRows(
+    answers.flatMap(({ rows }) => rows),
+    ({ labels }) => JSON.stringify(labels),
+  );
+  return [...bySeries.values()].map((parts) => ({
+    labels: parts[0]?.labels ?? {},
+    hours: parts.flatMap(({ timesMs }) => timesMs.map((timeMs) => Math.round(timeMs / hourMs))),
+    values: parts.flatMap(({ values }) => values),
+  }));
+}
+
+/** The label with the name of a controller in the series of its owner, by its kind. */
+export const ownedLabels = {
+  ReplicaSet: 'replicaset',
+  ReplicationController: 'replicationcontroller',
+  Job: 'job_name',
+} as const;
+
+export type OwnedKind = keyof typeof ownedLabels;
+
+/** The owners that controllers had in these hours. @throws PrometheusError */
+export function askOwners(
+  question: HoursQuestion,
+  kind: OwnedKind,
+  names: readonly string[],
+): Promise<readonly Sample[]> {
+  const { hours, scope } = question;
+  const label = ownedLabels[kind];
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration((hours.last - hours.first + 1) * hourMs);
+  const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
+    askDownsampled('owner_history', ownerQuery(narrow(scope, matchers), label, range), {
+      ...question,
+      timeMs,
+    });
+  return names.length > mostByName
+    ? askInParts(label, ask)
+    : askByName(names, (some) => ask([oneOf(label, some)]));
+}
+
+/** An upper bound, because containers peak at different times. For hours that have only downsampled data of containers. */
+const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
+  isPlain: true,
+  peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
+};
+
+/** The highest usage of pods. If a source started later, the hours before come from the others. @throws PrometheusError */
+export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): Promise<HourlySeries[]> {
+  const { first } = question.hours;
+  const recorded = question.scope.labels.cadvisor.cluster === undefined ? [recordedPeaks] : [];
+  let found: HourlySeries[] = [];
+  let { last } = question.hours;
+  for (const { peakQuery, isPlain } of new Set([usage, ...podUsageSources, ...recorded, summedPeaks])) {
+    const query = {
+      id: 'pod_peak',
+      exporter: 'cadvisor',
+      allowsDownsampled: isPlain,
+      text: peakQuery,
+    } as const;
+    const rows = await askHours(query, { ...question, hours: { first, last } });
+    found = found.concat(rows);
+    for (const { hours } of rows) last = Math.min(last, (hours[0] ?? Infinity) - 1);
+    if (last < first) break;
+  }
+  return found;
+}
+
+export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
+  const { container } = scope.labels.cadvisor;
+  const selector = containerSeries(narrow(scope, inAnyPod(scope)));
+  return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
+}
+
+/** The highest usage of containers. @throws PrometheusError */
+export function askContainerPeaks(question: HoursQuestion): Promise<HourlySeries[]> {
+  return askHours(
+    { id: 'container_peak', exporter: 'cadvisor', allowsDownsampled: true, text: containerPeakQuery },
+    question,
+  );
+}
+
+/** The part of an hour in which a name belonged to one pod. Usage series have no uid, so only time tells such pods apart. */
+export interface Slice extends PodName {
+  readonly afterMs: number;
+  readonly untilMs: number;
+}
+
+/** Keeps a query below the 16 KiB of VictoriaMetrics, even with the longest names. */
+const slicesPerQuery = 6;
+
+/** For each slice, the peaks of the pod and of its containers. @throws PrometheusError */
+export async function askSlicePeaks(
+  question: Question,
+  usage: UsageSource,
+  slices: readonly Slice[],
+): Promise<Sample[][]> {
+  // Without current usage, it is unknown which source the store has.
+  const sources = usage === podUsageSources[0] ? podUsageSources : [usage];
+  const peaks = slices.map((): Sample[] => []);
+  const queries = slices.map((slice, i) => {
+    const scope = scopeOfName(question.scope, slice);
+    // Prometheus 2 includes the start of a range, where the last sample of the predecessor may be.
+    const range = formatDuration(Math.max(1, slice.untilMs - slice.afterMs - 1));
+    const agoMs = question.timeMs - slice.untilMs;
+    const offset = agoMs > 0 ? ` offset ${formatDuration(agoMs)}` : '';
+    const part = { sinceMs: slice.afterMs, offset };
+    const ofPod = sources.map((source) => source.peakQuery(scope, range, part)).join(' or ');
+    return withLabel('slice', String(i), `${ofPod} or ${containerPeakQuery(scope, range, offset)}`);
+  });
+  for (let from = 0; from < queries.length; from += slicesPerQuery) {
+    const query = queries.slice(from, from + slicesPerQuery).join(' or ');
+    for (const sample of await askSamples('pod_peak', query, question))
+      peaks[Number(sample.labels.slice)]?.push(sample);
+  }
+  return peaks;
+}
+
+/** The highest held memory of some pods, or else its anonymous part. @throws PrometheusError */
+export function askRssPeaks(
+  question: HoursQuestion,
+  names: readonly string[],
+): Promise<readonly HourlySeries[]> {
+  const { pod, container } = question.scope.labels.cadvisor;
+  const text = (scope: QueryScope, range: string): string => {
+    const metric = 'container_memory_rss';
+    const by = usageKeys(scope);
+    const ofContainers = maxBy([...by, container], overRange(containerSeries(scope, metric), range));
+    const held = leastHeldQuery((name) => podCgroupSeries(scope, name));
+    return `${maxBy(by, `max_over_time(${held}[${range}:5m])`)} or ${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
+  };
+  return askByName(names, (some) =>
+    askHours(
+      { id: 'rss_peak', exporter: 'cadvisor', text },
+      { ...question, scope: narrow(question.scope, [oneOf(pod, some)]) },
+    ),
+  );
+}

@@ -1,0 +1,56 @@
+import type { LabelRequirement } from '../../kubernetes/label-selector.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { groupBy, labelMatcher, quoteRegex } from '../../prometheus/promql.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { series } from '../queries/scope.ts';
+
+/**
+ * The pods that meet all requirements. In Prometheus, an empty label is the same as none.
+ * @returns undefined if kube-state-metrics doesn't export one of the labels, which is its default.
+ * @throws PrometheusError
+ */
+export async function collectLabeledPods(
+  requirements: readonly LabelRequirement[],
+  question: Question,
+): Promise<readonly Sample[] | undefined> {
+  const { scope } = question;
+  const { cluster, namespace, pod } = scope.labels.ksm;
+  // Without this check, `app!=web` would match every pod if the label is not exported.
+  const exported = await Promise.all(
+    requirements.map(({ key }) => {
+      const labeled = series(scope, 'kube_pod_labels', labelMatcher(exportedName(key), '!=', ''));
+      return askSamples('pod_labels', groupBy([cluster, namespace], labeled), question);
+    }),
+  );
+  if (exported.some((samples) => samples.length === 0)) return undefined;
+  const matching = series(scope, 'kube_pod_labels', ...requirements.map(matcherOf));
+  return askSamples('pod_labels', groupBy([cluster, namespace, pod], matching), question);
+}
+
+/** The pods and namespaces that have a label. Its value is in the label `exportedName(key)`. @throws PrometheusError */
+export async function collectLabelValues(
+  key: string,
+  question: Question,
+): Promise<Readonly<Record<'pods' | 'namespaces', readonly Sample[]>>> {
+  const { scope } = question;
+  const { cluster, namespace, pod } = scope.labels.ksm;
+  const name = exportedName(key);
+  const ask = (metric: string, ...by: readonly string[]): Promise<readonly Sample[]> => {
+    const labeled = series(scope, metric, labelMatcher(name, '!=', ''));
+    return askSamples('pod_labels', groupBy([cluster, namespace, name, ...by], labeled), question);
+  };
+  const [pods, namespaces] = await Promise.all([ask('kube_pod_labels', pod), ask('kube_namespace_labels')]);
+  return { pods, namespaces };
+}
+
+const matchOperators = { In: '=~', NotIn: '!~', Exists: '!=', DoesNotExist: '=' } as const;
+
+function matcherOf({ key, operator, values }: LabelRequirement): string {
+  return labelMatcher(exportedName(key), matchOperators[operator], values.map(quoteRegex).join('|'));
+}
+
+/** `app.kubernetes.io/name` → `label_app_kubernetes_io_name` (internal/store/utils.go of kube-state-metrics). */
+export function exportedName(label: string): string {
+  const plain = label.replaceAll(/\W/g, '_').replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2');
+  return `label_${plain.toLowerCase()}`;
+}

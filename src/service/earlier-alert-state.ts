@@ -1,0 +1,54 @@
+/** Restores the alert state after a restart, from the series that Prometheus scraped from the previous process. */
+
+import {
+  type AlertState,
+  type EndKind,
+  type Knowledge,
+  noAlertState,
+  reportedMinutes,
+} from '../dangers/alert-state.ts';
+import { recentMs } from '../dangers/danger.ts';
+import type { Backend } from '../inputs/queries/ask-in-parts.ts';
+import { series } from '../inputs/queries/scope.ts';
+import type { Series } from '../prometheus/client.ts';
+import { PrometheusError } from '../prometheus/failures.ts';
+import { rangeUntil } from '../prometheus/range-until.ts';
+import { progressGauges } from './metrics/alert-gauges.ts';
+
+const minuteMs = 60_000;
+
+/** Adds what earlier processes knew to the state of the previous refresh. */
+export type EarlierNewsReader = (own: AlertState | undefined, nowMs: number) => Promise<AlertState>;
+
+/**
+ * Queries the store until it has answered once. Without these series, the kills of the last hour are reported, perhaps for a
+ * second time.
+ */
+export function createEarlierNewsReader(backend: Backend): EarlierNewsReader {
+  let isRead = false;
+  return async (own = noAlertState, nowMs) => {
+    const rows = isRead ? undefined : await askProgress(backend, nowMs);
+    if (rows === undefined) return own;
+    isRead = true;
+    const knowledgeOf = (kind: EndKind): Knowledge[] => {
+      const { timesMs = [], values = [] } = rows.find(({ labels }) => labels.kind === kind) ?? {};
+      const stored = timesMs.map((atMs, i) => ({ atMs, untilMs: 1000 * (values[i] ?? 0) }));
+      return [...stored, ...own.known[kind]].sort((a, b) => a.atMs - b.atMs);
+    };
+    return { ...own, known: { kills: knowledgeOf('kills'), evictions: knowledgeOf('evictions') } };
+  };
+}
+
+/** Undefined if the query fails. */
+function askProgress({ client, scope }: Backend, nowMs: number): Promise<readonly Series[] | undefined> {
+  return rangeUntil(client, {
+    id: 'earlier_instances',
+    query: `max by (kind) (${series(scope, progressGauges.endsKnown.name)})`,
+    startMs: nowMs - recentMs - reportedMinutes * minuteMs,
+    endMs: nowMs,
+    stepMs: minuteMs,
+  }).catch((error: unknown) => {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  });
+}

@@ -1,0 +1,118 @@
+/** Waits, evictions and kills, for the alerts. A healthy cluster has none of these series. */
+import type { Action } from '../../advice/remedies/commands.ts';
+import { killCauseNames } from '../../advice/words/kill-wording.ts';
+import { type AlertState, endKinds, type NodeEvictions, reportedMinutes } from '../../dangers/alert-state.ts';
+import { type Countdown, countdownMinutes } from '../../dangers/countdowns.ts';
+import type { Danger } from '../../dangers/danger.ts';
+import { evictedFor } from '../../dangers/end-dangers.ts';
+import type { KillCount } from '../../dangers/kill-counts.ts';
+import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
+import type { PodEnd } from '../../history/pod-end.ts';
+import { killCauses } from '../../kubelet/kill-cause.ts';
+import { waitMinutes } from '../../ranking/warning-wait.ts';
+import { gaugesOf } from './gauge.ts';
+
+export interface KilledWorkload {
+  readonly danger: Danger;
+  readonly step: Action | undefined;
+  readonly fix: string;
+}
+
+const watched = gaugesOf<WatchedNode>('node');
+const evicting = gaugesOf<NodeEvictions>('node');
+const killed = gaugesOf<KilledWorkload>('namespace', 'workload_kind', 'workload');
+
+export const waitGauges = {
+  nodeWarningDue: watched({
+    name: 'evictrank_node_warning_due',
+    labels: ['signal'],
+    help: `1 if the signal has been near an eviction for ${waitMinutes} minutes, falls too fast to wait that long, or is near again soon after a warning, else 0. Only for signals near an eviction.`,
+    samples({ waits }, add) {
+      for (const signal of warnedSignals) {
+        const wait = waits[signal];
+        if (wait?.nearSinceMs !== undefined) add(Number(wait.isDue), signal);
+      }
+    },
+  }),
+  nodePressureDuration: watched({
+    name: 'evictrank_node_pressure_duration_seconds',
+    help: 'For how long this instance has seen the node out of memory or with DiskPressure. Only for such nodes, and not while refreshes fail.',
+    samples: ({ pressure }, add) => add(pressure && Math.round((pressure.untilMs - pressure.sinceMs) / 1000)),
+  }),
+} as const;
+
+export const countdownGauges = {
+  containerPausedTimeLeft: gaugesOf<Countdown>(
+    'namespace',
+    'pod',
+    'node',
+    'container',
+  )({
+    name: 'evictrank_container_paused_time_left_seconds',
+    help: `Continues the time left of a container whose growth has paused, for up to ${countdownMinutes.pause} minutes. It ends with a kill.`,
+    samples: ({ pausedSecondsLeft }, add) => add(pausedSecondsLeft),
+  }),
+} as const;
+
+const mostNamed = 3;
+
+function podNames(ends: readonly PodEnd[]): string {
+  const names = ends.map(
+    ({ namespace, name, evidence }) => `${namespace}/${name}${evidence === 'probable' ? ' (probably)' : ''}`,
+  );
+  const unique = [...new Set(names)];
+  const others = unique.length - mostNamed;
+  return `${unique.slice(0, mostNamed).join(', ')}${others > 0 ? ` and ${others} more` : ''}`;
+}
+
+export const evictionGauges = {
+  nodeRecentEvictions: evicting({
+    name: 'evictrank_node_recent_evictions',
+    labels: ['cause', 'pods'],
+    help: `Evictions from the node in the last ${reportedMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
+    samples: ({ count, ends }, add) => add(count, evictedFor(ends), podNames(ends)),
+  }),
+} as const;
+
+export const killGauges = {
+  workloadRecentKills: killed({
+    name: 'evictrank_workload_recent_oom_kills',
+    labels: ['pod', 'container', 'cause', 'step', 'fix'],
+    help: `OOM kills of the workload in the last ${reportedMinutes} minutes, if there were any; just after a first start or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
+    samples({ danger: { ends, cause }, step, fix }, add) {
+      add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '', fix);
+    },
+  }),
+} as const;
+
+export const progressGauges = {
+  endsKnown: gaugesOf<Pick<AlertState, 'known'> & { readonly cluster: string | undefined }>()({
+    name: 'evictrank_ends_known_timestamp_seconds',
+    labels: ['kind'],
+    help: 'Until when this instance knows the kills, and the evictions. After a restart, evictrank reads this series from Prometheus, so that it neither repeats nor skips an alert.',
+    samples({ known }, add) {
+      for (const kind of endKinds) {
+        const untilMs = known[kind].at(-1)?.untilMs;
+        if (untilMs) add(Math.floor(untilMs / 1000), kind);
+      }
+    },
+  }),
+} as const;
+
+export const killCounters = {
+  oomKills: {
+    ...gaugesOf<KillCount>(
+      'namespace',
+      'workload_kind',
+      'workload',
+    )({
+      name: 'evictrank_oom_kills_total',
+      labels: ['container', 'cause'],
+      help: 'OOM kills since this instance started. A series starts at 0, and a kill counts about three minutes later, once its cause is known. Every replica counts each kill, so take the maximum of their increase().',
+      samples({ container, byCause }, add) {
+        for (const cause of killCauses) add(byCause[cause], container, killCauseNames[cause]);
+      },
+    }),
+    type: 'counter',
+  },
+} as const;

@@ -1,0 +1,84 @@
+/** Reads how fast the disks of nodes fill up. */
+
+import { mountOf } from '../../cluster/disk-and-pids.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { configurableDiskSignals } from '../../config/disk-settings.ts';
+import { availableField, availableOnMountsQuery } from '../../inputs/catalogue/disk-inputs.ts';
+import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
+import { subtract } from '../../kubelet/headroom.ts';
+import type { DiskOrPidSignal } from '../../kubelet/threshold.ts';
+import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
+import { turningPoints, withPrecedents } from '../../ranking/disk-cycles.ts';
+import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../../ranking/near-eviction.ts';
+import { type ByDiskOrPidSignal, type Growth, rowOf } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { DiskHoursReader } from './disk-cycles.ts';
+import { atSpanStarts } from './node-growth.ts';
+import { keyOfNode, type NodesQuestion } from './node-usage.ts';
+
+interface CloseDisk {
+  readonly ranked: RankedNode;
+  readonly signal: DiskOrPidSignal;
+  readonly mountPoint: string;
+}
+
+/** Omits signals with too much headroom for growth to matter. @throws PrometheusError */
+export async function readDiskGrowth(
+  question: NodesQuestion,
+  readHours: DiskHoursReader,
+): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
+  const close = question.nodes.flatMap(closeDisks);
+  const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
+  if (close.length === 0) return growths;
+  const mountPoints = [...new Set(close.map(({ mountPoint }) => mountPoint))];
+  const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
+  const growing = close.flatMap((disk) => {
+    const key = joinKey(keyOfNode(disk.ranked), disk.mountPoint, availableField(disk.signal));
+    const row = rowOf(disk.ranked, disk.signal);
+    const growth = projectGrowth(earlier.map((then) => subtract(then.get(key), row.available)));
+    const trend = trendOf({ ...row, growth });
+    return growth && trend ? [{ ...disk, key, growth, trend, available: row.available ?? 0 }] : [];
+  });
+  // Read the past week only for disks that would raise a warning. If that query fails, the warning is raised.
+  const hours = await readHours(
+    growing.filter(({ trend }) => isNearEviction(trend)),
+    question,
+  ).catch((error: unknown) => {
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    return undefined;
+  });
+  for (const { ranked, signal, key, growth, trend, available } of growing) {
+    const points = turningPoints(hours?.get(key) ?? [], trend.capacity);
+    growths.set(ranked, {
+      ...growths.get(ranked),
+      [signal]: withPrecedents(growth, { ...trend, available }, points),
+    });
+  }
+  return growths;
+}
+
+function closeDisks(ranked: RankedNode): CloseDisk[] {
+  return configurableDiskSignals.flatMap((signal) => {
+    const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
+    const trend = mountPoint && trendOf(rowOf(ranked, signal));
+    return trend && isWithinReach(trend) ? [{ ranked, signal, mountPoint }] : [];
+  });
+}
+
+/**
+ * The available bytes and inodes, by the joined key of node, mount point and field.
+ * @throws PrometheusError
+ */
+export async function readAvailable(
+  mountPoints: readonly string[],
+  question: NodesQuestion,
+): Promise<ReadonlyMap<string, number>> {
+  const { scope, findNode } = question;
+  const samples = await askSamples('node_growth', availableOnMountsQuery(scope, mountPoints), question);
+  return new Map(
+    samples.map((sample) => [
+      joinKey(findNode(sample, scope.labels.cadvisor), sample.labels.mountpoint, sample.labels.field),
+      sample.value,
+    ]),
+  );
+}

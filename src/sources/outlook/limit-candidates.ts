@@ -1,0 +1,78 @@
+/** Finds containers that may be growing into their limit. That is costly for all containers, so a cheaper query names suspects. */
+
+import {
+  limitRatioQuery,
+  mayReachLimitQuery,
+  projectedRatioQuery,
+} from '../../inputs/containers/limit-queries.ts';
+import { askByName, askSamples, chunksOf, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import type { QueryScope } from '../../inputs/queries/scope.ts';
+import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { timeScales, watchedRatio } from '../../ranking/limit-growth.ts';
+
+/** The history of this many containers is read, the fullest first. */
+const mostGrowing = 200;
+
+/** A container below this share of its limit is not expected to need a warning before all containers are compared again. */
+export const scannedRatio = 0.4;
+
+const projections = timeScales.map(({ stepMinutes, horizonMinutes }) => ({
+  spanMinutes: 3 * stepMinutes,
+  horizonMinutes,
+}));
+
+/** The queries repeat the names up to 21 times. */
+const namesBytes = 540;
+/** More suspects would take too many such queries. */
+const mostNamed = 150;
+
+/** The pod names of the suspects. Undefined if they don't fit into one query, which then covers all containers. */
+function namesOf(suspects: readonly Sample[], scope: QueryScope): readonly string[] | undefined {
+  const chunks = chunksOf(valuesOf(suspects, scope.labels.ksm.pod), namesBytes);
+  return chunks.length === 1 ? chunks[0] : undefined;
+}
+
+/**
+ * The containers that may reach their limit, with their share of it. `secondsUntilLimit` makes the final decision.
+ * @param suspects a superset of the candidates.
+ */
+export async function askCandidates<Row>(
+  suspects: readonly Sample[],
+  scope: QueryScope,
+  ask: (query: string) => Promise<readonly Row[]>,
+): Promise<readonly Row[]> {
+  if (suspects.length === 0) return [];
+  const pods = namesOf(suspects, scope);
+  return ask(
+    `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${watchedRatio} and ${projectedRatioQuery(scope, projections, pods)} >= 1)`,
+  );
+}
+
+/**
+ * The containers that are candidates or may soon be, including those that are too young to tell.
+ * @throws PrometheusError
+ */
+export async function askComingCandidates(
+  suspects: readonly Sample[],
+  question: Question,
+): Promise<readonly Sample[]> {
+  const { scope } = question;
+  const ask = (pods?: readonly string[]): Promise<readonly Sample[]> => {
+    const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
+    return askSamples('near_limits', query, question);
+  };
+  return suspects.length > mostNamed
+    ? ask()
+    : askByName(valuesOf(suspects, scope.labels.ksm.pod), ask, namesBytes);
+}
+
+/** Longer than any backend's look-back for the current sample. */
+const lookBackMinutes = 60;
+
+/** The suspects of all times from `sinceMs` to that of the question. @throws PrometheusError */
+export function askSuspectsSince(sinceMs: number, question: Question): Promise<readonly Sample[]> {
+  const minutes = Math.ceil((question.timeMs - sinceMs) / 60_000) + lookBackMinutes;
+  const query = mayReachLimitQuery(question.scope, projections, { minutes, leastRatio: watchedRatio });
+  return askSamples('backtest', query, question);
+}

@@ -1,0 +1,132 @@
+/** Reads how fast the memory of nodes grows. Pods are queried only on the few nodes where they can change the result. */
+import { joinKey, podKey } from '../../cluster/keys.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { valueAt } from '../../foundation/maps.ts';
+import { containerLimitQuery, containerUsageQuery } from '../../inputs/containers/container-limits.ts';
+import { askByName, askSamples, mostByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import type { LabelKeys } from '../../inputs/queries/scope.ts';
+import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
+import { add, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import {
+  dependsOnContainers,
+  type GrowingContainer,
+  type Grown,
+  growingContainer,
+  isNewContainer,
+  isWithinReach,
+  projectGrowth,
+  recentMinutes,
+  spanMinutes,
+  trendOf,
+  type UsageAgo,
+} from '../../ranking/near-eviction.ts';
+import { headroomWith, type NodeUsage } from '../../ranking/node-days.ts';
+import type { Growth } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
+
+/** By `podKey`. */
+type PodsGrowth = ReadonlyMap<string | undefined, readonly GrowingContainer[]>;
+
+/** Omits nodes with too much headroom for growth to matter. @throws PrometheusError */
+export async function readGrowth(
+  question: NodesQuestion,
+): Promise<ReadonlyMap<RankedNode, Growth | undefined>> {
+  const close = question.nodes
+    .flatMap((ranked) => {
+      const trend = trendOf(ranked.signals['memory.available']);
+      return trend !== undefined && isWithinReach(trend) ? [{ ranked, trend }] : [];
+    })
+    .sort((a, b) => a.trend.headroom - b.trend.headroom);
+  if (close.length === 0) return new Map();
+  const nodes = close.map(({ ranked }) => ranked);
+  const earlier = await atSpanStarts({ ...question, nodes }, (then) => readNodeUsage('node_growth', then));
+  const fallOf = (ranked: RankedNode): Grown =>
+    earlier.map((usage) => fallSince(ranked, usage.get(keyOfNode(ranked)) ?? {}));
+  const undecided = close.filter(({ ranked, trend }) => {
+    const growth = projectGrowth(fallOf(ranked));
+    return growth === undefined || dependsOnContainers({ ...trend, growth });
+  });
+  // Pods beyond the maximum count as having no limit, which errs toward a warning.
+  const pods = undecided.flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod)).slice(0, mostByName);
+  const asked = new Set(undecided.map(({ ranked }) => ranked));
+  const ofPods = await readPodsGrowth(pods, question);
+  return new Map(
+    nodes.map((ranked) => {
+      const own = asked.has(ranked)
+        ? ranked.pods.flatMap(({ pod }) => ofPods.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [])
+        : [];
+      const grown = fallOf(ranked).map((bytes, span) => bytes ?? summedGrowth(own, span));
+      return [ranked, projectGrowth(grown, own)];
+    }),
+  );
+}
+
+export function atSpanStarts<Asked extends Question, Answer>(
+  question: Asked,
+  ask: (then: Asked) => Promise<Answer>,
+): Promise<Answer[]> {
+  return Promise.all(spanMinutes.map((span) => ask(minutesAgo(question, span))));
+}
+
+/** Looks back with `offset` instead of another evaluation time, so that queries about several times can share a request. */
+function minutesAgo<Asked extends Question>(question: Asked, minutes: number): Asked {
+  return minutes === 0 ? question : { ...question, scope: { ...question.scope, offset: `${minutes}m` } };
+}
+
+/** By how much the headroom has fallen since the node had this usage. */
+export function fallSince(ranked: RankedNode, usage: NodeUsage): number | undefined {
+  const { headroom } = ranked;
+  const then = headroomWith(ranked, usage);
+  // Without the cgroup of all pods, they are assumed to have grown as much as the node.
+  const podsBytes = then.podsBytes ?? add(headroom.podsBytes, subtract(then.nodeBytes, headroom.nodeBytes));
+  return subtract(nearestThreshold({ ...then, podsBytes })?.bytes, nearestThreshold(headroom)?.bytes);
+}
+
+function summedGrowth(containers: readonly GrowingContainer[], span: number): number | undefined {
+  const known = containers.flatMap(({ grownBytes }) => grownBytes[span] ?? []);
+  return known.length === 0 ? undefined : known.reduce((sum, bytes) => sum + bytes);
+}
+
+async function readPodsGrowth(pods: readonly Pod[], question: Question): Promise<PodsGrowth> {
+  const { scope } = question;
+  const { ksm, cadvisor } = scope.labels;
+  const usage = new Map<number, ReadonlyMap<string, Sample>>();
+  async function readUsage(names: readonly string[], minutes: number): Promise<void> {
+    const then = minutesAgo(question, minutes);
+    const samples = await askByName(names, (some) =>
+      askSamples('node_growth', containerUsageQuery(then.scope, some), then),
+    );
+    usage.set(minutes, byContainer(samples, cadvisor));
+  }
+  const usageOf =
+    (key: string): UsageAgo =>
+    (minutes) =>
+      usage.get(minutes)?.get(key)?.value;
+
+  const names = pods.map(({ name }) => name);
+  const [limitSamples] = await Promise.all([
+    askByName(names, (some) => askSamples('node_growth', containerLimitQuery(scope, some), question)),
+    ...[0, ...spanMinutes].map((minutes) => readUsage(names, minutes)),
+  ]);
+  const now = [...(usage.get(0) ?? [])];
+  const newOnes = now.filter(([key]) => isNewContainer(usageOf(key))).map(([, sample]) => sample);
+  await Promise.all(recentMinutes.map((minutes) => readUsage(valuesOf(newOnes, cadvisor.pod), minutes)));
+
+  const limits = byContainer(limitSamples, ksm);
+  const byPod = new Map<string | undefined, GrowingContainer[]>();
+  for (const [key, sample] of now) {
+    const container = growingContainer(usageOf(key), limits.get(key)?.value);
+    valueAt(byPod, podKey(sample, cadvisor), () => []).push(container);
+  }
+  return byPod;
+}
+
+function byContainer(samples: readonly Sample[], keys: LabelKeys): ReadonlyMap<string, Sample> {
+  return new Map(samples.map((sample) => [containerKey(sample, keys), sample]));
+}
+
+export function containerKey(row: Pick<Sample, 'labels'>, keys: LabelKeys): string {
+  return joinKey(podKey(row, keys), row.labels[keys.container]);
+}

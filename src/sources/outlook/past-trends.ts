@@ -1,0 +1,113 @@
+/**
+ * Reads the signals of nodes with little headroom over the last hour. A service that has just started uses them to tell how long
+ * each warning has been pending, so that it warns at the same time as one that kept running.
+ */
+import { mountOf } from '../../cluster/disk-and-pids.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { configurableDiskSignals } from '../../config/disk-settings.ts';
+import { valueAt } from '../../foundation/maps.ts';
+import { availableField } from '../../inputs/catalogue/disk-inputs.ts';
+import { subtract } from '../../kubelet/headroom.ts';
+import type { PrometheusClient, Sample } from '../../prometheus/client.ts';
+import { isNearEviction, projectGrowth, spanMinutes, trendOf } from '../../ranking/near-eviction.ts';
+import type { RowSignal } from '../../ranking/signal-row.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import type { PastTrends, TimedTrend } from '../../ranking/trend.ts';
+import { holdMinutes, waitMinutes } from '../../ranking/warning-wait.ts';
+import { isDanger } from '../../ranking/worst-signal.ts';
+import { readAvailable } from './disk-growth.ts';
+import { fallSince } from './node-growth.ts';
+import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
+
+const minuteMs = 60_000;
+/** With more nodes than this, the queries cover all nodes, and use a longer step to stay small. */
+const fewNodes = 20;
+
+/** By how much the headroom of a node's signal has fallen since a time; undefined = no data for that time. */
+type FallSince = (ranked: RankedNode, signal: RowSignal) => number | undefined;
+
+/** @throws PrometheusError */
+export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyMap<RankedNode, PastTrends>> {
+  const tight = question.nodes.filter((ranked) => tightSignals(ranked).length > 0);
+  if (tight.length === 0) return new Map();
+  const stepMs = (tight.length <= fewNodes ? 1 : 5) * minuteMs;
+  // Multiples of the step, because a query frontend may round other times.
+  const endMs = Math.ceil(question.timeMs / stepMs - 1) * stepMs;
+  const firstMs = endMs - (holdMinutes + waitMinutes) * minuteMs;
+  const startMs = firstMs - Math.max(...spanMinutes) * minuteMs;
+  const client = answeringFromRange(question.client, { startMs, endMs, stepMs });
+  const falls = new Map<number, FallSince>();
+  for (let timeMs = startMs; timeMs <= endMs; timeMs += stepMs)
+    falls.set(timeMs, await readFalls({ ...question, client, nodes: tight, timeMs }));
+  const timesMs = [...falls.keys()].filter((timeMs) => timeMs >= firstMs);
+
+  function trendsOf(ranked: RankedNode, signal: RowSignal): TimedTrend[] {
+    const row = ranked.signals[signal];
+    const now = row && trendOf(row);
+    return timesMs.flatMap((atMs) => {
+      const fallen = falls.get(atMs)?.(ranked, signal);
+      if (now === undefined || fallen === undefined) return [];
+      const grown = spanMinutes.map((span) =>
+        subtract(falls.get(atMs - span * minuteMs)?.(ranked, signal), fallen),
+      );
+      return { ...now, atMs, headroom: now.headroom + fallen, growth: projectGrowth(grown) };
+    });
+  }
+  return new Map(
+    tight.map((ranked) => [
+      ranked,
+      Object.fromEntries(tightSignals(ranked).map((signal) => [signal, trendsOf(ranked, signal)])),
+    ]),
+  );
+}
+
+function tightSignals({ signals }: RankedNode): RowSignal[] {
+  return (['memory.available', ...configurableDiskSignals] as const).filter((signal) => {
+    const row = signals[signal];
+    const trend = row && trendOf(row);
+    return row !== undefined && trend !== undefined && (isDanger(row.state) || isNearEviction(trend));
+  });
+}
+
+async function readFalls(question: NodesQuestion): Promise<FallSince> {
+  const mountPoints = question.nodes.flatMap((ranked) =>
+    tightSignals(ranked).flatMap((signal) =>
+      signal === 'memory.available' ? [] : (mountOf(ranked.node.diskAndPids, signal)?.mountPoint ?? []),
+    ),
+  );
+  const [usage, available] = await Promise.all([
+    readNodeUsage('node_waits', question),
+    mountPoints.length === 0 ? undefined : readAvailable([...new Set(mountPoints)], question),
+  ]);
+  return (ranked, signal) => {
+    if (signal === 'memory.available') return fallSince(ranked, usage.get(keyOfNode(ranked)) ?? {});
+    const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
+    const then = available?.get(joinKey(keyOfNode(ranked), mountPoint, availableField(signal)));
+    return subtract(then, ranked.signals[signal]?.available);
+  };
+}
+
+interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly stepMs: number;
+}
+
+/** Answers an instant query at any step of a period from one range query. */
+function answeringFromRange(client: PrometheusClient, period: Period): PrometheusClient {
+  const answers = new Map<string, Promise<ReadonlyMap<number, Sample[]>>>();
+  async function readSteps(id: string, query: string): Promise<ReadonlyMap<number, Sample[]>> {
+    const byTime = new Map<number, Sample[]>();
+    for (const { labels, timesMs, values } of (await client.range({ id, query, ...period })).rows)
+      for (const [i, timeMs] of timesMs.entries())
+        valueAt(byTime, timeMs, () => []).push({ labels, value: values[i] ?? 0 });
+    return byTime;
+  }
+  return {
+    range: (query) => client.range(query),
+    async instant({ id, query, timeMs }) {
+      const byTime = await valueAt(answers, query, () => readSteps(id, query));
+      return { rows: byTime.get(timeMs) ?? [], notices: [] };
+    },
+  };
+}

@@ -1,0 +1,55 @@
+import type { MemoryByContainer } from '../../cluster/container-memory.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { scopeOfName } from '../../inputs/queries/lifetimes.ts';
+import {
+  anonymousMetric,
+  cgroupLimitMetric,
+  fieldsIn,
+  fieldsQuery,
+  kindQueries,
+  withoutCacheQuery,
+  workingSetMetric,
+} from '../../inputs/queries/memory-kinds.ts';
+import { containerSeries, sampledSince } from '../../inputs/queries/usage-sources.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { maxBy, minBy, overRange, withLabel } from '../../prometheus/promql.ts';
+
+/** The memory of one pod's containers, in one query. Undefined if it fails. */
+export async function readContainerMemory(
+  pod: Pod,
+  question: Question,
+  windowMs: number | undefined,
+): Promise<MemoryByContainer | undefined> {
+  const { container } = question.scope.labels.cadvisor;
+  const scope = scopeOfName(question.scope, pod);
+  const select = (metric: string): string => containerSeries(scope, metric);
+  const seconds = Math.floor(Math.min(windowMs ?? 0, question.timeMs - (pod.createdAtMs ?? 0)) / 1000);
+  // After a restart, the series of the killed container may still be fresh.
+  const now = (metric: string): string => minBy([container], sampledSince(select(metric), pod.createdAtMs));
+  const peak = (metric: string): string => overRange(select(metric), `${seconds}s`);
+  const withoutCache = withLabel(
+    'kind',
+    'held',
+    `max_over_time(${withoutCacheQuery(select)}[${seconds}s:5m])`,
+  );
+  const query = fieldsQuery({
+    ...kindQueries(now),
+    enforcedBytes: minBy([container], `${select(cgroupLimitMetric)} > 0`),
+    ...(seconds > 0 && {
+      peakBytes: maxBy([container], peak(workingSetMetric)),
+      peakHeldBytes: maxBy([container], `${peak(anonymousMetric)} or ${withoutCache}`),
+    }),
+  });
+  try {
+    const rows = groupBy(
+      await askSamples('container_memory', query, question),
+      ({ labels }) => labels[container] ?? '',
+    );
+    return new Map([...rows].map(([name, own]) => [name, fieldsIn(own)]));
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
+}

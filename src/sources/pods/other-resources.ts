@@ -1,0 +1,44 @@
+/** The requests and limits of containers other than memory, which a new `resources` block must repeat. */
+import type { Pod } from '../../cluster/pod.ts';
+import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { highest, ofContainer } from '../../inputs/queries/source.ts';
+import { oneOf } from '../../prometheus/promql.ts';
+
+export interface OtherResource {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly field: 'requests' | 'limits';
+  /** As in a manifest. */
+  readonly name: string;
+  readonly quantity: string;
+}
+
+const podsAtOnce = 50;
+
+/** Of one cluster. @throws PrometheusError */
+export async function readOtherResources(pods: readonly Pod[], question: Question): Promise<OtherResource[]> {
+  const { scope } = question;
+  const keys = scope.labels.ksm;
+  const all: OtherResource[] = [];
+  for (let start = 0; start < pods.length; start += podsAtOnce) {
+    const names = pods.slice(start, start + podsAtOnce).map(({ name }) => name);
+    const matchers = [oneOf(keys.pod, names), oneOf('resource', ['cpu', 'ephemeral_storage'])];
+    for (const field of ['requests', 'limits'] as const) {
+      const query = ['container', 'init_container']
+        .map((kind) =>
+          highest(scope, `kube_pod_${kind}_resource_${field}`, [...ofContainer, 'resource'], ...matchers),
+        )
+        .join(' or ');
+      for (const { labels, value } of await askSamples('other_resources', query, question)) {
+        const [namespace = '', pod = '', container = ''] = [keys.namespace, keys.pod, keys.container].map(
+          (key) => labels[key],
+        );
+        const isCpu = labels.resource === 'cpu';
+        const quantity = isCpu ? `${Math.round(1000 * value)}m` : String(value);
+        all.push({ namespace, pod, container, field, name: isCpu ? 'cpu' : 'ephemeral-storage', quantity });
+      }
+    }
+  }
+  return all;
+}

@@ -1,0 +1,126 @@
+import { type MemoryByContainer, memoryInStats } from '../../cluster/container-memory.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { boundsFromSeries } from '../../cluster/namespace-bounds.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { buildPodDetail, type PodDetail } from '../../cluster/pod-detail.ts';
+import { describeError, EvictrankError } from '../../foundation/errors.ts';
+import type { Clock } from '../../foundation/time.ts';
+import { collectContainerUsage } from '../../inputs/containers/container-usage.ts';
+import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
+import { collectBounds, collectPodDetail } from '../../inputs/refresh/collect.ts';
+import { listContainers, type PodSpec } from '../../kubelet/pod-spec.ts';
+import { canceledBy } from '../../prometheus/cancellation.ts';
+import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
+import type { MeasuredSpec } from '../../sizing/request-change.ts';
+import { BusyError, createSharedQuestions } from '../shared-questions.ts';
+import type { Loaded } from '../source.ts';
+import { readContainerMemory } from './container-memory.ts';
+import { measuredSpec } from './measured-spec.ts';
+
+/** The containers of a pod, or a sentence that explains why they are unknown. */
+export type PodDetailOutcome =
+  | (PodDetail & { readonly memory?: MemoryByContainer | undefined })
+  | { readonly unavailable: string };
+
+export interface PodDetailBackend extends Backend {
+  readonly clock: Clock;
+  /** Longest wait for all queries of one pod: a user is waiting for the page. */
+  readonly timeoutMs?: number;
+  /** Without it, containers have no peaks. */
+  readonly windowMs?: number;
+}
+
+/** Doesn't reject if the backend fails: an explanation without containers is better than none. */
+export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Promise<PodDetailOutcome> {
+  const { client, scope, clock, timeoutMs = 5_000 } = backend;
+  try {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const question = { client, scope, timeMs: clock(), signal };
+    const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
+    const memory = await readContainerMemory(pod, question, backend.windowMs);
+    const [spec, bounds] = await Promise.all([
+      measure(detail.spec, pod, question),
+      readBounds(pod, question),
+    ]);
+    return { ...detail, memory, spec, bounds };
+  } catch (error) {
+    if (!(error instanceof EvictrankError)) throw error;
+    const why = isCanceled(error)
+      ? `Prometheus did not answer within ${timeoutMs / 1000} s`
+      : describeError(error);
+    return withoutContainers(why);
+  }
+}
+
+function withoutContainers(why: string): PodDetailOutcome {
+  return { unavailable: `Its containers are not shown: ${why}.` };
+}
+
+async function readBounds(pod: Pod, question: Question): Promise<PodDetail['bounds']> {
+  try {
+    return boundsFromSeries(await collectBounds(pod, question))(pod);
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
+}
+
+/** Usage decides which of several containers gets a higher request. If it is unknown, the advice says so. */
+async function measure(spec: PodSpec, pod: Pod, question: Question): Promise<MeasuredSpec> {
+  const known = { ...spec, isResizePolicyUnknown: true };
+  if (listContainers(spec).filter(({ kind }) => kind !== 'init').length < 2) return known;
+  try {
+    return { ...known, containerUsage: await collectContainerUsage(pod, question) };
+  } catch (error) {
+    if (error instanceof PrometheusError) return known;
+    throw error;
+  }
+}
+
+/** @param atMs undefined = now. */
+export type PodDetailReader = (pod: Pod, atMs?: number, caller?: AbortSignal) => Promise<PodDetailOutcome>;
+
+/** Specs hardly change, and a resize should show soon. */
+const keptSeconds = 60;
+/** Reloading a page must not add load to a failing backend. */
+const failureKeptSeconds = 10;
+/** None is queued, so that no explanation waits longer than the timeout. */
+const podsAtOnce = 32;
+
+/** Queries Prometheus when a pod is viewed, and caches the answer. */
+export function createPodDetailReader(backend: PodDetailBackend): PodDetailReader {
+  const ask = createSharedQuestions<PodDetailOutcome>({
+    atOnce: Number.POSITIVE_INFINITY,
+    mostOpen: podsAtOnce,
+    mostKept: 1_000,
+    keptSeconds: (outcome) => ('unavailable' in outcome ? failureKeptSeconds : keptSeconds),
+  });
+  return async (pod, atMs, caller) => {
+    const key = joinKey(pod.cluster, pod.namespace, pod.name, pod.uid, atMs?.toString());
+    const clock = atMs === undefined ? backend.clock : () => atMs;
+    const question = (signal: AbortSignal): Promise<PodDetailOutcome> =>
+      askForPodDetail(pod, { ...backend, clock, client: canceledBy(signal, backend.client) });
+    try {
+      return await ask(key, question, caller);
+    } catch (error) {
+      if (error instanceof BusyError) return withoutContainers(describeError(error));
+      throw error;
+    }
+  };
+}
+
+/** From a running cluster, or from kubectl's files. */
+export function detailFromObjects({ namespace, name, node }: Pod, { kubernetes }: Loaded): PodDetailOutcome {
+  const own = kubernetes?.resources
+    .get(node)
+    ?.find(({ pod }) => pod.namespace === namespace && pod.name === name);
+  if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
+  return {
+    spec: measuredSpec(own),
+    memory: memoryInStats(own.stats, own.object.volumes),
+    isQosClassReported: own.object.qosClass !== undefined,
+    lastTerminations: own.object.terminations,
+    restartPolicy: own.object.restartPolicy,
+    gaps: [],
+  };
+}

@@ -1,0 +1,124 @@
+import type { WorkloadKey } from '../../cluster/pod.ts';
+import { hasRole } from '../../cluster/role.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import { joinWorkloadFacts } from '../../cluster/workload-facts.ts';
+import { stagedInputs } from '../../inputs/catalogue/detail-inputs.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { collectReviewInputs } from '../../inputs/refresh/collect.ts';
+import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
+import { groupPods } from '../../ranking/workload-pods.ts';
+import { noFacts, type ReviewFacts } from '../../review/workload-sizing.ts';
+import { type History, noWorkloadHistory, type WorkloadHistory } from '../../sizing/history.ts';
+import { withPrometheus } from '../backend.ts';
+import { loadSnapshot } from '../load.ts';
+import { readPodSpecs } from '../pod-specs.ts';
+import { measuredSpec } from '../pods/measured-spec.ts';
+import { readPrometheus } from '../prometheus.ts';
+import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
+import { readHighWaterMarks } from './high-water-marks.ts';
+
+export interface ReviewReading {
+  readonly snapshot: Snapshot;
+  readonly facts: ReviewFacts;
+}
+
+export interface ReviewNeeds {
+  readonly needsNodeDays?: boolean;
+  /** Whether to read high-water marks, which a review needs to lower limits. */
+  readonly needsMarks?: boolean;
+}
+
+/**
+ * Loads a snapshot with the whole window, and the facts that only a review needs. @throws PrometheusError,
+ * SnapshotFileError
+ */
+export async function readForReview(
+  source: Exclude<Source, SourceOfNow>,
+  context: SourceContext,
+  { needsNodeDays = false, needsMarks = false }: ReviewNeeds = {},
+): Promise<ReviewReading> {
+  if (source.kind === 'snapshot')
+    return { snapshot: await loadSnapshot(source.file, context), facts: noFacts };
+  const { clock } = context;
+  const podSpecs = await readPodSpecs(source, context);
+  return withPrometheus(source, context, async (backend) => {
+    const question = { atMs: clock(), needsWindow: true, needsNodeDays, podSpecs };
+    const { snapshot, history } = await readPrometheus(source, backend, question);
+    const facts = await readReviewFacts({ snapshot, podSpecs, ...copyHistory(history, snapshot) }, backend);
+    return { snapshot, facts: needsMarks ? await withMarks(facts, snapshot, backend) : facts };
+  });
+}
+
+async function withMarks(facts: ReviewFacts, snapshot: Snapshot, backend: Backend): Promise<ReviewFacts> {
+  try {
+    return { ...facts, markOf: await readHighWaterMarks({ ...backend, timeMs: snapshot.evaluatedAtMs }) };
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    const gap = `The query for high-water marks failed. ${stagedInputs.high_water_marks.cost} ${error.message}`;
+    return { ...facts, gaps: [...facts.gaps, gap] };
+  }
+}
+
+/** A copy of the history that a snapshot was ranked with. It stays valid when the ledger changes. */
+export interface SnapshotHistory {
+  /** By `workloadText`. */
+  readonly workloads: ReadonlyMap<string, WorkloadHistory>;
+  readonly withoutPods: readonly WorkloadKey[];
+  readonly podSpecs: PodSpecs | undefined;
+}
+
+/** The service doesn't review clusters with more pods, because it would have to hold the hourly peaks of every container. */
+export const mostReviewedPods = 10_000;
+
+/** Only these kinds get pods again from the same template. */
+const restingKinds = new Set(['CronJob', 'Deployment', 'DeploymentConfig', 'Rollout', 'StatefulSet']);
+
+export function copyHistory(history: History, snapshot: Snapshot): Omit<SnapshotHistory, 'podSpecs'> {
+  const running = groupPods(snapshot.nodes);
+  const withoutPods = history
+    .owners()
+    .filter((one) => restingKinds.has(one.kind) && !hasRole(one.name) && !running.has(workloadText(one)));
+  const all = [...snapshot.workloads.map(({ workload }) => workload), ...withoutPods];
+  const workloads = all.map((workload): [string, WorkloadHistory] => {
+    const key = workloadText(workload);
+    const own = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
+    const containers = own.containerHours?.();
+    const templates = own.podTemplates?.();
+    return [
+      key,
+      {
+        ...own,
+        containerHours: containers && (() => containers),
+        podTemplates: templates && (() => templates),
+      },
+    ];
+  });
+  return { workloads: new Map(workloads), withoutPods };
+}
+
+/** @throws PrometheusError if it is canceled */
+export async function readReviewFacts(
+  { snapshot, workloads, withoutPods, podSpecs }: SnapshotHistory & { readonly snapshot: Snapshot },
+  backend: Backend,
+): Promise<ReviewFacts> {
+  const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
+  const collected = await collectReviewInputs({ ...backend, timeMs: snapshot.evaluatedAtMs });
+  const joined = joinWorkloadFacts(collected, pods);
+  const clusters = clustersIn(snapshot.nodes);
+  return {
+    ...joined,
+    specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
+    source: 'prometheus',
+    restingWorkloads: withoutPods.filter((one) => clusters.includes(one.cluster) && joined.stillExists(one)),
+    historyOf: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
+  };
+}
+
+/** A running cluster and files have containers, but no history and not the CPU of nodes. */
+export function factsFromObjects({ kubernetes }: Pick<Loaded, 'kubernetes'>): ReviewFacts {
+  const resources = [...(kubernetes?.resources.values() ?? [])].flat();
+  const specs = new Map(resources.map((one) => [one.pod, measuredSpec(one)]));
+  return { ...noFacts, specOf: (pod) => specs.get(pod) };
+}

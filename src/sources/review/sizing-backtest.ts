@@ -1,0 +1,143 @@
+/** Sizes workloads as `review` would have at an earlier time, and reads what they used afterwards. */
+
+import type { WorkloadKey } from '../../cluster/pod.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import { describeError } from '../../foundation/errors.ts';
+import { formatMoment } from '../../foundation/time.ts';
+import { hourMs } from '../../inputs/queries/hours.ts';
+import { series } from '../../inputs/queries/scope.ts';
+import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
+import { groupPods } from '../../ranking/workload-pods.ts';
+import { type LaterUsage, type SizingTrial, trySizing } from '../../review/sizing-trial.ts';
+import type { SourceBackend } from '../backend.ts';
+import { type PrometheusReading, readPrometheus } from '../prometheus.ts';
+import { UnusableInputsError } from '../refresh.ts';
+import type { PrometheusSource } from '../source.ts';
+
+export interface TestedSizing extends SizingTrial {
+  readonly sizedAtMs: number;
+  /** The history before and after that time. */
+  readonly earlierHours: number;
+  readonly laterHours: number;
+  /** Missing data and its effect. */
+  readonly caveats: readonly string[];
+}
+
+interface UntestedSizing extends Partial<Pick<TestedSizing, 'caveats'>> {
+  /** The reason. */
+  readonly notTested: string;
+}
+
+export type SizingBacktest = TestedSizing | UntestedSizing;
+
+interface TestRange {
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+const dayMs = 24 * hourMs;
+const LEAST_HISTORY_DAYS = 3;
+/** Three of ten days. A shorter history is split in the same way, and sized from less than the window. */
+const LEAST_LATER_SHARE = 0.3;
+
+/** A failed query is reported as the reason, so that the rest of a backtest is still shown. */
+export async function backtestSizing(
+  source: PrometheusSource,
+  backend: SourceBackend,
+  range: TestRange,
+): Promise<SizingBacktest> {
+  if (range.nowMs - range.sinceMs < dayMs) return { notTested: '--since must be at least 1d for that' };
+  try {
+    return await sizeAndCompare(source, backend, range);
+  } catch (error) {
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    return { notTested: describeError(error) };
+  }
+}
+
+async function sizeAndCompare(
+  source: PrometheusSource,
+  backend: SourceBackend,
+  { sinceMs, nowMs }: TestRange,
+): Promise<SizingBacktest> {
+  const { windowMs } = source.config;
+  // Peaks are kept by the hour, so only a split at a full hour keeps the two parts apart.
+  const endMs = Math.floor(nowMs / hourMs) * hourMs;
+  const mostDays = Math.floor((nowMs - sinceMs) / dayMs);
+  const historyMs = await askHistory(
+    backend,
+    endMs,
+    Math.max(mostDays * dayMs + windowMs, LEAST_HISTORY_DAYS * dayMs),
+  );
+  if (historyMs < LEAST_HISTORY_DAYS * dayMs) {
+    return { notTested: `Prometheus has less than ${LEAST_HISTORY_DAYS} days of history` };
+  }
+  const spareMs = Math.max(historyMs - windowMs, historyMs * LEAST_LATER_SHARE);
+  const laterMs = Math.min(mostDays, Math.round(spareMs / dayMs), Math.floor(historyMs / dayMs) - 1) * dayMs;
+  const sizedAtMs = endMs - laterMs;
+
+  const earlier = await readPrometheus(source, backend, { atMs: sizedAtMs, needsWindow: true }).catch(
+    ignoreNoPods,
+  );
+  if (earlier === undefined) {
+    return { notTested: `Prometheus has no pods at ${formatMoment(sizedAtMs)}; try a shorter --since` };
+  }
+  const laterSource = { ...source, config: { ...source.config, windowMs: laterMs } };
+  const later = await readPrometheus(laterSource, backend, { atMs: nowMs, needsWindow: true });
+  const trial = trySizing(earlier.snapshot.workloads, laterUsageLookup(later));
+  const caveats = [...new Set([earlier, later].flatMap(gapsOf))];
+  if (trial.workloads.length === 0) {
+    return { notTested: `no workload had a recommendation at ${formatMoment(sizedAtMs)}`, caveats };
+  }
+  return {
+    sizedAtMs,
+    earlierHours: Math.min(windowMs, historyMs - laterMs) / hourMs,
+    laterHours: laterMs / hourMs,
+    ...trial,
+    caveats,
+  };
+}
+
+/** How far back there are nodes, in whole hours. The hour that ends at the first sample counts. */
+async function askHistory({ client, scope }: SourceBackend, endMs: number, mostMs: number): Promise<number> {
+  const { rows } = await client.range({
+    id: 'oldest_data',
+    query: `count(${series(scope, 'kube_node_info')})`,
+    startMs: endMs - Math.ceil(mostMs / hourMs) * hourMs,
+    endMs,
+    stepMs: hourMs,
+  });
+  const oldestMs = rows[0]?.timesMs[0];
+  return oldestMs === undefined ? 0 : endMs - oldestMs + hourMs;
+}
+
+function ignoreNoPods(error: unknown): undefined {
+  if (error instanceof UnusableInputsError) return undefined;
+  throw error;
+}
+
+function gapsOf({ history }: PrometheusReading): string[] {
+  return history.problems.map(({ message }) => message);
+}
+
+function laterUsageLookup(reading: PrometheusReading): (workload: WorkloadKey) => LaterUsage {
+  const { snapshot, history } = reading;
+  const isRead = gapsOf(reading).length === 0;
+  const partlyMeasured = new Set(
+    snapshot.workloads
+      .filter(({ replicas, seenReplicas }) => seenReplicas < replicas)
+      .map(({ workload }) => workloadText(workload)),
+  );
+  const running = groupPods(snapshot.nodes);
+  return (workload) => {
+    const key = workloadText(workload);
+    const { facts, measuredHours = [] } = history.ofWorkload(
+      workload,
+      running.get(key)?.map(({ pod }) => pod) ?? [],
+    );
+    return {
+      hours: measuredHours,
+      isComplete: isRead && !partlyMeasured.has(key) && (facts.oomKills ?? 0) === 0,
+    };
+  };
+}

@@ -1,0 +1,32 @@
+import { joinKey } from '../../cluster/keys.ts';
+import { EvictrankError } from '../../foundation/errors.ts';
+import { listTemplates, templatePaths } from '../../kubernetes/workload-templates.ts';
+import type { TemplateLookup } from '../../review/patch-reach.ts';
+import { withLiveApi } from '../kubernetes.ts';
+import type { Source, SourceContext } from '../source.ts';
+
+/**
+ * The templates in the cluster that a Prometheus was found in. A URL may belong to any cluster, and objects are of the
+ * present. Those that may not be listed are unknown.
+ * @throws KubernetesApiError
+ */
+export async function readTemplates(
+  source: Source,
+  context: SourceContext,
+): Promise<TemplateLookup | undefined> {
+  if (source.kind !== 'prometheus' || source.service === undefined || context.presentMs !== undefined)
+    return undefined;
+  const kinds = Object.keys(templatePaths) as (keyof typeof templatePaths)[];
+  const lists = await withLiveApi(source.kubectlFlags ?? [], context, (api) =>
+    Promise.all(
+      kinds.map((kind) =>
+        listTemplates(api, kind).catch((error: unknown) => {
+          if (error instanceof EvictrankError) return [];
+          throw error;
+        }),
+      ),
+    ),
+  );
+  const byName = new Map(lists.flat().map((one) => [joinKey(one.namespace, one.kind, one.name), one]));
+  return ({ namespace, kind, name }) => byName.get(joinKey(namespace, kind, name));
+}

@@ -75,17 +75,19 @@ function planLines(report: Report, layout: Layout): Block {
   });
   if (titles === undefined) return [];
   const indent = 2 + Math.max(titles.length, ...cells.map(({ length }) => length));
-  const isBeside = indent <= room || layout.width === undefined;
+  const isOnSameLine = indent <= room || layout.width === undefined;
   const lines = shown.flatMap((row, i) => {
-    const [first = '', ...more] = wrap(reasonText(row, report), layout, { indent: isBeside ? indent : 6 });
+    const [first = '', ...more] = wrap(reasonText(row, report), layout, {
+      indent: isOnSameLine ? indent : 6,
+    });
     const cell = cells[i] ?? '';
     return [
       ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
-      ...(isBeside ? [cell + first.slice(cell.length)] : [cell, first]),
+      ...(isOnSameLine ? [cell + first.slice(cell.length)] : [cell, first]),
       ...more,
     ];
   });
-  return [colors.dim(isBeside ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
+  return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
 
 function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {

@@ -104,17 +104,13 @@ export async function obtainProgram(key: ProgramName, report?: Report): Promise<
   return obtainGoProgram(program);
 }
 
-/** Fills npm's cache with what the tests of the package and of the release install. */
+/** Fills npm's cache with the tools that the test of the release runs. */
 async function obtainNpmPackages(): Promise<string> {
   const manifest = readFileSync('package.json', 'utf8');
-  const shipped = Object.entries(JSON.parse(manifest).dependencies).map((entry) => entry.join('@'));
   const releaseTools =
     `${manifest}${readFileSync('scripts/release.mjs', 'utf8')}`.match(/\b(node|postject)@\d[\w.-]+/g) ?? [];
-  const key = createHash('sha256')
-    .update([...shipped, ...releaseTools].join())
-    .digest('hex');
-  return obtain(`npm-${key.slice(0, 12)}`, async (into) => {
-    await run('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', into, ...shipped]);
+  const key = createHash('sha256').update(releaseTools.join()).digest('hex');
+  return obtain(`npm-${key.slice(0, 12)}`, async () => {
     for (const tool of releaseTools) await run('npx', ['--yes', tool, '--help']);
   });
 }

@@ -62,7 +62,7 @@ export const workloadList = z
         freedBytes: bytesOrNull,
         addedBytes: bytesOrNull,
       })
-      .describe('Of the listed workloads.'),
+      .describe('Of the listed workloads, with every recommendation, also those that `plan` holds back.'),
     plan: planTotals
       .nullable()
       .describe('What the patches of the listed workloads do. Null while the service has no plan.'),

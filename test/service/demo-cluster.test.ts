@@ -86,11 +86,15 @@ describe('the service on the demo cluster', () => {
     // All nodes of the demo run Linux and have a memory threshold, no workload has an exception, and an hour shows no leak.
     expect(silent).toEqual([
       metrics.podKernelRank.name,
+      // No countdown has paused, and no node hangs.
+      metrics.containerPausedTimeLeft.name,
+      metrics.nodeHung.name,
       metrics.nodeMemoryException.name,
       // So short a history lowers no request.
       metrics.workloadMemoryUnused.name,
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
+      metrics.workloadLeakKills.name,
       ...Object.values(compactGauges).map(({ name }) => name),
     ]);
   });

@@ -161,11 +161,16 @@ async function writeEdits(
   );
   context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(proposals)}`);
   context.tellNotes();
+  const isSetElsewhere = (one: WorkloadReview): boolean => entryOf(one, chosen)?.status === 'set_elsewhere';
   const isSetThere = (one: WorkloadReview): boolean =>
-    entryOf(one, chosen)?.status === 'set_elsewhere' && edited.some(({ change }) => change.review === one);
+    isSetElsewhere(one) && edited.some(({ change }) => change.review === one);
+  // Their own group says where to set the amount.
+  const sought = proposals.filter(
+    ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
+  );
   const groups = [
     { title: 'Unproven, so check the edit', lines: unproven },
-    ...notEditedGroups({ proposals, failures, otherResources }),
+    ...notEditedGroups({ proposals: sought, failures, otherResources }),
     ...notReadyGroups(
       chosen,
       chosen.workloads.filter((one) => !isSetThere(one)),

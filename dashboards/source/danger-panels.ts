@@ -61,8 +61,9 @@ const refreshed = `0 * ${maxBy(replicaKey, select(metrics.clusterUp.name, inClus
 const newestHeadlines = `${select(metrics.dangerHeadline.name, inClusters)} unless on (${replicaKey}) (${refreshed} unless topk by (cluster) (1, ${refreshed}))`;
 
 export const firstDangers = tileList({
-  title: 'Dangers',
-  description: `The first ${mostHeadlines} by time to impact. The row "All dangers" has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.`,
+  title: `First ${mostHeadlines} dangers`,
+  description:
+    'By time to impact. The row "All dangers" has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.',
   ...large,
   expr: `sort(bottomk(${mostHeadlines}, ${minBy('cluster, text, workload_kind', newestHeadlines)}))`,
   legend: '{{cluster}} {{text}}',

@@ -3,7 +3,7 @@ import { everyPod, podKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
-import { evictedNow, groups } from './look.ts';
+import { evictedNow, groups, withoutRequest } from './look.ts';
 import { firstInLine, groupOf, inClusters, inNamespaces, labeled, podValue } from './queries.ts';
 import { ratioColumn, table } from './table.ts';
 
@@ -12,11 +12,16 @@ const ofFirst = (vector: string): string => `${vector} and on (${podKey}) (${fir
 const inDanger = select(metrics.podDangerDistance.name, 'cause!~".*_limit"');
 const forMemory = labeled(metrics.podEvictionDistance.name, 'cause', 'memory.available');
 const distance = minBy(`${podKey}, cause`, `${inDanger} or on (${podKey}) ${forMemory}`);
+const noRequest = `(${metrics.podMemoryRequest.name} == 0) + ${withoutRequest}`;
+const ratio = maxBy(
+  podKey,
+  `${select(metrics.podMemoryUsageRequestRatio.name, 'basis="peak"', inClusters)} or on (${podKey}) ${noRequest}`,
+);
 
 export const nextPods = table({
   title: 'First in line on each node',
   description:
-    'For the worst signal of the node. Evicted after is how much more of that resource can be used, at least. Peak / request covers the window, 7 days by default; a pod without a request has none. Group and rank are those for memory.',
+    'For the worst signal of the node. Evicted after is how much more of that resource can be used, at least. Peak / request covers the window, 7 days by default. That ratio, the group and the rank are about memory, also if the signal is a disk.',
   noValue: 'No pod of the chosen namespaces is first in line',
   width: 24,
   height: 8,
@@ -30,11 +35,9 @@ export const nextPods = table({
     'Evicted after': { expr: ofFirst(distance), unit: 'bytes', shown: evictedNow },
     Node: { label: 'node', links: links.node, pixels: 120 },
     Signal: { label: 'cause', pixels: 140 },
-    'Peak / request': ratioColumn(
-      ofFirst(podValue(metrics.podMemoryUsageRequestRatio, 'basis="peak"', inClusters)),
-    ),
+    'Peak / request': ratioColumn(ofFirst(ratio)),
     'QoS class': { label: 'qos_class' },
-    Group: { label: 'group', shown: groups },
+    'Memory group': { label: 'group', shown: groups },
     'Memory rank': { expr: ofFirst(podValue(metrics.podEvictionRiskRank, 'basis="now"', inClusters)) },
     Workload: { label: 'workload', links: links.workload, pixels: 120 },
     Namespace: { label: 'namespace', pixels: 115 },

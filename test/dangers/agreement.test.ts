@@ -105,7 +105,7 @@ test.each([false, true])(
           expect.stringMatching(`^${subject} .*Cause: ${cause.name}`),
         ]);
       expect(
-        (await shown('Dangers')).map(({ metric, value }) => [
+        (await shown('First 4 dangers')).map(({ metric, value }) => [
           headlines[value]?.text.toLowerCase(),
           metric.text,
         ]),

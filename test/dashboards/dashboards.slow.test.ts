@@ -46,12 +46,17 @@ describe('the committed dashboards', () => {
   test.each([
     [
       'cluster.json',
-      ['Dangers', 'Nodes, worst first', 'First in line on each node', 'Evictions and OOM kills'],
+      ['First 4 dangers', 'Nodes, worst first', 'First in line on each node', 'Evictions and OOM kills'],
     ],
     ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod']],
     [
       'workloads.json',
-      ['To add', 'To free', 'Peak against request', 'Peak / request by hour, for the 8 highest'],
+      [
+        'To add',
+        'To free',
+        'Peak against request',
+        'Peak / request by hour, for the 8 highest and their leaks',
+      ],
     ],
     [
       'workload.json',
@@ -312,7 +317,9 @@ describe('on a real Prometheus with the demo cluster', () => {
         'QoS class': pods[0]?.pod.qosClass ?? '–',
         'Best rank': ranks.length > 0 ? `${Math.min(...ranks)}` : '–',
       });
-      expect(row?.Group === 'Over request').toBe(pods.some(({ now }) => now.group === 'exceeds_request'));
+      expect(row?.['Group now'] === 'Over request').toBe(
+        pods.some(({ now }) => now.group === 'exceeds_request'),
+      );
     }
   });
 
@@ -323,9 +330,9 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(rows.find(({ Node }) => Node === caseNodes.seed)).toMatchObject({
       Pod: 'log-shipper',
       'Evicted after': '822.0 MiB',
-      'Peak / request': '–',
+      'Peak / request': 'No request',
       'QoS class': 'BestEffort',
-      Group: 'Over request',
+      'Memory group': 'Over request',
       'Memory rank': '1',
     });
     expect(rows.find(({ Node }) => Node === diskNode)).toMatchObject({
@@ -352,7 +359,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     );
     onTestFinished(() => prometheus.stop());
     const shownBy = (file: string, title: string) => valuesAt({ ...store, prometheus }, { file, title });
-    expect(await shownBy('cluster.json', 'Dangers')).toEqual({ newer: 'Last hour' });
+    expect(await shownBy('cluster.json', 'First 4 dangers')).toEqual({ newer: 'Last hour' });
     expect(await shownBy('evictrank-itself.json', 'Evictions by previous rank')).toEqual({ 'Rank 1': '3' });
   });
 

@@ -50,8 +50,8 @@ export function planAnswers(storeOf: () => Store): void {
     expect(
       Object.fromEntries(
         rows
-          .filter((row) => row.Status !== '–' || row.Recommended !== '–')
-          .map((row) => [`${row.Namespace}/${row.Workload}`, [row.Status, row.Recommended]]),
+          .filter((row) => row.Status !== '–' || row['Planned request'] !== '–')
+          .map((row) => [`${row.Namespace}/${row.Workload}`, [row.Status, row['Planned request']]]),
       ),
     ).toEqual(
       Object.fromEntries(
@@ -77,18 +77,25 @@ export function planAnswers(storeOf: () => Store): void {
     });
     const lines = await ofWorkload('Usage of each pod', 'media', 'captions');
     expect(lines).toHaveProperty('Request', '1.0 GiB');
-    expect(lines).not.toHaveProperty('Recommended');
+    expect(lines).not.toHaveProperty('Planned request');
   });
 
   test('has the command for a change that is ready, and the line of its request', async () => {
     expect(await ofWorkload('Step to take', 'analytics', 'report-builder')).toEqual({
-      'kubectl evictrank review -n analytics report-builder --write .': 'Ready',
+      'kubectl evictrank review -n analytics report-builder --write FOLDER': 'Ready',
     });
     const planned = review.workloads.find(({ workload }) => workload === 'report-builder');
     expect(await ofWorkload('Usage of each pod', 'analytics', 'report-builder')).toHaveProperty(
-      'Recommended',
+      'Planned request',
       `${((planned?.plannedRequestBytes ?? 0) / mebibyte).toFixed(1)} MiB`,
     );
+  });
+
+  test('has the whole command for a limit that must be raised', async () => {
+    expect(await ofWorkload('Step to take', 'media', 'transcoder')).toEqual({
+      'killed at 512Mi; it needs 1024Mi per pod: kubectl evictrank review -n media transcoder --raise-limits --write FOLDER':
+        'Needs a decision',
+    });
   });
 
   test('has one step for each workload', async () => {

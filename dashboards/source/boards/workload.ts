@@ -11,7 +11,16 @@ import { links } from '../links.ts';
 import { colors, groups, ratioNames, statuses } from '../look.ts';
 import { fixedColor, hoursOfWeek, leastStep, legendLine, timeSeries, week } from '../panels.ts';
 import { namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
-import { atEnd, groupOf, inClusters, inStep, notStatic, podValue, workloadValue } from '../queries.ts';
+import {
+  atEnd,
+  groupOf,
+  inClusters,
+  inStep,
+  labeled,
+  notStatic,
+  podValue,
+  workloadValue,
+} from '../queries.ts';
 import { nameStat, stat, textSizes, tileRow } from '../stats.ts';
 import { ratioColumn, table } from '../table.ts';
 
@@ -37,10 +46,17 @@ const ignored = maxBy(workloadKey, select(metrics.workloadException.name, chosen
 const unplanned = `${workload} unless on (${workloadKey}) (${metrics.workloadPlanStatus.name} or ${select(metrics.workloadException.name, 'exception="ignore"')})`;
 const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest, chosen);
 
+const statusOf = (id: string): string => planStatus(`${chosen},status="${id}"`);
+const writeCommand = (...flags: readonly string[]): string =>
+  ['kubectl evictrank review -n $namespace $workload', ...flags, '--write FOLDER'].join(' ');
+/** A note that ends with a flag to add gets the whole command. */
+const withCommand = (status: string): string =>
+  `label_replace(${status}, "note", "$1: ${writeCommand('$2')}", "note", "(.*): add (--[a-z-]+)")`;
+
 const step = tileRow({
   title: 'Step to take',
   description:
-    'Its status in `evictrank review`. Run the command in the Git repository that deploys it. If it is in danger, the command that helps now comes first.',
+    'Its status in `evictrank review`. FOLDER is the folder in Git that deploys it, such as the overlay of this cluster. If it is in danger, the command that helps now comes first.',
   noValue: 'No plan: run the review',
   width: 12,
   values: [
@@ -51,11 +67,8 @@ const step = tileRow({
       color: colors.warning,
     },
     ...planStatusIds.map((id) => ({
-      expr: planStatus(`${chosen},status="${id}"`),
-      name:
-        id === 'ready'
-          ? '{{cluster}} kubectl evictrank review -n {{namespace}} {{workload}} --write .'
-          : '{{cluster}} {{note}}',
+      expr: id === 'ready' ? labeled(statusOf(id), 'note', writeCommand()) : withCommand(statusOf(id)),
+      name: '{{cluster}} {{note}}',
       text: statuses[id].text,
       // In green, it would say that the workload is fine.
       color: id === 'ready' ? colors.neutral : statuses[id].color,
@@ -138,7 +151,7 @@ const thick = { id: 'custom.lineWidth', value: 2 };
 const usage = timeSeries({
   title: 'Usage of each pod',
   description:
-    "The highest working set in each step, with today's request and the one that the plan advises. The limit is that of the time, without native sidecars. Red marks are OOM kills, and yellow ones evictions. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
+    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. The limit is that of the time, without native sidecars. Red marks are OOM kills, and yellow ones evictions. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
   noValue: 'Choose a workload at the top. This needs the series of cAdvisor',
   width: 24,
   height: 11,
@@ -147,7 +160,7 @@ const usage = timeSeries({
     '{{cluster}} {{pod}}': podPeaks(itsPods),
     '{{cluster}} Limit': limit,
     '{{cluster}} Request': today(metrics.workloadMemoryRequest),
-    '{{cluster}} Recommended': plannedRequest(chosen, atEnd),
+    '{{cluster}} Planned request': plannedRequest(chosen, atEnd),
   },
 })
   // Ten minutes, so that a leak of a few hours keeps its shape.

@@ -75,7 +75,7 @@ const group = (...matchers: readonly string[]): string =>
 const fit = table({
   title: 'Peak against request',
   description:
-    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The bar is full at three times today's request. Excess is peak minus request. Recommended and Status are those of `evictrank review`; a dash means no change. Best rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now. Static pods are left out.",
+    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The bar is full at three times today's request. Excess is peak minus request. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Best rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 11,
@@ -96,10 +96,10 @@ const fit = table({
       expr: `${ofListed(metrics.workloadMemoryPeak)} - ${ofListed(metrics.workloadMemoryRequest)}`,
       ...bytes,
     },
-    Recommended: { ...inMebibytes(plannedRequest(listed)), pixels: 125 },
+    'Planned request': inMebibytes(plannedRequest(listed)),
     Status: { label: 'status', shown: statuses, pixels: 145 },
     'QoS class': { label: 'qos_class' },
-    Group: { label: 'group', shown: groups },
+    'Group now': { label: 'group', shown: groups },
     'Best rank': {
       expr: minBy(
         workloadKey,
@@ -139,7 +139,7 @@ const ofCurrentPods = (variable: string): string =>
 const rowName = '{{cluster}} {{namespace}}/{{workload}}';
 
 const history = statusHistory({
-  title: `Peak / request by hour, for the ${mostRows} highest`,
+  title: `Peak / request by hour, for the ${mostRows} highest and their leaks`,
   description:
     "The largest pod of each hour, divided by today's request. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed. Workloads of operators have only their current pods. A leak gets a second row for one pod, because among several pods one is always nearly full. Workloads without a request have no row.",
   noValue: 'No peak is known yet, or the data source has no series of cAdvisor',

@@ -136,7 +136,7 @@ test('rank reports if page cache uses up the memory of a node, and how long its 
   // The time is known after the second scrape.
   await until(async () => {
     const { stdout } = await run('rank', 'page-cache', threshold, ...priorityClasses);
-    expect(stdout).toContain('67% of the memory in use on real-node (3 GiB) is page cache.');
+    expect(stdout).toContain('67% of the memory in use on real-node (3Gi) is page cache.');
     expect(stdout).toContain('processes waited for memory 0.0% of the time');
   });
 });

@@ -66,11 +66,10 @@ export function findPlaces(
       (rival && `the cluster may be rendered from ${titleOf(rival.chain)}`) ??
       undeclaredDoubt(found, state, scope);
     const unexplained = unexplainedAmount(found, found.goals, wanted);
+    const heap = heapObstacle(found, found.goals);
     const obstacle =
-      obstacleOf(found, state) ??
-      heapObstacle(found, found.goals) ??
-      (doubt && unexplained && `${unexplained}, and ${doubt}`);
-    if (obstacle !== undefined) return { reason: obstacle, related: [found.chain] };
+      obstacleOf(found, state) ?? heap ?? (doubt && unexplained && `${unexplained}, and ${doubt}`);
+    if (obstacle !== undefined) return { reason: obstacle, heap, related: [found.chain] };
     return { ...found, editable: isOuter ? scope : '.', twin, doubt: doubt ?? unexplained };
   };
   return new Map(

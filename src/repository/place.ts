@@ -32,6 +32,8 @@ export interface Target {
 export interface Unplaced {
   /** Undefined if nothing that was rendered resembles the workload. */
   readonly reason: string | undefined;
+  /** Set if a new limit is too low for a declared heap: the sentence that says so. */
+  readonly heap?: string | undefined;
   /** The renderings that may deploy it. */
   readonly related: readonly Chain[];
 }

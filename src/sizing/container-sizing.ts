@@ -31,6 +31,8 @@ export interface ContainerSizing {
   readonly isLimitHeld: boolean;
   /** Why the limit is not lowered, if the lower one might be too low. */
   readonly limitDoubt?: string;
+  /** That lower limit. */
+  readonly doubtedLimitBytes?: number;
   /** The LimitRange bound that raised the request above the need, if any. */
   readonly floorSource?: string;
 }

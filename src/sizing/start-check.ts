@@ -32,7 +32,7 @@ export function withSafeLimits(
       recommendedLimitBytes < limitBytes ? doubtAbout(part, recommendedLimitBytes, evidence) : undefined;
     if (limitDoubt === undefined) return part;
     const kept = { recommendedRequestBytes: part.requestBytes, recommendedLimitBytes: undefined };
-    return { ...part, ...kept, isLimitHeld: true, limitDoubt };
+    return { ...part, ...kept, isLimitHeld: true, limitDoubt, doubtedLimitBytes: recommendedLimitBytes };
   });
 }
 

@@ -16,6 +16,7 @@ import { patchFolder } from '../../report/patch-folder.ts';
 import { notReadyGroups } from '../../report/plan-section.ts';
 import { listDownloadedCharts } from '../../repository/charts.ts';
 import { type EditedRepository, editRepository } from '../../repository/edit.ts';
+import { findHeapsAboveHeldLimits } from '../../repository/held-limits.ts';
 import { Programs } from '../../repository/programs.ts';
 import { diffOf, saveEdits } from '../../repository/save.ts';
 import { openWorkingTree } from '../../repository/working-tree.ts';
@@ -125,7 +126,7 @@ async function writeEdits(
   const { terminal } = context;
   requireOneCluster(snapshot);
   const programs = new Programs(terminal.environment);
-  const { tree, proposals, failures } = await propose(given, reviewed, set, programs);
+  const { tree, proposals, failures, heaps } = await propose(given, reviewed, set, programs);
   const finish = async (announce: () => void): Promise<void> =>
     given.dryRun ? announce() : await saveEdits(tree, announce);
   if (given.output === 'json' || given.output === 'yaml') {
@@ -171,9 +172,10 @@ async function writeEdits(
   const groups = [
     { title: 'Unproven, so check the edit', lines: unproven },
     ...notEditedGroups({ proposals: sought, failures, otherResources }),
+    { title: 'Lower the heap first', lines: [...heaps].map(([one, heap]) => `${nameOf(one)}: ${heap}`) },
     ...notReadyGroups(
       chosen,
-      chosen.workloads.filter((one) => !isSetThere(one)),
+      chosen.workloads.filter((one) => !isSetThere(one) && !heaps.has(one)),
     ),
   ];
   const layout = layoutOf(terminal);
@@ -184,11 +186,13 @@ async function writeEdits(
 
 interface Proposed extends Omit<EditedRepository, 'outcomes'> {
   readonly proposals: readonly Proposal[];
+  /** Why a limit that the review holds is too low for a heap in the repository. */
+  readonly heaps: ReadonlyMap<WorkloadReview, string>;
 }
 
 async function propose(
   given: WriteOptions,
-  { source, review, facts }: Reviewed,
+  { source, review, chosen, facts }: Reviewed,
   set: PatchSet,
   programs: Programs,
 ): Promise<Proposed> {
@@ -204,12 +208,14 @@ async function propose(
   const running = review.workloads.map((one) =>
     runningWorkload(one, changes.get(workloadText(one.workload)), facts.defaultRequestsBytes(one.workload)),
   );
-  const { outcomes, ...rest } = await editRepository(opened, running, { programs, charts, releases });
+  const tools = { programs, charts, releases };
+  const heaps = await findHeapsAboveHeldLimits(opened, { running, chosen: chosen.workloads }, tools);
+  const { outcomes, ...rest } = await editRepository(opened, running, tools);
   const proposals = outcomes.flatMap((outcome): Proposal[] => {
     const change = changes.get(workloadText(outcome.wanted.workload));
     return change === undefined ? [] : [{ ...outcome, change }];
   });
-  return { ...rest, proposals };
+  return { ...rest, proposals, heaps };
 }
 
 function rowOf({ wanted: { workload, changes }, status, reason, files, pointers }: Proposal): object {

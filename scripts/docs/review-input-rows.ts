@@ -1,10 +1,16 @@
-import { type AnyInputId, allInputs, reviewInputIds } from '../../src/inputs/catalogue/catalogue.ts';
+import {
+  type AnyInputId,
+  allInputs,
+  inputCatalogue,
+  reviewInputIds,
+} from '../../src/inputs/catalogue/catalogue.ts';
 import { stagedInputs } from '../../src/inputs/catalogue/detail-inputs.ts';
 
 /** What reviews and other answers read in addition to the inputs of a refresh: input, metrics, cost. */
 export function reviewInputRows(): string[][] {
   const ids: readonly AnyInputId[] = [...reviewInputIds, 'last_terminated', 'restart_policy'];
-  const described = ids.map((id) => {
+  const further = ids.filter((id) => !(id in inputCatalogue));
+  const described = further.map((id) => {
     const { sources, cost } = allInputs[id];
     return [id, { metric: sources.map(({ metric }) => metric).join(', '), cost }] as const;
   });

@@ -1,12 +1,21 @@
 import { formatDuration } from '../../src/foundation/time.ts';
 import { type ScheduledTask, schedule } from '../../src/inputs/refresh/schedule.ts';
 
-function ageOf({ intervalMs }: ScheduledTask): string {
-  if (intervalMs === Infinity) return 'read once';
-  return intervalMs === 0 ? 'one refresh' : formatDuration(intervalMs);
-}
+const ageOf = ({ intervalMs }: ScheduledTask): string =>
+  intervalMs === 0 ? 'one refresh' : formatDuration(intervalMs);
 
-/** How fresh each answer of the service is: what, interval, trigger. */
+/** These keep no answer fresh: they check the history, or restore the alert state. */
+const upkeep: readonly ScheduledTask[] = [
+  schedule.checkEmpty,
+  schedule.checkRecent,
+  schedule.checkWindow,
+  schedule.waits,
+];
+
+/** How fresh each answer of the service is: what, interval, trigger. Tasks that read the past only once are left out. */
 export function scheduleRows(): string[][] {
-  return Object.values<ScheduledTask>(schedule).map((task) => [task.reads, ageOf(task), task.trigger ?? '']);
+  return Object.values<ScheduledTask>(schedule)
+    .filter((task) => task.intervalMs !== Infinity && !upkeep.includes(task))
+    .sort((a, b) => a.intervalMs - b.intervalMs)
+    .map((task) => [task.reads, ageOf(task), task.trigger ?? '']);
 }

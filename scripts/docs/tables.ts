@@ -1,14 +1,13 @@
 import { parameterTable } from '../../src/alerts/classic/parameters.ts';
 import { type Collector, collectors } from '../../src/check/collectors.ts';
 import { commands } from '../../src/cli/program.ts';
-import type { Option } from '../../src/config/load.ts';
-import { options } from '../../src/config/options.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue/catalogue.ts';
 import type { InputSpec } from '../../src/inputs/queries/source.ts';
 import { operations } from '../../src/service/operations.ts';
 import { unpublishedNote } from './address.ts';
 import { readChartValues } from './chart-values.ts';
 import { metricGroups } from './metric-groups.ts';
+import { optionRows } from './option-rows.ts';
 import { reviewInputRows } from './review-input-rows.ts';
 import { scheduleRows } from './schedule-rows.ts';
 
@@ -29,15 +28,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
         [`## ${title}`, intro, markdownTable(['Metric', 'Further labels', 'Meaning'], rows)].join('\n\n'),
       )
       .join('\n\n'),
-  options: () =>
-    markdownTable(
-      ['Option', 'Default', 'Meaning'],
-      Object.values<Option>(options).map((row) => [
-        `\`--${row.flag}\``,
-        row.default === undefined || row.default === '' ? '' : `\`${row.default}\``,
-        row.help,
-      ]),
-    ),
+  options: () => markdownTable(['Option', 'Default', 'Meaning'], optionRows()),
   inputs: () =>
     markdownTable(
       ['Input', 'Sources, the first with data is used', 'Without it'],
@@ -49,6 +40,8 @@ export const docTables: Readonly<Record<string, () => string>> = {
     ),
   collectors: () =>
     Object.values<Collector>(collectors)
+      // The page links to its values file instead.
+      .filter((collector) => collector !== collectors.kubePrometheusStack)
       .map(({ name, place, settings }) => `### ${name}\n\n${place}:\n\n\`\`\`\n${settings}\`\`\``)
       .join('\n\n'),
   classic_parameters: () =>

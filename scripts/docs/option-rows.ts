@@ -1,0 +1,18 @@
+import type { Option } from '../../src/config/load.ts';
+import { options } from '../../src/config/options.ts';
+import { groupBy } from '../../src/foundation/maps.ts';
+
+/** `--labels.EXPORTER.LABEL` differ only in the label, so those of one exporter share a row. */
+const rowOf = ({ flag }: Option): string => /^labels\.\w+\./.exec(flag)?.[0] ?? flag;
+
+/** Every setting: option, default, meaning. */
+export function optionRows(): string[][] {
+  return [...groupBy(Object.values<Option>(options), rowOf).values()].map((same) => {
+    const help = same[0]?.help ?? '';
+    return [
+      same.map(({ flag }) => `\`--${flag}\``).join(', '),
+      same.flatMap((one) => (one.default ? `\`${one.default}\`` : [])).join(', '),
+      same.length === 1 ? help : help.replace(/^Label with the \w+/, 'Names of these labels'),
+    ];
+  });
+}

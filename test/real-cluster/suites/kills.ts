@@ -1,6 +1,8 @@
 /** OOM kills: evictrank must name the kernel's victim beforehand, and state no wrong cause afterwards. The argument is a seed. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { mebibyte } from '../../../src/foundation/byte-units.ts';
+import { queryInstant } from '../../support/prometheus.ts';
 import { startControlPlane } from '../control-plane.ts';
 import { querySeries } from '../full-recording.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
@@ -12,8 +14,8 @@ import { installPlugin } from '../plugin.ts';
 import { until } from '../processes.ts';
 import type { Suite } from '../suite.ts';
 import { askFirst, askKills, type Program } from './kills/answers.ts';
-import { startKillNode } from './kills/kill-node.ts';
-import { planRounds, scrapeSeconds, type TestNode, testNodes } from './kills/plan.ts';
+import { isAsPlanned, startKillNode } from './kills/kill-node.ts';
+import { planRounds, scrapeSeconds, type TestNode, testNodes, type Usage } from './kills/plan.ts';
 import { type Moment, type RecordedTrial, writeKillRecording } from './kills/recording.ts';
 
 interface Cluster {
@@ -85,6 +87,7 @@ async function runTrials(
       const [first] = await Promise.all([
         grower === undefined ? askFirst(program, name) : [],
         untilScraped(name),
+        grower === undefined && untilUsageScraped(name, trial.usage),
         trials.at(-1),
       ]);
       const before = grower === undefined ? await momentOf(name, api) : undefined;
@@ -108,5 +111,33 @@ async function untilScraped(node: string): Promise<void> {
     const response = await fetch(`${prometheusUrl}/api/v1/query?${new URLSearchParams({ query })}`);
     const { data } = (await response.json()) as { data: { result: readonly object[] } };
     return data.result.length === 3;
+  });
+}
+
+/** What the sandbox adds to the containers of a pod. */
+const sandboxBytes = 2 * mebibyte;
+
+/**
+ * Waits until Prometheus has the planned usage. A new scrape is not enough: cAdvisor measures each cgroup at its own time, so a
+ * scrape can still have the earlier usage of a pod or container.
+ */
+async function untilUsageScraped(node: string, usage: Usage): Promise<void> {
+  const rss = (matchers: string): string => `container_memory_rss{node="${node}",pod!="",${matchers}}`;
+  const all = rss('container!=""');
+  // After a restart, the series of the previous container stays current, too.
+  const newest = `${all} and on (id) topk by (pod, container) (1, timestamp(${all}))`;
+  await until(`the usage on ${node} in Prometheus`, 120, async () => {
+    const samples = await queryInstant(
+      prometheusUrl,
+      `${newest} or ${rss('container="",image=""')}`,
+      Date.now(),
+    );
+    const bytesOf = (pod: string, container?: string): number =>
+      samples.find(({ labels }) => labels.pod === pod && labels.container === container)?.value ?? Number.NaN;
+    return [...usage].every(([{ pod, name, workers }, amount]) => {
+      const own = [...usage.keys()].filter((one) => one.pod === pod);
+      const restBytes = own.reduce((bytes, one) => bytes - bytesOf(pod, one.name), bytesOf(pod));
+      return isAsPlanned(bytesOf(pod, name), amount, workers) && restBytes >= 0 && restBytes < sandboxBytes;
+    });
   });
 }

@@ -66,6 +66,12 @@ const spikePod: PlannedContainer = {
   limit: largestSpikeMib,
 };
 
+/** Whether a container's anonymous memory is the planned amount, plus a little for each of its processes. */
+export function isAsPlanned(rssBytes: number | undefined, amountMib: number, workers = 0): boolean {
+  const extra = (rssBytes ?? Number.NaN) / mib - amountMib;
+  return extra > -1 && extra < 3 * (workers + 1);
+}
+
 export async function startKillNode(
   testNode: TestNode,
   cluster: { root: string; image: string; api: KubernetesApi },
@@ -119,9 +125,9 @@ export async function startKillNode(
       const stats = pods
         .find(({ podRef }) => podRef.name === pod)
         ?.containers?.find((one) => one.name === name);
-      const extra = (stats?.memory?.rssBytes ?? Number.NaN) / mib - amount;
       return (
-        extra > -1 && extra < 3 * (workers + 1) && running.some((one) => one.pod === pod && one.name === name)
+        isAsPlanned(stats?.memory?.rssBytes, amount, workers) &&
+        running.some((one) => one.pod === pod && one.name === name)
       );
     });
   };

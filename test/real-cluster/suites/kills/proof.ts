@@ -22,8 +22,7 @@ function missesOf(scores: Scores): string {
   );
   if (rows.length === 0) return '';
   return `
-Misses with one process follow. The lead is the difference between the kernel's two highest scores. Prometheus can miss a clear lead if its
-last sample of a pod is older than the last change in usage.
+Misses with one process follow. The lead is the difference between the kernel's two highest scores.
 
 | Source | Node | Killed | Named | Lead |
 |---|---|---|---|--:|
@@ -62,7 +61,8 @@ It ran Kubernetes ${versions.Kubernetes} and containerd ${versions.containerd} o
 
 ### The kernel's victim
 
-The pods hold their usage while evictrank is asked, and then a spike fills the node. A hit means that only the victim's pod had \`kernelRank\` 1.
+The pods hold their usage until the kubelet and Prometheus show it, and while evictrank is asked. Then a spike fills the node.
+A hit means that only the victim's pod had \`kernelRank\` 1.
 Of the ${oneProcess.length} trials with one process per container, ${count(({ victim }) => (victim.leadMib ?? Infinity) <= 10)} were decided by 10 MiB or less. In ${count(({ victim }) => victim.scoreAdjustment < 1000)}, a Burstable container was killed
 while a BestEffort one survived. In ${count(({ trial }) => trial.kind === 'page cache')}, counting page cache or a memory-backed emptyDir would have named the wrong pod.
 

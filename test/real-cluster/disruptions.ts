@@ -7,7 +7,7 @@ import { observe, type Tools } from './observation.ts';
 import { manifest } from './pods.ts';
 import { until } from './processes.ts';
 import type { Disruption, Scenario } from './scenarios.ts';
-import { judgedEviction, type TrialRecord } from './trial.ts';
+import { type EndedTrial, judgedEviction } from './trial.ts';
 
 /** Crosses the threshold once, and starts the disruption when the kubelet chooses a pod. */
 export async function runDisruption(
@@ -15,7 +15,7 @@ export async function runDisruption(
   { name }: Scenario,
   node: ClusterNode,
   tools: Tools,
-): Promise<TrialRecord> {
+): Promise<EndedTrial> {
   const { api, plugin, say } = tools;
   const before = await observe(name, node.name, tools);
   const takenMib = (before.live[0]?.distance.atLeast ?? 0) + 30;
@@ -43,6 +43,6 @@ export async function runDisruption(
   const evictions = [judgedEviction(first.pod, takenMib, before, [])];
   return {
     result: { scenario: name, predictedAtMs: before.atMs, endedAtMs: Date.now(), evictions, missing: [] },
-    objects: before.objects,
+    before,
   };
 }

@@ -10,7 +10,7 @@ import type { Plugin } from './plugin.ts';
 import { stepMs } from './recording.ts';
 import { startPods } from './scenario-pods.ts';
 import { priorityClasses, type Scenario, scenarios } from './scenarios.ts';
-import { runTrial, type Trial, type TrialRecord } from './trial.ts';
+import { type EndedTrial, runTrial, type Trial, type TrialRecord, withLaterEvictions } from './trial.ts';
 import { findFaults } from './verdict.ts';
 
 /** Number of nodes that run at once. Each takes 2 GiB of memory. */
@@ -89,7 +89,7 @@ async function runScenario(scenario: Scenario, started: ClusterNode, tools: Tool
     },
   };
   const configz = await api.get<object>(`/api/v1/nodes/${node.name}/proxy/configz`);
-  const trials: TrialRecord[] = [];
+  const trials: EndedTrial[] = [];
   let failure: string | undefined;
   try {
     await startPods(scenario, node, api);
@@ -108,10 +108,11 @@ async function runScenario(scenario: Scenario, started: ClusterNode, tools: Tool
   node.evictionLog();
   node.stop();
   if (scenario.isDeleted) await api.remove(`/api/v1/nodes/${node.name}`);
+  const evictions = evictionsInLog(log);
   return {
     scenario: scenario.name,
-    trials,
-    evictions: evictionsInLog(log),
+    trials: withLaterEvictions(trials, evictions),
+    evictions,
     log,
     configz: withoutDetails(configz),
     stoppedAtMs: Date.now(),

@@ -126,6 +126,9 @@ const example = 'mixed';
 
 function distances(run: Run): string {
   const { measured, exceptions, medianMib, worstMib } = summaryOf(run);
+  const duringKill = run.trials
+    .flatMap(({ evictions }) => evictions)
+    .filter((one) => one.isDuringKill).length;
   const rows = run.trials
     .filter(({ scenario }) => scenario === example)
     .flatMap(({ evictions }) => evictions)
@@ -139,7 +142,7 @@ function distances(run: Run): string {
 
 For ${measured} evictions, the test also measured how much more memory the node could use. The plugin's median error was ${medianMib} MiB, the largest ${worstMib} MiB.
 The others are in ${listOf(exceptions)}, where memory is used up in one step,
-or pods or settings change what is predicted.
+or pods or settings change what is predicted. ${duringKill} of them [came early](#why-evictions-can-come-early), while another pod was being killed.
 
 Scenario \`${example}\` in full, in MiB. A prediction is a range if evicted pods may or may not free their page cache.
 
@@ -163,7 +166,8 @@ function history(scores: Scores): string {
 What \`evictrank evictions\` finds in the recording, which was also used to correct it. An unattributed eviction is counted for its node, but its pod is not named.
 A kubelet may choose a pod again while killing it. It then counts the pod twice, and evictrank reports one unattributed eviction too many.
 Other collectors did not run: the recorded series are reshaped as their default configurations would store them.
-Those without \`kubelet_evictions\` miss pods that are replaced at once, and evictrank warns about that.
+Each source must list every pod whose end a scrape shows. The others were deleted at once, by a StatefulSet, a DaemonSet or a drain.
+With \`kubelet_evictions\`, they must be listed or counted. Without it, exactly these are missed, and evictrank warns about that.
 
 ${table(['Source', 'Listed', 'Of these, with signal', 'Unattributed', 'Missed', 'Counted twice', 'Invented'], rows)}`;
 }

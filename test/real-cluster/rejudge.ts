@@ -107,16 +107,20 @@ export async function historyFromObjects(recording: FullRecording): Promise<Hist
   return scoreHistory({ ...answer, unattributed: [] }, recording);
 }
 
-/** The listed evictions for which `evictrank backtest` has no rank, or another than 1. */
+type RankedRow = EvictionRow & { readonly rank: number | null };
+
+/** The evictions that `evictrank backtest` lists, those with another rank than 1, and those without one. */
 export async function findBacktestMisses(
   { endMs }: FullRecording,
   { url }: TestPrometheus,
-): Promise<{ readonly misses: readonly EvictionRow[]; readonly unknown: readonly EvictionRow[] }> {
-  const { evictions } = await ask<{ evictions: (EvictionRow & { rank: number | null })[] }>(
-    endMs,
-    async () => ['backtest', '--since=2h', `--prometheus.url=${url}`],
-  );
+): Promise<Readonly<Record<'listed' | 'misses' | 'unknown', readonly RankedRow[]>>> {
+  const { evictions } = await ask<{ evictions: RankedRow[] }>(endMs, async () => [
+    'backtest',
+    '--since=2h',
+    `--prometheus.url=${url}`,
+  ]);
   return {
+    listed: evictions,
     misses: evictions.filter(({ rank }) => rank !== null && rank !== 1),
     unknown: evictions.filter(({ rank }) => rank === null),
   };

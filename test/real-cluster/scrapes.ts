@@ -72,3 +72,14 @@ export function usageSamples(
       timesMs.map((timeMs, index) => ({ timeMs, bytes: Number(values[index]) })),
     );
 }
+
+/** Whether a scrape shows that the kubelet ended this pod. */
+export function isEndScraped(all: readonly Series[], uid: string): boolean {
+  return all.some(
+    ({ labels, values }) =>
+      labels.__name__ === 'kube_pod_status_reason' &&
+      labels.uid === uid &&
+      ['Evicted', 'TerminationByKubelet'].includes(labels.reason ?? '') &&
+      values.includes(1),
+  );
+}

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { evictionIn, killedIn } from './kubelet-log.ts';
+import { evictionIn, killedIn, type LoggedEviction } from './kubelet-log.ts';
 import type { ClusterNode } from './node.ts';
 import type { KubernetesObjects } from './objects.ts';
 import { type Observation, observe, type Tools } from './observation.ts';
@@ -16,6 +16,8 @@ export interface Eviction {
   readonly actualMib: number;
   /** Distance that evictrank predicted before the test used up memory. */
   readonly distance: Distance;
+  /** True if the kubelet chose it while it was killing another pod, whose memory was not free yet. It is then early. */
+  readonly isDuringKill?: true;
 }
 
 export interface Trial {
@@ -33,6 +35,12 @@ export interface TrialRecord {
   readonly objects: KubernetesObjects;
 }
 
+/** A trial that has ended. Its prediction stays in force until the next one. */
+export interface EndedTrial {
+  readonly result: Trial;
+  readonly before: Observation;
+}
+
 /** This close to a predicted bound, the test uses up memory slowly, to measure the error of the prediction. */
 const marginMib = 16;
 /** The test gives up this far beyond a predicted bound. */
@@ -44,7 +52,7 @@ const monitoringMs = 15_000;
 const cleanUpMs = 30_000;
 
 /** Gets the prediction, then uses up the node's memory until the kubelet has evicted every pod it can. */
-export async function runTrial(scenario: Scenario, node: ClusterNode, tools: Tools): Promise<TrialRecord> {
+export async function runTrial(scenario: Scenario, node: ClusterNode, tools: Tools): Promise<EndedTrial> {
   const growing = scenario.pods.find(({ name }) => name === scenario.growing);
   // The rank of a growing pod changes once it exceeds its request, so the prediction is made after that.
   const baseMib = growing?.request === undefined ? (growing?.use ?? 1) : growing.request + marginMib;
@@ -61,15 +69,19 @@ export async function runTrial(scenario: Scenario, node: ClusterNode, tools: Too
   // The trial ends if the growing pod is evicted, because nothing else uses up memory.
   const canGrow = (): boolean => isLeft({ pod: scenario.growing ?? '' });
   const pace = startPace(scenario);
+  const beingKilled = new Set<string>();
   let takenMib = 0;
   node.evictionLog();
   while (evictable.some(isLeft) && canGrow()) {
     await delay(tickMs);
     for (const line of node.evictionLog()) {
       pace.read(line);
+      beingKilled.delete(killedIn(line) ?? '');
       const logged = evictionIn(line);
       if (logged === undefined || !isLeft(logged)) continue;
-      evictions.push(judgedEviction(logged.pod, takenMib, before, evictions));
+      const judged = judgedEviction(logged.pod, takenMib, before, evictions);
+      evictions.push(beingKilled.size > 0 ? { ...judged, isDuringKill: true } : judged);
+      beingKilled.add(logged.pod);
       tools.say(`evicted: ${logged.pod} after ${takenMib} MiB`);
     }
     const next = pace.next(takenMib, evictable.find(isLeft)?.distance ?? unknownDistance);
@@ -86,8 +98,26 @@ export async function runTrial(scenario: Scenario, node: ClusterNode, tools: Too
       evictions,
       missing,
     },
-    objects: before.objects,
+    before,
   };
+}
+
+/**
+ * Adds the evictions that a trial did not wait for, each judged by the last prediction before it.
+ * @param logged all evictions of the node, oldest first.
+ */
+export function withLaterEvictions(
+  trials: readonly EndedTrial[],
+  logged: readonly Pick<LoggedEviction, 'pod' | 'timeMs'>[],
+): readonly TrialRecord[] {
+  return trials.map(({ result, before }, index) => {
+    const untilMs = trials[index + 1]?.result.predictedAtMs ?? Infinity;
+    const own = logged.filter(({ timeMs }) => timeMs >= result.predictedAtMs && timeMs < untilMs);
+    const evictions = [...result.evictions];
+    for (const { pod } of own.slice(evictions.length))
+      evictions.push(judgedEviction(pod, evictions.at(-1)?.actualMib ?? 0, before, evictions));
+    return { result: { ...result, evictions }, objects: before.objects };
+  });
 }
 
 export function judgedEviction(

@@ -37,12 +37,12 @@ export function findFaults(trial: Trial): readonly string[] {
 function measuredEvictions(trial: Trial): readonly { readonly pod: string; readonly off: number }[] {
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
   if (scenario?.distancesDiffer !== undefined || scenario?.disruptions !== undefined) return [];
-  return (
-    trial.evictions
-      // Its own growth changes its rank and distance.
-      .filter(({ pod }) => pod !== scenario?.growing)
-      .map(({ pod, actualMib, distance }) => ({ pod, off: missedBy(actualMib, distance) ?? Infinity }))
-  );
+  // A pod's own growth changes its distance, and its eviction frees the memory that the test had used up.
+  const growerAt = trial.evictions.findIndex(({ pod }) => pod === scenario?.growing);
+  return trial.evictions
+    .slice(0, growerAt < 0 ? undefined : growerAt)
+    .filter(({ isDuringKill }) => !isDuringKill)
+    .map(({ pod, actualMib, distance }) => ({ pod, off: missedBy(actualMib, distance) ?? Infinity }));
 }
 
 export interface Summary {

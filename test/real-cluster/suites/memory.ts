@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { startControlPlane } from '../control-plane.ts';
 import { querySeries, writeFullRecording } from '../full-recording.ts';
 import { chooseScenarios, judge } from '../judge.ts';
-import { nodeAddress, startNode } from '../node.ts';
+import { type NodeSetup, nodeAddress, startNode } from '../node.ts';
 import { withoutDetails } from '../objects.ts';
 import { clusterFlags, type NodeAddress, startMonitoring, startService } from '../observers.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { installPlugin } from '../plugin.ts';
 import { stepMs } from '../recording.ts';
+import type { Scenario } from '../scenarios.ts';
 import { mountPodReader } from '../service-account.ts';
 import type { Suite } from '../suite.ts';
 
@@ -20,6 +21,16 @@ const schedulerJob = {
   metrics_path: '/metrics/resources',
   static_configs: [{ targets: ['127.0.0.1:10259'] }],
 };
+
+/**
+ * A disruption needs exactly one eviction. With the kernel's notifications, a kubelet can check again while it kills a pod, and
+ * evict a second one. Without them, it waits for the cleanup, and by then the test has released the memory.
+ */
+function setupOf(scenario: Scenario): NodeSetup {
+  return scenario.disruptions === undefined
+    ? scenario
+    : { ...scenario, kubeletFlags: ['--kernel-memcg-notification=false'] };
+}
 
 /** Evictions for memory. The arguments are names of scenarios. A run of all scenarios is recorded, with its misses. */
 export const suite: Suite = {
@@ -41,7 +52,7 @@ export const suite: Suite = {
         api,
         plugin: installPlugin(root, join(root, 'kubeconfig')),
         startNode: (scenario) =>
-          startNode(scenario, nodes[chosen.indexOf(scenario)] as NodeAddress, { root, image, api }),
+          startNode(setupOf(scenario), nodes[chosen.indexOf(scenario)] as NodeAddress, { root, image, api }),
       },
       chosen,
     );

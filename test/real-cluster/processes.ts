@@ -3,9 +3,10 @@ import { openSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const children: ChildProcess[] = [];
-process.on('exit', () => {
+
+function killChildren(): void {
   for (const child of children) child.kill();
-});
+}
 
 /** Starts a program that ends with this process, and writes its output to the file `log`. */
 export function start(
@@ -21,6 +22,7 @@ export function start(
   });
   child.on('error', (error) => console.error(`${command}: ${error.message}`));
   child.unref();
+  if (children.length === 0) process.on('exit', killChildren);
   children.push(child);
   return child.pid ?? -1;
 }

@@ -1,5 +1,5 @@
 import { lossText } from '../advice/planner/short-node.ts';
-import { insteadText, podNames } from '../advice/planner/trial.ts';
+import { insteadText, noRoomText, podNames } from '../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
@@ -152,9 +152,10 @@ export function trialNotes({
   simulatedNodes,
   uncheckedNodes,
   saved,
+  withoutRoom,
   evictedInstead,
 }: RequestsPlan<ReviewPatch>): readonly string[] {
-  const isSame = saved.length + evictedInstead.length === 0;
+  const isSame = saved.length + withoutRoom.length + evictedInstead.length === 0;
   const outcome = isSame
     ? 'the same pods are evicted with and without these patches'
     : `these patches save ${saved.length === 0 ? 'no pod' : podNames(saved)}`;
@@ -163,6 +164,7 @@ export function trialNotes({
     simulatedNodes > 0 &&
       `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, ${outcome}.`,
     insteadText(evictedInstead),
+    withoutRoom.length > 0 && noRoomText(podNames(withoutRoom)),
     manual.length > 0 && `Not simulated: the changes by hand to ${namesOf(manual)}.`,
     uncheckedNodes.length > 0 &&
       `Not simulated, because memory data or a hard threshold is missing: ${enumerate(uncheckedNodes)}.`,

@@ -1,6 +1,7 @@
 /** What the patches of a team do in a shortage, next to what `protect` says about the same pods. */
 import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
 import { type Protection, planInSteps } from '../advice/planner/protection.ts';
+import { noRoomText } from '../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -25,6 +26,8 @@ interface PatchTrial {
   readonly saved: readonly TriedPod[];
   /** The highest priority first. */
   readonly evictedInstead: readonly TriedPod[];
+  /** Not counted as saved, because their new request doesn't fit on their node. */
+  readonly withoutRoom: readonly TriedPod[];
 }
 
 interface TriedPod extends PodPlace {
@@ -68,6 +71,7 @@ export function* tradeOffInSteps(
             raisesRequests: plan.accepted.some(({ patchedChangeBytes }) => patchedChangeBytes > 0),
             saved: tried(plan.saved),
             evictedInstead: tried(plan.evictedInstead),
+            withoutRoom: tried(plan.withoutRoom),
           },
   };
 }
@@ -88,8 +92,8 @@ export function tradeOffLines({ protection, patches }: TradeOff): readonly strin
   );
 }
 
-function patchesText({ saved, evictedInstead }: PatchTrial): string {
-  if (saved.length + evictedInstead.length === 0)
+function patchesText({ saved, withoutRoom, evictedInstead }: PatchTrial): string {
+  if (saved.length + withoutRoom.length + evictedInstead.length === 0)
     return 'With the patches of this review, the same pods are evicted.';
   const names = (pods: readonly TriedPod[]): string =>
     enumerate(
@@ -101,5 +105,6 @@ function patchesText({ saved, evictedInstead }: PatchTrial): string {
     evictedInstead.length > 0
       ? `Evicted instead: ${names(evictedInstead)}.`
       : 'No other pod is evicted instead.',
+    withoutRoom.length > 0 && noRoomText(names(withoutRoom)),
   ).join(' ');
 }

@@ -2,6 +2,7 @@
 
 import { shortageOf, takeMemory } from '../advice/planner/short-node.ts';
 import { evictedBy, type Trial, tryChanges } from '../advice/planner/trial.ts';
+import { fits } from '../advice/remedies/counterfactuals.ts';
 import { canSimulate } from '../advice/simulation/simulate.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
@@ -19,6 +20,8 @@ export interface NewRequest {
 /** The result of simulating the accepted patches, with the default memory loss and pods at their peaks. */
 export interface RequestsPlan<Request> extends Trial {
   readonly accepted: readonly Request[];
+  /** Pods that survive in the simulation, but whose node has no room for their new request. They are not in `saved`. */
+  readonly withoutRoom: readonly RankedPod[];
   /** Nodes with patched pods. */
   readonly simulatedNodes: number;
   readonly uncheckedNodes: readonly string[];
@@ -35,20 +38,43 @@ export function tryNewRequests<Request extends NewRequest>(
         : pods.map((ranked) => [ranked, { requestBytes: patchedBytes }] as const),
     ),
   );
-  const trials: Trial[] = [];
+  const trials: NodeTrial[] = [];
   const uncheckedNodes: string[] = [];
   for (const node of nodes.filter(({ pods }) => pods.some((ranked) => changes.has(ranked)))) {
     const short = takeMemory(node, new Set(), { basis: 'peak' });
     if (short === undefined) uncheckedNodes.push(node.node.name);
-    else trials.push(tryChanges(node, [shortageOf(short)], changes));
+    else trials.push(checkRoom(tryChanges(node, [shortageOf(short)], changes), node, changes));
   }
   return {
     accepted,
     saved: trials.flatMap(({ saved }) => saved),
+    withoutRoom: trials.flatMap(({ withoutRoom }) => withoutRoom),
     evictedInstead: trials.flatMap(({ evictedInstead }) => evictedInstead),
     simulatedNodes: trials.length,
     uncheckedNodes,
   };
+}
+
+type NodeTrial = Trial & Pick<RequestsPlan<never>, 'withoutRoom'>;
+
+/** The simulator keeps every pod on its node. The scheduler doesn't, if a raised request no longer fits next to the other new ones. */
+function checkRoom(
+  { saved, evictedInstead }: Trial,
+  node: RankedNode,
+  changes: ReadonlyMap<RankedPod, { readonly requestBytes: number }>,
+): NodeTrial {
+  const addedBy = (ranked: RankedPod): number => {
+    const { requestBytes = 0 } = ranked.pod;
+    return (changes.get(ranked)?.requestBytes ?? requestBytes) - requestBytes;
+  };
+  const addedBytes = node.pods.reduce((sum, ranked) => sum + addedBy(ranked), 0);
+  const withoutRoom = saved.filter((ranked) => {
+    const requestBytes = changes.get(ranked)?.requestBytes;
+    if (requestBytes === undefined || addedBy(ranked) <= 0 || node.requestsBytes === undefined) return false;
+    const requestsBytes = node.requestsBytes + addedBytes - addedBy(ranked);
+    return fits(ranked, { ...node, requestsBytes }, requestBytes) === false;
+  });
+  return { saved: saved.filter((ranked) => !withoutRoom.includes(ranked)), evictedInstead, withoutRoom };
 }
 
 /**

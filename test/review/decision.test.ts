@@ -210,9 +210,21 @@ test("a team's report has the trade-off of its patches, and the answer of protec
   const chosen = reportOf({ namespace: ['payments'] });
   const text = reviewMarkdown({ ...chosen, tradeOff: finishAtOnce(tradeOffInSteps(chosen, snapshot)) }, 0);
   expect(text).toContain(planProtection(snapshot, ({ namespace }) => namespace === 'payments').summary);
+  // The node has 754Mi left to request, and api needs 1276Mi more.
   for (const output of [text, reviewPatches(chosen)])
-    expect(output).toMatch(/save payments\/api\.[\s#]+Evicted instead: shop\/search\./);
+    expect(output).toMatch(
+      /save no pod\.[\s#]+Evicted instead: shop\/search\.[\s#]+With the new request, payments\/api would no longer fit/,
+    );
   expect(finishAtOnce(tradeOffInSteps(reportOf(), snapshot))).toBeUndefined();
+});
+
+test('a raise saves its pod if a cut in the same patches makes room for it', () => {
+  const chosen = reportOf({ namespace: ['payments', 'shop'] });
+  const text = reviewMarkdown({ ...chosen, tradeOff: finishAtOnce(tradeOffInSteps(chosen, snapshot)) }, 0);
+  for (const output of [text, reviewPatches(chosen)]) {
+    expect(output).toMatch(/save payments\/api\./);
+    expect(output).not.toContain('no longer fit');
+  }
 });
 
 test.each([

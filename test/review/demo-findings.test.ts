@@ -256,7 +256,7 @@ describe('protect on the demo cluster', () => {
     expect(named('search/indexer').recommendedRequestBytes).toBe(mi(4608));
     expect(changes).toMatchObject([{ newRequestBytes: mi(4608), newPriorityClass: null }]);
     expect(notes.join()).toContain('Find the memory leak of indexer first');
-    expect(notes.join()).toContain('some pods of indexer no longer fit on their node');
+    expect(notes.join()).toContain('some pods of indexer would no longer fit on the same node');
     expect(notes.join()).not.toContain('no request or priority is enough');
   });
 

@@ -8,12 +8,17 @@ import { app, memory, mi, reviewOf, settings } from './sample-review.ts';
 
 /**
  * The loss evicts one pod. That is api, which uses 1000Mi and requests 200Mi, unless its request covers its usage. Then
- * it is batch, which has no history.
+ * it is batch, which has no history. `idleMi` is the request of a third pod, which only takes up room.
  */
-function patchesOf(kind: string, spec: PodSpec | undefined, { peaksMi = {}, freeMi = 1000 } = {}): string {
+function patchesOf(
+  kind: string,
+  spec: PodSpec | undefined,
+  { peaksMi = {}, freeMi = 1000, idleMi = 0 } = {},
+): string {
   const pods = [
     podOf({ name: 'api', workload: { kind, name: 'api' }, usageBytes: mi(1000), requestBytes: mi(200) }),
     podOf({ name: 'batch', usageBytes: mi(1000), requestBytes: mi(900) }),
+    ...(idleMi > 0 ? [podOf({ name: 'idle', usageBytes: mi(1), requestBytes: mi(idleMi) })] : []),
   ];
   const sizes = { capacityBytes: mi(4096), allocatableBytes: mi(4000), workingSetBytes: mi(4096 - freeMi) };
   const snapshot = snapshotOf([nodeOf({ ...sizes, pods })], { peaks: { api: mi(1000) } });
@@ -38,6 +43,18 @@ test('claims the effect of a patch', () => {
   const text = patchesOf('Deployment', app(200));
   expect(text).toMatch(/Simulated on 1 node: .* save default\/api.\n# Evicted instead: default\/batch/);
   expect(text).not.toContain('by hand');
+});
+
+test('claims to save a pod only if its new request fits on its node', () => {
+  const newMi = Number(/memory: (\d+)Mi/.exec(patchesOf('Deployment', app(200)))?.[1]);
+  const idleMi = 4000 - 900 - newMi;
+  const fitting = patchesOf('Deployment', app(200), { idleMi });
+  expect(fitting).toContain('these patches save default/api.');
+  expect(fitting).not.toContain('no longer fit');
+  const tooLarge = patchesOf('Deployment', app(200), { idleMi: idleMi + 1 });
+  expect(tooLarge).toContain('these patches save no pod.');
+  expect(tooLarge).toContain('With the new request, default/api would no longer fit on the same node.');
+  expect(tooLarge).toContain(`memory: ${newMi}Mi`);
 });
 
 test.each([

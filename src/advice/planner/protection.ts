@@ -23,7 +23,7 @@ import { peakName } from '../words/peak-name.ts';
 import { count, enumerate, requestText, sentences } from '../words/wording.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
-import { insteadText, podNames, tryChanges } from './trial.ts';
+import { insteadText, noRoomText, podNames, tryChanges } from './trial.ts';
 import {
   type ChosenPod,
   changesByPod,
@@ -232,7 +232,7 @@ function lackOfRoom(changes: readonly PlannedChange[]): string | undefined {
       : [],
   );
   if (names.length === 0) return undefined;
-  return `With the new request, some pods of ${enumerate(names)} no longer fit on their node. The simulation keeps them there, so run it again after the rollout.`;
+  return noRoomText(`some pods of ${enumerate(names)}`);
 }
 
 /** Explains each request that `review` doesn't recommend. */

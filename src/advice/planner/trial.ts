@@ -76,3 +76,8 @@ export function insteadText(pods: readonly RankedPod[]): string | false {
   const importantFirst = pods.toSorted((a, b) => b.pod.priority - a.pod.priority);
   return pods.length > 0 && `Evicted instead: ${podNames(importantFirst)}.`;
 }
+
+/** The caveat of a simulation in which pods get a request that their node has no room for. */
+export function noRoomText(pods: string): string {
+  return `With the new request, ${pods} would no longer fit on the same node. The simulation moves no pod, so run it again after the rollout.`;
+}

@@ -78,6 +78,13 @@ const terminal = startSession({ nowMs, isTerminal: true, columns: 200, environme
 afterAll(terminal.end);
 const screen = (...words: string[]) => terminal.run(...words, `--prometheus.url=${prometheus.url}`);
 
+it('names the period in which the review counts kills, and keeps the heading of a pipe', async () => {
+  const { stdout } = await screen('review', '--raise-limits', '--verbose');
+  expect(stdout).toMatch(/^ +media\/transcoder .* 8 OOM kills in 7 days$/m);
+  expect(stdout).toMatch(/^Findings: \d+ in 7 days$/m);
+  expect(await run('review')).toContain('Findings: 3 OOM-killed:');
+});
+
 it('answers a name with its kills, its week and the limit to set', async () => {
   const { stdout, status } = await screen('transcoder');
   expect(status).toBe(0);

@@ -3,6 +3,7 @@ import { findSystemUse } from '../../advice/causes/system-use.ts';
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { workloadText } from '../../cluster/workload.ts';
+import { spanText } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { percentText } from '../../foundation/percent-text.ts';
@@ -148,6 +149,11 @@ const columns: readonly Column<Row>[] = [
   },
 ];
 
+/** The period that a review counts kills and evictions in, such as ` in 7 days`. Empty if unknown. */
+export function inWindow({ windowSeconds }: Report): string {
+  return windowSeconds === undefined ? '' : ` in ${spanText(1000 * windowSeconds)}`;
+}
+
 function reasonText({ review, entry, evictions }: Row, report: Report): string {
   const { oomKills = 0, hourly, requestBytes, replicas } = review;
   const { status, note, changeBytes } = entry;
@@ -159,7 +165,7 @@ function reasonText({ review, entry, evictions }: Row, report: Report): string {
     evictions > 0 && count(evictions, 'eviction'),
   );
   const over = hourly?.timeOverRequestRatio;
-  if (harm.length > 0) return harm.join(', ');
+  if (harm.length > 0) return `${harm.join(', ')}${inWindow(report)}`;
   if (!requestBytes) return 'no request';
   return over ? `over its request ${percentText(over)} of the time` : 'too close to its peak';
 }

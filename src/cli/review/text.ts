@@ -14,7 +14,7 @@ import type { WorkloadReview } from '../../review/review.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { reviewBlocks } from './screen.ts';
+import { inWindow, reviewBlocks } from './screen.ts';
 
 /** More would push the workloads off the second screen. */
 const mostGroups = 8;
@@ -53,7 +53,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     groups: groups === undefined ? [] : table(groups.columns, groups.rows, layout),
     workloads: table(columnsOf(report), listed, layout),
     findings: titled(
-      `Findings: ${found.length}`,
+      `Findings: ${found.length}${layout.isFolded ? inWindow(report) : ''}`,
       found.flatMap(([subject, finding]) => [
         `${layout.colors.cyan(finding.title)}: ${printable(subject)}`,
         ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),

@@ -22,3 +22,13 @@ export interface PlanEntry {
   /** What the patch adds for all its pods; negative = freed, 0 without a patch. */
   readonly changeBytes: number;
 }
+
+/** Matches a note that ends with a flag of `evictrank review`. The groups are the reason and the flag. Also valid in PromQL. */
+export const flagNotePattern = '(.*)(?:: add|, with) (--[a-z-]+)';
+
+/** Replaces `flagNotePattern` on the page and in Grafana, where a flag alone doesn't say which command takes it. */
+export const commandNote = '$1: run kubectl evictrank review $2';
+
+export function noteWithCommand(note: string): string {
+  return note.replace(new RegExp(`^${flagNotePattern}$`), commandNote);
+}

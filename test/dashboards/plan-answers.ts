@@ -98,6 +98,15 @@ export function planAnswers(storeOf: () => Store): void {
     });
   });
 
+  test('names the command that takes the flag of a note', async () => {
+    const rows = await rowsAt(storeOf(), { file, title: 'The plan' });
+    const noteOf = (workload: string) => rows.find((row) => row.Workload === workload)?.Note;
+    expect(noteOf('transcoder')).toBe(
+      'killed at 512Mi; it needs 1024Mi per pod: run kubectl evictrank review --raise-limits',
+    );
+    expect(noteOf('captions')).toBe('a cut would evict 1 pod of media/captions');
+  });
+
   test('has one step for each workload', async () => {
     for (const {
       namespace,

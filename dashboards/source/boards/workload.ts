@@ -2,7 +2,7 @@ import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-s
 import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { planStatusIds } from '../../../src/sizing/plan-entry.ts';
+import { flagNotePattern, planStatusIds } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
 import { hasPlan, plannedRequest, planStatus, shownRatio } from '../fit-queries.ts';
@@ -51,7 +51,7 @@ const writeCommand = (...flags: readonly string[]): string =>
   ['kubectl evictrank review -n $namespace $workload', ...flags, '--write FOLDER'].join(' ');
 /** A note that ends with a flag to add gets the whole command. */
 const withCommand = (status: string): string =>
-  `label_replace(${status}, "note", "$1: ${writeCommand('$2')}", "note", "(.*): add (--[a-z-]+)")`;
+  `label_replace(${status}, "note", "$1: ${writeCommand('$2')}", "note", "${flagNotePattern}")`;
 
 const step = tileRow({
   title: 'Step to take',

@@ -2,7 +2,7 @@ import { everyPod, podNameKey, workloadKey } from '../../../src/alerts/promql.ts
 import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { planStatuses, planStatusIds } from '../../../src/sizing/plan-entry.ts';
+import { commandNote, flagNotePattern, planStatuses, planStatusIds } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
 import { orZero, peakOverRequest, plannedRequest, planStatus, shownRatio } from '../fit-queries.ts';
 import { hiddenList, layOut, variables } from '../layout.ts';
@@ -161,7 +161,7 @@ const history = statusHistory({
   ],
 }).timeFrom(week);
 
-const planned = planStatus(ofChosenWorkloads);
+const planned = `label_replace(${planStatus(ofChosenWorkloads)}, "note", "${commandNote}", "note", "${flagNotePattern}")`;
 const ofPlanned = (metric: { readonly name: string }): string =>
   `${workloadValue(metric)} and on (${workloadKey}) ${select(metrics.workloadPlanStatus.name, inNamespaces)}`;
 

@@ -7,7 +7,7 @@ import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte
 import { compareText } from '../../foundation/text.ts';
 import { planTotalsOf } from '../../review/plan-totals.ts';
 import { aboveLimitText, totalsOf, withPlan } from '../../review/totals.ts';
-import { planStatuses, planStatusIds } from '../../sizing/plan-entry.ts';
+import { noteWithCommand, planStatuses, planStatusIds } from '../../sizing/plan-entry.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
@@ -214,7 +214,9 @@ function Status({ row }: { readonly row: WorkloadRow }) {
       {status !== null && (
         <div>
           <strong>{planStatuses[status]}</strong>
-          {statusNote !== null && <span class="small">{sentence(statusNote.replace(/\.$/, ''))}</span>}
+          {statusNote !== null && (
+            <span class="small">{sentence(noteWithCommand(statusNote).replace(/\.$/, ''))}</span>
+          )}
         </div>
       )}
       {status !== 'unsafe' && <Findings row={row} />}

@@ -41,7 +41,7 @@ export interface PodEnd extends PodIdentity {
   readonly kill?: KillEvidence | undefined;
   /** Undefined if only series show this end. */
   readonly report?: EndReport | undefined;
-  /** For a kill that its node caused: what filled the node. Only read for the list of dangers. */
+  /** For a kill that its node caused: what filled the node. Undefined = unknown: it is only read for the newest few dangers. */
   readonly shortage?: ShortageCause | undefined;
 }
 

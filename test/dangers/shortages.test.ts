@@ -3,11 +3,13 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
+import { endDangers } from '../../src/dangers/end-dangers.ts';
 import { findDangers, unknownNodes } from '../../src/dangers/list.ts';
 import type { PodEnd } from '../../src/history/pod-end.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createShortageReader } from '../../src/sources/outlook/shortages.ts';
 import { deployed, nowMs, service } from '../ledger/world.ts';
+import { snapshotOf } from '../ranking/sample-snapshot.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { commandOutput } from '../support/review.ts';
@@ -84,4 +86,26 @@ test('a kill by a full node names the pod that filled it, and a kill at a limit 
   ];
   const explained = await createShortageReader(backend)(kills);
   expect(explained.map(({ shortage }) => shortage?.pod?.name)).toEqual(['solver-a1-x', undefined]);
+});
+
+test('beyond the ten newest workloads, a kill is still due to its full node, and only the culprit is unknown', async () => {
+  const { backend } = await start();
+  const kills = Array.from(
+    { length: 11 },
+    (_, i): PodEnd => ({
+      ...{ cluster: undefined, namespace: 'shop', name: `victim-${i}`, uid: undefined, node: 'full' },
+      ...{ afterMs: undefined, beforeMs: lostMs - minuteMs - i, isScraped: true },
+      ...{ cause: 'oom_killed', evidence: 'status', container: 'app', kill: { limitBytes: Infinity } },
+    }),
+  );
+  const recentEnds = await createShortageReader(backend)(kills);
+  const causes = endDangers({ ...snapshotOf([]), evaluatedAtMs: nowMs, recentEnds }).map(
+    ({ cause }) => cause,
+  );
+  expect(causes.map(({ pod }) => pod?.name)).toEqual([...Array(10).fill('solver-a1-x'), undefined]);
+  expect(causes[10]).toEqual({
+    type: 'node',
+    name: 'node out of memory',
+    sentence: 'The kernel killed container app. It has no memory limit, so the node ran out of memory.',
+  });
 });

@@ -79,7 +79,10 @@ async function readWorkingSet(
   return undefined;
 }
 
-/** Returns the kills, with `shortage` for the last one of each workload that its node caused. */
+/**
+ * Returns the kills, with `shortage` for the last one of each workload that its node caused. Only the `mostAtOnce` newest get it,
+ * so a kill without `shortage` may still be due to a full node.
+ */
 export type ShortageReader = <End extends PodEnd>(kills: readonly End[]) => Promise<End[]>;
 
 /** Caches each result while its kill is still passed in. If a query fails, the kill is returned without a cause. */

@@ -1,4 +1,4 @@
-/** Waits, evictions and kills, for the alerts. A healthy cluster has none of these series. */
+/** The series that alerts read: whether a warning is due, recent evictions and OOM kills, and until when those are known. */
 import type { Action } from '../../advice/remedies/commands.ts';
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
 import { type AlertState, endKinds, type NodeEvictions, reportedMinutes } from '../../dangers/alert-state.ts';

@@ -19,14 +19,15 @@ const detailsOf = {
 } as const satisfies Partial<Record<keyof typeof podGauges, readonly Detail[]>>;
 
 /**
- * A pod on an unranked node has no group series, so it always gets these, which show that it exists and can be evicted or not.
+ * A pod on an unranked node has no group series. It always gets these gauges instead, so that queries can still find the pod and
+ * tell whether it can be evicted.
  */
 const withoutGroup: readonly string[] = ['podInfo', 'podPriority'];
 
 /** Gauges, and the pods for which they are written. */
 export type PodPart = readonly [gauges: PodGauges, pods: readonly RankedPod[]];
 
-/** In place of `podGauges`: the gauges of all pods, then those of the few at risk. */
+/** Replaces `podGauges` in compact mode. The first part is written for all pods, the second only for those at risk or unranked. */
 export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk): readonly PodPart[] {
   const { podEvictionRiskRank, podComparatorGroup, podMemoryUsageRequestRatio } = podGauges;
   const rank: Gauge<RankedPod> = {
@@ -36,7 +37,7 @@ export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk)
       if (has(ranked, 'peak') || has(ranked, 'sizing')) add(ranked.peak.rank, 'peak');
     },
   };
-  // Alerts need the workload of every pod, and these labels cost no series.
+  // Alerts need the workload of every pod. Adding it to the group's labels saves a separate info series per pod.
   const group: Gauge<RankedPod> = {
     ...lean(podComparatorGroup),
     ownLabels: [...podComparatorGroup.ownLabels, 'qos_class', 'workload_kind', 'workload'],
@@ -74,7 +75,7 @@ const nodeTotals = {
   }),
 } as const;
 
-/** In place of `nodeGauges`. */
+/** Replaces `nodeGauges` in compact mode. */
 export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, Gauge<RankedNode>>> {
   return {
     ...nodeGauges,
@@ -108,7 +109,7 @@ export const compactClusterGauges = {
   }),
 } as const;
 
-/** The metrics that exist only with the setting. */
+/** The metrics that exist only with `--metrics.compact`. */
 export const compactGauges = {
   ...nodeTotals,
   ...compactClusterGauges,

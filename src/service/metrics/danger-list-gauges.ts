@@ -1,4 +1,4 @@
-/** The list of dangers. The labels of an entry's subject stay the same while the danger lasts. */
+/** The list of dangers as series. The labels that name a danger's node or workload stay the same while it lasts. */
 import type { Action } from '../../advice/remedies/commands.ts';
 import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { lastEndMs } from '../../dangers/end-dangers.ts';

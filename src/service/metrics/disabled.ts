@@ -13,7 +13,7 @@ import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './threat-gauges.ts';
 import { workloadGauges } from './workload-gauges.ts';
 
-/** In `--metrics.disable`: all series and labels that the default alerts and dashboards don't read. */
+/** A value of `--metrics.disable` that stands for all series and labels that the default alerts and dashboards don't read. */
 export const classic = 'classic';
 
 /** The gauges that remain with `--metrics.disable`. */

@@ -10,7 +10,7 @@ import { gaugesOf, shortened } from './gauge.ts';
 
 const node = gaugesOf<RankedNode>('node');
 
-/** Disk metrics name only so many pods of each node. */
+/** How many pods of each node get disk series. */
 const diskPodsPerNode = 3;
 
 interface DiskPods {
@@ -18,7 +18,7 @@ interface DiskPods {
   readonly largest: readonly PodInOrder[];
 }
 
-/** Two gauges need the order for disk, which is built at each use. */
+/** A cache, because two gauges need a node's eviction order for disk, and reading that order computes it again. */
 const knownDiskPods = new WeakMap<RankedNode, DiskPods>();
 
 function diskPodsOf(ranked: RankedNode): DiskPods {

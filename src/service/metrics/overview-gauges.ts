@@ -1,4 +1,4 @@
-/** What the first screens of the dashboards show, so that a panel only selects it. */
+/** Ready-made series for the top panels of the dashboards, so that those panels need no logic in PromQL. */
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
 import { sentences } from '../../advice/words/wording.ts';
 import { type Danger, type DangerKind, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
@@ -21,7 +21,7 @@ export interface ClusterOverview {
   readonly unknown: ReadonlySet<RankedNode>;
   readonly dangers: readonly Danger[];
   readonly hasPlan: boolean;
-  /** Of the last hour, newest first; undefined = unknown. */
+  /** The evictions and OOM kills of the last hour, newest first; undefined = unknown. */
   readonly ends: readonly PodEnd[] | undefined;
 }
 
@@ -40,7 +40,7 @@ export function clusterOverviews(
   }));
 }
 
-/** The worst is the lowest. */
+/** The value that is exported for each node state. A lower number is worse. */
 export const stateNumbers: Readonly<Record<NodeState, number>> = {
   evicting: 1,
   tight: 2,
@@ -53,11 +53,11 @@ export const mostEnds = 50;
 const headlineLevels = [...dangerTimes, 'unknown', 'fine'] as const;
 export type HeadlineLevel = (typeof headlineLevels)[number];
 
-/** One number that both sorts and colors a headline, also among those of other clusters. */
+/** The tens are the level, which sets the color; the ones are the position. Headlines of several clusters thus sort by level first. */
 export const headlineValue = (level: HeadlineLevel, position: number): number =>
   10 * headlineLevels.indexOf(level) + position;
 
-/** Without amounts, because each new text is a new series. */
+/** These texts go into a label. They have no amounts, because each change of a label starts a new series. */
 const problems: Readonly<Record<DangerKind, string>> = {
   memory: 'is short of memory',
   disk: 'is short of disk space',
@@ -89,7 +89,7 @@ function headlineOf(danger: Danger): string {
 
 const isKill = ({ cause }: PodEnd): boolean => cause === 'oom_killed';
 
-/** The last end of each pod or container. */
+/** The newest eviction or kill of each pod or container, for at most `mostEnds` of them. */
 function latest(ends: readonly PodEnd[]): readonly PodEnd[] {
   const byName = groupBy(ends, ({ namespace, name, container }) => `${namespace}/${name}/${container}`);
   return [...byName.values()].slice(0, mostEnds).flatMap((own) => own.slice(0, 1));

@@ -17,7 +17,7 @@ export function plannedWorkloads({ workloads, plan }: Snapshot): readonly Planne
   });
 }
 
-/** Undefined if the plan holds the change back. */
+/** The request that alerts advise. Undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
   if (entry === undefined) return summary.leak === undefined ? summary.recommendedRequestBytes : undefined;
   const isOpen = entry.status === 'ready' || entry.status === 'needs_decision';

@@ -1,6 +1,6 @@
 /**
- * Chooses the pods that get more series than rank, group and ratio with `--metrics.compact`: those that the default alerts and
- * panels name.
+ * With `--metrics.compact`, most pods only get series for their rank, group and ratio. This file chooses the pods that get more,
+ * because the default alerts and panels show them.
  */
 
 import { importantPriority } from '../../advice/nodes/node-state.ts';
@@ -16,7 +16,7 @@ import { isDanger } from '../../ranking/worst-signal.ts';
 import { shortened } from './gauge.ts';
 import type { NodeWithDanger } from './threat-gauges.ts';
 
-/** A set of series that answers one question about a pod: see compact-gauges.ts. */
+/** A group of extra series for a pod. `detailsOf` in compact-gauges.ts lists the gauges of each. */
 export type Detail = 'usage' | 'order' | 'peak' | 'sizing';
 
 /** The default thresholds of EvictrankWorkloadOverRequest. */
@@ -25,10 +25,10 @@ export const overRequestThresholds = { ratio: 1.1, timeOver: 0.25 } as const;
 /** A pod keeps a detail this long after it was last chosen, so that its series don't come and go. */
 export const holdMs = 3_600_000;
 
-/** How many pods are chosen at each refresh. */
+/** How many pods each refresh chooses: on each node by usage, by rank and by danger, and in each cluster. */
 export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
-/** The most pods per node, workload or cluster that may have a detail. Otherwise, pods that are chosen in turn would pile up. */
+/** The most pods per node, workload or cluster that may have a detail. Without a cap, the choices of an hour would add up. */
 export const mostHeld = { node: 6, workload: 1, cluster: 30 } as const;
 
 /** The pods of one workload. */
@@ -54,7 +54,7 @@ const reasonsFor: Readonly<Record<Detail, readonly Reason[]>> = {
   sizing: ['sizing', 'sizingInCluster'],
 };
 
-/** When each reason of a pod expires. */
+/** For one pod, the time in milliseconds at which each reason expires. */
 type Ends = Partial<Record<Reason, number>>;
 
 /** A chosen pod, stored by name so that the choice carries over to the next snapshot, and to a pod that returns. */
@@ -128,7 +128,7 @@ function holderAt(nowMs: number, pods: readonly RankedPod[], earlier: readonly R
 interface Choice {
   readonly reason: Reason;
   readonly chosen: readonly RankedPod[];
-  /** The pods of their node, workload or cluster, and how many of them may be held for the reason. */
+  /** All pods of the same node, workload or cluster. At most `most` of them get series for this reason. */
   readonly among: readonly RankedPod[];
   readonly most: number;
 }
@@ -213,7 +213,7 @@ function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
   for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
 }
 
-/** The first rows of the tables "Important pods by nearest danger" and "Pods". */
+/** Chooses the pods for the first rows of the dashboard tables "Important pods by nearest danger" and "Pods". */
 function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
   const { ofCluster } = chosenPods;
   const important = nodes.flatMap((node) =>

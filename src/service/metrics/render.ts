@@ -51,7 +51,7 @@ export function packSnapshot(
 }
 
 /**
- * Everything about pods, nodes and workloads in the text format, piece by piece. prom-client takes many times as long.
+ * Yields all series about pods, nodes and workloads in Prometheus' text format, in chunks. prom-client would be many times slower.
  * @param maxRank only pods within this rank on either basis; 0 = all.
  * @param disabledNames the value of `--metrics.disable`.
  * @param choosePods only with `--metrics.compact`.
@@ -195,7 +195,7 @@ export function* renderSnapshot(
   );
 }
 
-/** In bytes, of the namespace, name and node of a pod. */
+/** The typical size in bytes of a pod's labels (namespace, name and node), to allocate a buffer in advance. */
 const usualLabelsLength = 150;
 
 /**
@@ -208,7 +208,7 @@ export function* renderGauges<Subject>(
   labelsOf: (subject: Subject) => Labels,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
-  // Encoded once for all gauges: copying bytes takes half the time of adding up strings.
+  // Each subject's labels are encoded once for all gauges, because copying bytes takes half the time of concatenating strings.
   const encoded = new TextWriter({ expectedLength: subjects.length * usualLabelsLength });
   const starts = new Uint32Array(subjects.length + 1);
   let metricName = new TextWriter();
@@ -237,12 +237,12 @@ export function* renderGauges<Subject>(
     text.add(`# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`);
     metricName = new TextWriter();
     metricName.add(name);
-    // `join` makes a flat string, whose characters are faster to read than those of a sum.
+    // `join` makes a flat string, whose characters are faster to read than those of a concatenated one.
     prefixes = ownLabels.map((label, i) => [i === 0 ? '' : '",', label, '="'].join(''));
-    // Without an iterator, which would allocate an object for each of a million samples.
+    // An index loop, because an iterator would allocate an object for each of a million samples.
     for (index = 0; index < subjects.length; index++) {
       const subject = subjects[index] as Subject;
-      // During the first gauge, which keeps the steps between two pieces short.
+      // Encode the labels while writing the first gauge. Encoding all in advance would block the thread for long before a yield.
       if (position === 0) {
         addLabels(encoded, labelsOf(subject));
         starts[index + 1] = encoded.length;
@@ -255,7 +255,7 @@ export function* renderGauges<Subject>(
   yield text.take();
 }
 
-/** Leaves the brace open. */
+/** Writes `{a="1",b="2"` without the closing brace, so that a gauge can append its own labels. */
 function addLabels(text: TextWriter, labels: Labels): void {
   const start = text.length;
   for (const name in labels) {

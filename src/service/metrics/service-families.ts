@@ -11,7 +11,7 @@ export interface ServiceFacts {
   readonly state: RefreshState<SnapshotFacts>;
 }
 
-/** A cluster in the data served. Without a cluster label, there is one without a name. */
+/** A cluster that this instance serves. If the series have no cluster label, there is a single one, with an undefined name. */
 export interface ServedCluster extends Pick<ServiceFacts, 'state'> {
   readonly name: string | undefined;
 }
@@ -62,7 +62,7 @@ export const serviceGauges = {
       const problems = currentProblems(state);
       for (const kind of problemKinds) {
         const { length } = problems.filter((problem) => problem.kind === kind);
-        // Without a snapshot, other kinds have not been looked for.
+        // Before the first snapshot, most checks have not run, so a count of 0 would wrongly say that there is no problem.
         if (length > 0 || state.snapshot !== undefined) add(length, kind);
       }
     },

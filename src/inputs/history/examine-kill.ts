@@ -22,7 +22,11 @@ export async function examineKill(kill: KilledAt, question: Question): Promise<K
     steadyBytes: record.steadyBytes,
     highWaterBytes: highWaterOf(record, kill),
   };
-  const at = (limit: KillEvidence): KillEvidence => ({ ...recorded, ...limit, ...hitOfLimit(record, limit) });
+  const at = (limit: KillEvidence): KillEvidence => ({
+    ...recorded,
+    ...limit,
+    ...hitOfLimit(record, { ...limit, wasNodeFull: evidence.wasNodeFull }),
+  });
   const isHit = (one: KillEvidence): boolean => Boolean(one.wasLimitHit || one.isLikeEarlierKill);
   const own = at(evidence);
   if (isHit(own)) return own;

@@ -35,6 +35,8 @@ export interface CgroupRecord {
   readonly mostOthersBytes?: number | undefined;
   /** Set if the container's previous run had also ended in an OOM kill. */
   readonly earlierKills?: number | undefined;
+  /** How many times a container of the pod ended in the searched range, including this kill. */
+  readonly ends?: number | undefined;
 }
 
 /** How long before it is seen a kill can have happened: the longest restart back-off, plus a step and a scrape. */
@@ -71,6 +73,14 @@ export async function collectCgroupRecord(
   const rise = (metric: string): string => `max(increase(${pod(metric)}[${around}]))`;
   const wasKilled = (kind: string): string =>
     `${series(cluster, `kube_pod_${kind}_status_last_terminated_reason`, labelMatcher('reason', '=', oomKilledReason), ...ofPod(ksm), oneOf(ksm.container, [kill.container]))} offset 3m`;
+  const statusOf = (kind: string, field: string): string =>
+    series(cluster, `kube_pod_${kind}_status_${field}`, ...ofPod(ksm));
+  const restartsOf = (kind: string): string => {
+    const restarts = `${statusOf(kind, 'restarts_total')}[${around}]`;
+    return `(max_over_time(${restarts}) - min_over_time(${restarts}))`;
+  };
+  const sumOverContainers = (query: string): string =>
+    `(sum(max by (${ksm.container}) (${query})) or vector(0))`;
   const mark = pod('container_memory_max_usage_bytes');
   const fields: Record<keyof CgroupRecord, string> = {
     // Each run of the container has its own series. Any of them may be the one that was killed.
@@ -87,20 +97,23 @@ export async function collectCgroupRecord(
     leastOthersBytes: ofOthers('min'),
     mostOthersBytes: ofOthers('max'),
     earlierKills: `count((${wasKilled('container')} or ${wasKilled('init_container')}) == 1)`,
+    // A container that waits in a back-off has ended, but its restart is not counted yet.
+    ends: `${sumOverContainers(`${restartsOf('container')} or ${restartsOf('init_container')}`)} + ${sumOverContainers(`1 - ${statusOf('container', 'running')}`)}`,
   };
   const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
   return fieldsIn(await askSamples('oom_kill_evidence', fieldsQuery(fields), { ...question, timeMs }));
 }
 
-type Limit = Pick<KillEvidence, 'limitBytes' | 'isPodLimit'>;
+type Limit = Pick<KillEvidence, 'limitBytes' | 'isPodLimit' | 'wasNodeFull'>;
 type LimitHit = Pick<KillEvidence, 'wasLimitHit' | 'isLikeEarlierKill'>;
 
 /**
  * Whether the pod's high-water mark shows that a limit was reached. For a container's limit, the mark also includes what the
  * other containers used, so that is allowed for.
  */
-export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodLimit }: Limit): LimitHit {
-  const { markBytes = 0, earlierMarkBytes = 0, hits = 0, earlierKills = 0 } = record;
+export function hitOfLimit(record: CgroupRecord, limit: Limit): LimitHit {
+  const { limitBytes = Infinity, isPodLimit, wasNodeFull } = limit;
+  const { markBytes = 0, earlierMarkBytes = 0, hits = 0, earlierKills = 0, ends = 0 } = record;
   const { cacheBytes: podCacheBytes, leastOthersBytes = 0, mostOthersBytes } = record;
   const slackBytes = (1 - reachedRatio) * limitBytes;
   const [leastBytes, mostBytes] =
@@ -114,8 +127,14 @@ export function hitOfLimit(record: CgroupRecord, { limitBytes = Infinity, isPodL
   const isShared = isPodLimit || mostOthersBytes === undefined;
   const cacheBytes = (isShared ? podCacheBytes : (record.ownCacheBytes ?? podCacheBytes)) ?? Infinity;
   const isHeld = isAtLimit(markBytes) && cacheBytes <= littleCacheRatio * limitBytes;
+  const isNew = !isAtLimit(earlierMarkBytes) || (hits > 0 && cacheBytes <= slackBytes);
+  // The mark and the hits are the pod's. Another container that grew may have raised the mark.
+  const mayBeOfOtherContainer = markBytes - mostBytes < nearRatio * limitBytes;
+  // They may also come from another kill in the range. That matters if something speaks against the limit this time.
+  const wasSteadyBelow = (record.steadyBytes ?? Infinity) < reachedRatio * limitBytes;
+  const mayBeOfOtherKill = ends > 1 && (wasNodeFull || wasSteadyBelow);
   return {
-    wasLimitHit: isHeld && (!isAtLimit(earlierMarkBytes) || (hits > 0 && cacheBytes <= slackBytes)),
+    wasLimitHit: isHeld && isNew && !mayBeOfOtherContainer && !mayBeOfOtherKill,
     isLikeEarlierKill: isHeld && earlierKills > 0,
   };
 }

@@ -57,7 +57,7 @@ export const suite: Suite = {
       "Has the cluster's priority and threshold",
       'node n1 --basis=peak',
       ownRank,
-      /threshold 321 MiB/,
+      /threshold 321Mi\b/,
     );
     await check(
       '`nodes/proxy` is denied',

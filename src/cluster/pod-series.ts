@@ -33,6 +33,7 @@ export class PodSeries {
   usageBytes: number | undefined;
   rssBytes: number | undefined;
   sharedBytes: number | undefined;
+  mappedBytes: number | undefined;
   oomScoreBytes: number | undefined;
   /** As reported by the source, possibly without init containers and overhead. */
   requestBytes: number | undefined;
@@ -57,6 +58,7 @@ type Numbers =
   | 'usageBytes'
   | 'rssBytes'
   | 'sharedBytes'
+  | 'mappedBytes'
   | 'cgroupLimitBytes'
   | 'requestBytes'
   | 'overheadBytes';
@@ -95,6 +97,7 @@ const takers: Partial<Record<InputId, Take>> = {
   },
   pod_rss: highest('rssBytes'),
   pod_shared: highest('sharedBytes'),
+  pod_mapped: highest('mappedBytes'),
   container_oom_score(pod, { value }) {
     pod.oomScoreBytes = value;
   },

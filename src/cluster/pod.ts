@@ -45,9 +45,10 @@ export interface Pod {
   readonly usageBytes: number | undefined;
   /** Anonymous memory, which an eviction certainly frees; undefined = no source has it. */
   readonly rssBytes: number | undefined;
-  /** See kubelet/memory-kinds.ts. Prometheus provides `sharedBytes`, and the kubelet's summary provides `memoryVolumeBytes`. */
+  /** See kubelet/memory-kinds.ts. Prometheus provides `sharedBytes` and `mappedBytes`, and the kubelet's summary provides `memoryVolumeBytes`. */
   readonly sharedBytes?: number | undefined;
   readonly memoryVolumeBytes?: number | undefined;
+  readonly mappedBytes?: number | undefined;
   /** The highest OOM score of its containers (kubelet/oom-score.ts); undefined = the pod is scored as one container. */
   readonly oomScoreBytes?: number | undefined;
   /** Memory request as computed by the kubelet; undefined = unknown, for example with pod-level resources. */

@@ -120,6 +120,7 @@ export function createPodMaker(
         // If other pods have this metric, a pod without it gets 0: evicting it is not certain to free anything.
         rssBytes: withRss.has(cluster) ? (series.rssBytes ?? 0) : undefined,
         sharedBytes: withShared.has(cluster) ? (series.sharedBytes ?? 0) : undefined,
+        mappedBytes: series.mappedBytes,
         oomScoreBytes: isScoredAsPod ? undefined : series.oomScoreBytes,
         requestBytes: spec?.requestBytes ?? requestOf(series, inits, signs),
         cgroupLimit: series.cgroupLimitBytes ?? (series.hasPodLevelResources ? 'unknown' : undefined),

@@ -12,6 +12,8 @@ export interface MemoryKinds {
   readonly sharedBytes?: number | undefined;
   /** Files in memory-backed volumes: the only part of shared memory that the kubelet's summary shows. */
   readonly memoryVolumeBytes?: number | undefined;
+  /** Files and shared memory that processes have mapped. */
+  readonly mappedBytes?: number | undefined;
   /** The page cache in the working set. */
   readonly activeCacheBytes?: number | undefined;
 }
@@ -39,10 +41,24 @@ export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
 /** Nearly every program has some page cache. Above this share of the working set, non-anonymous memory may be shared memory. */
 const usualCacheShare = 0.25;
 
-/** An upper bound on the shared memory in an OOM score. Only mapped shared memory counts, which no common source shows. */
-export function mostMappedBytes(kinds: MemoryKinds): number {
-  const { usageBytes = 0, rssBytes, sharedBytes, memoryVolumeBytes = 0 } = kinds;
-  if (!rssBytes) return 0;
-  const restBytes = usageBytes - rssBytes - memoryVolumeBytes;
-  return sharedBytes ?? (restBytes > usualCacheShare * usageBytes ? restBytes : 0);
+/** The shared memory in an OOM score, which counts only what is mapped. */
+export interface ScoredSharedMemory extends ByteRange {
+  /** All known shared memory, unless less is known to be mapped. */
+  readonly likelyBytes: number;
+}
+
+export function scoredSharedMemory(kinds: MemoryKinds): ScoredSharedMemory {
+  const { usageBytes = 0, rssBytes, sharedBytes, mappedBytes, memoryVolumeBytes = 0 } = kinds;
+  // Without anonymous memory, the score uses the working set, which includes shared memory.
+  if (!rssBytes) return { leastBytes: 0, likelyBytes: 0, mostBytes: 0 };
+  if (sharedBytes === undefined) {
+    const restBytes = usageBytes - rssBytes - memoryVolumeBytes;
+    return {
+      leastBytes: 0,
+      likelyBytes: 0,
+      mostBytes: restBytes > usualCacheShare * usageBytes ? restBytes : 0,
+    };
+  }
+  const bytes = Math.min(sharedBytes, mappedBytes ?? sharedBytes);
+  return { leastBytes: mappedBytes === undefined ? 0 : bytes, likelyBytes: bytes, mostBytes: bytes };
 }

@@ -5,7 +5,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { add } from '../kubelet/headroom.ts';
 import { soleOomScoreAdj } from '../kubelet/kernel-memory.ts';
 import { type KubeletRules, rulesOfKubelet } from '../kubelet/kubelet-version.ts';
-import { mostMappedBytes } from '../kubelet/memory-kinds.ts';
+import { scoredSharedMemory } from '../kubelet/memory-kinds.ts';
 import { oomScoreBytes, scoredTotalBytes } from '../kubelet/oom-score.ts';
 import type { RankedNode } from './snapshot.ts';
 
@@ -18,12 +18,12 @@ export interface KernelPlace {
 /** How much shared memory counts for the score of a pod. */
 type MappedBytes = (pod: Pod) => number;
 
-const knownShared: MappedBytes = ({ sharedBytes = 0 }) => sharedBytes;
+const likelyMapped: MappedBytes = (pod) => scoredSharedMemory(pod).likelyBytes;
 
 /** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
 export function kernelOrder(
   { node, pods, complete }: RankedNode,
-  mappedBytes: MappedBytes = knownShared,
+  mappedBytes: MappedBytes = likelyMapped,
 ): readonly KernelPlace[] {
   const { capacityBytes, platform, kubeletVersion } = node;
   if (!complete || platform !== undefined || !capacityBytes) return [];
@@ -67,7 +67,10 @@ export function firstKilled(ranked: RankedNode): Pod | undefined {
 
 /** The pod that is killed instead of `first` if more or less shared memory is mapped than assumed. */
 export function otherVictim(ranked: RankedNode, first: Pod): Pod | undefined {
-  const [other] = kernelOrder(ranked, (pod) => (pod === first ? 0 : mostMappedBytes(pod)));
+  const [other] = kernelOrder(
+    ranked,
+    (pod) => scoredSharedMemory(pod)[pod === first ? 'leastBytes' : 'mostBytes'],
+  );
   return other?.pod === first ? undefined : other?.pod;
 }
 

@@ -32,7 +32,7 @@ export function readFullRecording(): FullRecording {
 const metrics = [
   'kube_(pod|node|replicaset|deployment|statefulset|daemonset)_.*',
   '(container|pod|node)_memory_(working_set_bytes|rss|total_active_file_bytes)',
-  'container_memory_(cache|total_inactive_file_bytes|max_usage_bytes|failcnt|events_max_total)',
+  'container_memory_(cache|mapped_file|total_inactive_file_bytes|max_usage_bytes|failcnt|events_max_total)',
   'container_(spec_memory_limit_bytes|oom_events_total)',
   'kubelet_(evictions|node_name|http_inflight_requests)',
   'machine_memory_bytes',

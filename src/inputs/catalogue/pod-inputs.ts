@@ -1,5 +1,5 @@
 import { countBy, labelList, maxBy, sumBy } from '../../prometheus/promql.ts';
-import { oomScoreSource, sharedMemorySource } from '../containers/container-memory.ts';
+import { mappedMemorySource, oomScoreSource, sharedMemorySource } from '../containers/container-memory.ts';
 import { limitDisagreement, schedulerDisagreement } from '../containers/request-signs.ts';
 import { creationQuery } from '../queries/lifetimes.ts';
 import { renamedLabelsQuery } from '../queries/renamed-labels.ts';
@@ -187,6 +187,13 @@ export const podInputs = inputTable(aboutPods, {
     cost: "Shared memory can't be told from page cache: distances are ranges, and its growth into a limit is not announced.",
     remedy: cadvisorRemedy,
     sources: [sharedMemorySource],
+  },
+  pod_mapped: {
+    reread: 'estimate',
+    whenEmpty: 'good',
+    cost: "In the kernel's order, all shared memory counts, also files in a memory-backed volume.",
+    remedy: cadvisorRemedy,
+    sources: [mappedMemorySource],
   },
   container_oom_score: {
     reread: 'estimate',

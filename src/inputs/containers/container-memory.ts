@@ -6,6 +6,7 @@ import {
   anonymousMetric,
   cacheMetric,
   inactiveCacheMetric,
+  mappedMetric,
   sharedQuery,
 } from '../queries/memory-kinds.ts';
 import { type Exporter, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
@@ -94,11 +95,21 @@ export const oomScoreSource: InputSource = {
 };
 
 /** Only for the few pods that have shared memory. */
+function sharedMemoryQuery(scope: QueryScope): string {
+  const shared = sharedQuery((metric) => podCgroupSeries(scope, metric));
+  return `${minBy(usageKeys(scope), shared)} > ${mebibyte}`;
+}
+
 export const sharedMemorySource: InputSource = {
   metric: [cacheMetric, activeCacheMetric, inactiveCacheMetric].join(', '),
   exporter: 'cadvisor',
-  query(scope) {
-    const shared = sharedQuery((metric) => podCgroupSeries(scope, metric));
-    return `${minBy(usageKeys(scope), shared)} > ${mebibyte}`;
-  },
+  query: sharedMemoryQuery,
+};
+
+export const mappedMemorySource: InputSource = {
+  metric: mappedMetric,
+  exporter: 'cadvisor',
+  needs: mappedMetric,
+  query: (scope) =>
+    `${maxBy(usageKeys(scope), podCgroupSeries(scope, mappedMetric))} and (${sharedMemoryQuery(scope)})`,
 };

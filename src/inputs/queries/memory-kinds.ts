@@ -12,6 +12,8 @@ export const activeCacheMetric = 'container_memory_total_active_file_bytes';
 export const inactiveCacheMetric = 'container_memory_total_inactive_file_bytes';
 /** Includes shared memory, unlike the active and the inactive cache. */
 export const cacheMetric = 'container_memory_cache';
+/** Files and shared memory that processes have mapped. kube-prometheus-stack drops it by default. */
+export const mappedMetric = 'container_memory_mapped_file';
 /** The limit that the kernel enforces on a cgroup; 0 if it has none. */
 export const cgroupLimitMetric = 'container_spec_memory_limit_bytes';
 

@@ -91,6 +91,7 @@ export const sameFields = {
     'rssBytes',
     'sharedBytes',
     'memoryVolumeBytes',
+    'mappedBytes',
     'oomScoreBytes',
     'requestBytes',
     'isDoubted',

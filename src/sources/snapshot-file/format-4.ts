@@ -262,6 +262,7 @@ export interface StoredPod {
   readonly rssBytes: Amount;
   readonly sharedBytes?: Amount;
   readonly memoryVolumeBytes?: Amount;
+  readonly mappedBytes?: Amount;
   readonly oomScoreBytes?: Amount;
   readonly requestBytes: Amount;
   readonly isDoubted?: boolean;

@@ -110,6 +110,7 @@ function readPod(pod: StoredPod): Pod {
     diskAndPids: pod.pressure && pick(pod.pressure, sameFields.podDiskAndPids),
     ...('sharedBytes' in pod && { sharedBytes: pod.sharedBytes }),
     ...('memoryVolumeBytes' in pod && { memoryVolumeBytes: pod.memoryVolumeBytes }),
+    ...('mappedBytes' in pod && { mappedBytes: pod.mappedBytes }),
     ...('oomScoreBytes' in pod && { oomScoreBytes: pod.oomScoreBytes }),
     ...(pod.isDoubted !== undefined && { isDoubted: pod.isDoubted }),
   };

@@ -90,6 +90,32 @@ export function listHours(row: HourRow | undefined, { first, last }: HourRange):
   return hours;
 }
 
+export interface HourCounts {
+  /** 0 if no hour has data. */
+  peakBytes: number;
+  observedHours: number;
+  /** Hours with a peak above the given size. */
+  hoursOver: number;
+}
+
+/** Summarizes a range without copying it. The largest clusters have 25 million hours, so the loop has no call and no division. */
+export function countHours(row: HourRow, { first, last }: HourRange, overBytes: number): HourCounts {
+  const { start, lastHour } = row;
+  const { slots, hoursKept } = row.block;
+  const from = Math.max(first, lastHour - hoursKept + 1);
+  let peakBytes = 0;
+  let observedHours = 0;
+  let hoursOver = 0;
+  for (let left = Math.min(last, lastHour) - from + 1, at = from % hoursKept; left > 0; left--) {
+    const bytes = slots[start + at] as number;
+    if (bytes >= 0) observedHours++;
+    if (bytes > peakBytes) peakBytes = bytes;
+    hoursOver += Number(bytes > overBytes);
+    at = at + 1 === hoursKept ? 0 : at + 1;
+  }
+  return { peakBytes, observedHours, hoursOver };
+}
+
 /** The higher value of each hour; NaN only if neither has one. */
 export function higherHours(a: readonly number[], b: readonly number[]): number[] {
   const higher = a.slice();

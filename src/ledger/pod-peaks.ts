@@ -3,7 +3,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { requestFromSeries } from '../cluster/series-request.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
-import { listHours, placesWithData } from './hour-rows.ts';
+import { countHours, type HourRow, listHours, peakAt, placesWithData } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type TemplateSpec, templateAt } from './ledger.ts';
 import { hoursAroundCreation } from './record-peaks.ts';
 
@@ -49,41 +49,52 @@ export function hoursOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange)
 
 function ownHours(named: NamedPods | undefined, pod: RunningPod, window: HourRange): number[] | undefined {
   if (named?.peaks === undefined) return undefined;
-  const hours = listHours(named.peaks, window);
-  if (pod.createdAtMs === undefined) return hours;
+  const { first, later } = splitAtCreation(named, named.peaks, pod, window);
+  const before = listHours(undefined, { first: window.first, last: later.first - first.length - 1 });
+  return [...before, ...first, ...listHours(named.peaks, later)];
+}
+
+/** The part of a window in which a pod existed. */
+interface OwnPart {
+  /** The peaks of the hours around its creation, in which the row may have those of an earlier pod with its name. */
+  readonly first: readonly number[];
+  /** The hours that follow, in which the row is the pod's own. */
+  readonly later: HourRange;
+}
+
+function splitAtCreation(named: NamedPods, row: HourRow, pod: RunningPod, window: HourRange): OwnPart {
+  const around = pod.createdAtMs === undefined ? [] : hoursAroundCreation(pod.createdAtMs);
+  if (around.every((hour) => hour < window.first)) return { first: [], later: window };
   const life = findLife(named, pod.uid);
-  const own = life?.createdAtMs === pod.createdAtMs ? life.firstPeaks : undefined;
-  const around = hoursAroundCreation(pod.createdAtMs);
-  const createdAt = Math.max(0, Math.min(...around) - window.first);
-  const hasPredecessor = hours.slice(0, createdAt).some((bytes) => bytes >= 0);
-  hours.fill(Number.NaN, 0, createdAt);
-  for (const hour of around.filter((one) => one >= window.first && one <= window.last)) {
-    const bytes = own?.[hour] ?? (hasPredecessor ? Number.NaN : undefined);
-    if (bytes !== undefined) hours[hour - window.first] = bytes;
-  }
-  return hours;
+  const own = life?.createdAtMs === pod.createdAtMs ? life?.firstPeaks : undefined;
+  const from = Math.max(window.first, Math.min(...around));
+  const to = Math.min(window.last, Math.max(...around));
+  const before = { first: window.first, last: Math.min(window.last, from - 1) };
+  const hasPredecessor = countHours(row, before, Infinity).observedHours > 0;
+  const first: number[] = [];
+  for (let hour = from; hour <= to; hour++)
+    first.push(own?.[hour] ?? (hasPredecessor ? Number.NaN : peakAt(row, hour)));
+  return { first, later: { first: to + 1, last: window.last } };
 }
 
 export function peakOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange): PodPeak | undefined {
   const named = pods.get(keyOfPod(pod));
-  const hours = ownHours(named, pod, window) ?? [];
+  if (named?.peaks === undefined) return undefined;
   const { requestBytes } = pod;
-  const resized = resizedLife(named, pod);
   const mostBytes = requestBytes ?? Infinity;
-  let peakBytes = 0;
-  let observedHours = 0;
-  let over = 0;
-  // The largest clusters have 25 million hours, so this loop has no iterator and no call.
-  for (let i = 0; i < hours.length; i++) {
-    const bytes = hours[i] as number;
+  const { first, later } = splitAtCreation(named, named.peaks, pod, window);
+  let { peakBytes, observedHours, hoursOver } = countHours(named.peaks, later, mostBytes);
+  for (const bytes of first) {
     if (bytes >= 0) observedHours++;
     if (bytes > peakBytes) peakBytes = bytes;
-    over += Number(bytes > mostBytes);
+    if (bytes > mostBytes) hoursOver++;
   }
   if (observedHours === 0) return undefined;
-  const timeOverRequestRatio = requestBytes === undefined ? undefined : over / observedHours;
+  const timeOverRequestRatio = requestBytes === undefined ? undefined : hoursOver / observedHours;
   const peak = { peakBytes, timeOverRequestRatio, observedHours };
-  return resized === undefined ? peak : { ...peak, ...judgeResized(resized, hours, pod, window) };
+  const resized = resizedLife(named, pod);
+  if (resized === undefined) return peak;
+  return { ...peak, ...judgeResized(resized, ownHours(named, pod, window) ?? [], pod, window) };
 }
 
 /** Compares each hour with the request of that hour. */

@@ -43,7 +43,8 @@ const lookBackMs = 5 * 60_000;
 
 /** The hours that may have samples of a predecessor. */
 export function hoursAroundCreation(createdAtMs: number): number[] {
-  return [...new Set([hourAt(createdAtMs), hourAt(createdAtMs + lookBackMs)])];
+  const [first, last] = [hourAt(createdAtMs), hourAt(createdAtMs + lookBackMs)];
+  return first === last ? [first] : [first, last];
 }
 
 function listedIn({ lives }: NamedPods, hour: number): Life[] {

@@ -24,7 +24,7 @@ export type EarlierNewsReader = (own: AlertState | undefined, nowMs: number) => 
  * Queries the store until it has answered once. Without these series, the kills of the last hour are reported, perhaps for a
  * second time.
  */
-export function createEarlierNewsReader(backend: Backend): EarlierNewsReader {
+export function createAlertStateReader(backend: Backend): EarlierNewsReader {
   let isRead = false;
   return async (own = noAlertState, nowMs) => {
     const rows = isRead ? undefined : await askProgress(backend, nowMs);

@@ -17,6 +17,8 @@ let lowPointBytes = Number.POSITIVE_INFINITY;
 const growthFromLowPoint: Partial<Record<RefreshStage, number>> = { collect: 80, window: 50 };
 /** After any other collection, in percent. */
 const growthOtherwise = 10;
+/** Between refreshes, the heap is far below its peak. Reading history makes much garbage, and would spend half its time on it. */
+const growthInPause = 40;
 /** Once an hour, all pods are queried again, and the heap has grown by more than this before they are joined. */
 const growthBeforeJoin = 55;
 const longestWaitMs = 5_000;
@@ -43,6 +45,11 @@ export async function limitGrowthOfLargeHeap(nextStage: RefreshStage): Promise<v
   allowGrowth(growthOtherwise);
   if (nextStage === 'join' && usedBytes() > lowPointBytes * (1 + growthBeforeJoin / 100))
     await collectGarbage();
+}
+
+/** Call it when a refresh has ended. */
+export function allowGrowthInPause(): void {
+  if (isLarge) allowGrowth(growthInPause);
 }
 
 function usedBytes(): number {

@@ -26,10 +26,10 @@ import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
 import { createRefresher } from '../sources/refresher/refresher.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
-import { createEarlierNewsReader } from './earlier-alert-state.ts';
+import { createAlertStateReader } from './earlier-alert-state.ts';
 import { createEvictionSigns } from './eviction-signs.ts';
 import { createEvictionWatch } from './eviction-watch.ts';
-import { limitGrowthOfLargeHeap } from './heap-growth.ts';
+import { allowGrowthInPause, limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
@@ -87,7 +87,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
   );
 
   const watching = { client: createClient(), scope };
-  const withEarlierNews = createEarlierNewsReader(watching);
+  const restoreAlertState = createAlertStateReader(watching);
   const readSigns = createEvictionSigns(watching);
   const findEvictions = createEvictionSearch({ client: createClient(), scope }, readSigns);
   const watchEvictions = createEvictionWatch(watching, readSigns, findEvictions);
@@ -157,7 +157,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     try {
       const refreshed = await refresh(Date.now(), stages);
       const recentEnds = await readRecentEnds(refreshed.evaluatedAtMs);
-      alertState = await withEarlierNews(alertState, refreshed.evaluatedAtMs);
+      alertState = await restoreAlertState(alertState, refreshed.evaluatedAtMs);
       const snapshot = withAlertState(refreshed, recentEnds, alertState);
       alertState = snapshot.alertState;
       packed = await stages.measure('render', () => pack(snapshot));
@@ -188,6 +188,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       packed,
     };
     port.postMessage(message, packed === undefined ? [] : [packed.deflated.buffer]);
+    allowGrowthInPause();
     await counting;
     // From start to start, to keep the interval constant.
     const pause = delay(Math.max(0, config.refreshIntervalMs - elapsedSeconds() * 1000));

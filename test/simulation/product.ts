@@ -17,7 +17,7 @@ import { killCause } from '../../src/kubelet/kill-cause.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { answerApi } from '../../src/service/api.ts';
-import { createEarlierNewsReader } from '../../src/service/earlier-alert-state.ts';
+import { createAlertStateReader } from '../../src/service/earlier-alert-state.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createEvictionSearch, createRecentEndsReader } from '../../src/service/recent-ends.ts';
 import { createShortageReader } from '../../src/sources/outlook/shortages.ts';
@@ -121,7 +121,7 @@ export function startService(store: Store, flags: Flags): Service {
     () => undefined,
     createShortageReader(backend),
   );
-  const withEarlierNews = createEarlierNewsReader(backend);
+  const restoreAlertState = createAlertStateReader(backend);
   let snapshot: ServedSnapshot | undefined;
   return {
     async refresh(nowMs) {
@@ -131,7 +131,7 @@ export function startService(store: Store, flags: Flags): Service {
         snapshot = withAlertState(
           refreshed,
           ends,
-          await withEarlierNews(snapshot?.alertState, refreshed.evaluatedAtMs),
+          await restoreAlertState(snapshot?.alertState, refreshed.evaluatedAtMs),
         );
       } catch (error) {
         if (error instanceof EvictrankError) return describeError(error);

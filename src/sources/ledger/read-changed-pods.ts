@@ -5,7 +5,7 @@ import { finishInTurns, type Steps } from '../../foundation/steps.ts';
 import { askRecentPeaks, askResizedLimits } from '../../inputs/ledger/changed-pods.ts';
 import type { HourRange } from '../../inputs/queries/hours.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import { highest, listHours, peakAt } from '../../ledger/hour-rows.ts';
+import { countHours, peakAt } from '../../ledger/hour-rows.ts';
 import { findLife, windowAt } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { Sample } from '../../prometheus/client.ts';
@@ -88,10 +88,11 @@ function* findHigherPeaks(
     const row = ledger.pods.get(key)?.peaks;
     // Most pods are below the peak of their latest hour. Checking that first saves a pass over their whole week.
     if (key === '' || (row !== undefined && bytes <= peakAt(row, row.lastHour) * notableRatio)) continue;
-    const ratio = bytes / highest(listHours(row, window));
+    const ratio = bytes / (row === undefined ? 0 : countHours(row, window, Infinity).peakBytes);
+    if (!(ratio > notableRatio)) continue;
     const controller = key.replace(/-[^-]*$/, '');
     const followed = (backlog.followedPeaks.get(controller) ?? 0) * notableRatio;
-    if (ratio > notableRatio && bytes > Math.max(followed, found.get(controller)?.bytes ?? 0))
+    if (bytes > Math.max(followed, found.get(controller)?.bytes ?? 0))
       found.set(controller, { name: labels[keys.pod] ?? '', controller, bytes, ratio });
   }
   return sortBy([...found.values()], ({ ratio }) => (ratio === Infinity ? 0 : -ratio));

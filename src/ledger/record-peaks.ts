@@ -4,7 +4,7 @@ import { clusterOf, podKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
 import type { ColumnName } from '../inputs/ledger/ledger-columns.ts';
-import type { Slice } from '../inputs/ledger/ledger-inputs.ts';
+import type { Slice } from '../inputs/ledger/peak-inputs.ts';
 import { type HourlySeries, hourAt, hourMs } from '../inputs/queries/hours.ts';
 import type { LabelKeys } from '../inputs/queries/scope.ts';
 import type { Sample } from '../prometheus/client.ts';

@@ -3,7 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import { joinWorkloadFacts } from '../../src/cluster/workload-facts.ts';
-import { askContainerPeaks } from '../../src/inputs/ledger/ledger-inputs.ts';
+import { askContainerPeaks } from '../../src/inputs/ledger/peak-inputs.ts';
 import { collectReviewInputs } from '../../src/inputs/refresh/collect.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';

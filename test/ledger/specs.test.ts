@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { askSpecs } from '../../src/inputs/ledger/ledger-inputs.ts';
+import { askSpecs } from '../../src/inputs/ledger/spec-inputs.ts';
 import { type HourRange, hourAt } from '../../src/inputs/queries/hours.ts';
 import { hoursIn, rangesOf } from '../../src/ledger/hour-states.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';

@@ -1,6 +1,7 @@
 /** Small aggregates of each hour in the store. The ledger is checked against them. */
 import { sumBy, withLabel } from '../../prometheus/promql.ts';
-import { containerPeakQuery, listedPodsQuery } from '../ledger/ledger-inputs.ts';
+import { containerPeakQuery } from '../ledger/peak-inputs.ts';
+import { listedPodsQuery } from '../ledger/spec-inputs.ts';
 import { askHours, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
 import { type Exporter, narrow, type QueryScope } from '../queries/scope.ts';
 import type { UsageSource } from '../queries/usage-sources.ts';

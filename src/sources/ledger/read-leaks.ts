@@ -1,6 +1,6 @@
 import { podKey } from '../../cluster/keys.ts';
 import { finishInTurns, type Steps } from '../../foundation/steps.ts';
-import { askRssPeaks } from '../../inputs/ledger/ledger-inputs.ts';
+import { askRssPeaks } from '../../inputs/ledger/peak-inputs.ts';
 import type { HourRange, HoursQuestion } from '../../inputs/queries/hours.ts';
 import { listHours } from '../../ledger/hour-rows.ts';
 import type { Ledger } from '../../ledger/ledger.ts';

@@ -6,17 +6,9 @@ import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration } from '../../foundation/time.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger/ledger-columns.ts';
-import {
-  askContainerPeaks,
-  askLoweredSpecs,
-  askOwners,
-  askPodPeaks,
-  askSlicePeaks,
-  askSomeSpecs,
-  askSpecs,
-  type OwnedKind,
-  ownedLabels,
-} from '../../inputs/ledger/ledger-inputs.ts';
+import { askOwners, type OwnedKind, ownedLabels } from '../../inputs/ledger/past-owners.ts';
+import { askContainerPeaks, askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
+import { askLoweredSpecs, askSomeSpecs, askSpecs } from '../../inputs/ledger/spec-inputs.ts';
 import { askByName } from '../../inputs/queries/ask-in-parts.ts';
 import {
   askHours,

@@ -1,11 +1,11 @@
-/** What the ledger reads for each hour: the specs of pods, their owners, and the peaks of pods and containers. */
+/** The specs of the pods in each hour of the ledger: containers, requests and limits. */
 
 import { groupBy as groupRows } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
 import { formatDuration } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
-import { groupBy, maxBy, minBy, oneOf, overRange, sumBy, withLabel } from '../../prometheus/promql.ts';
+import { groupBy, maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import {
   askByName,
   askDownsampled,
@@ -22,20 +22,8 @@ import {
   type HoursQuestion,
   hourMs,
 } from '../queries/hours.ts';
-import { type PodName, scopeOfName } from '../queries/lifetimes.ts';
-import { leastHeldQuery } from '../queries/memory-kinds.ts';
 import { type LabelKeys, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer, ofPod } from '../queries/source.ts';
-import {
-  containerSeries,
-  inAnyPod,
-  podCgroupSeries,
-  podUsageSources,
-  recordedPeaks,
-  type UsageSource,
-  usageKeys,
-} from '../queries/usage-sources.ts';
-import { ownerQuery } from '../workloads/owner-inputs.ts';
 import { withWorkloadLabels } from '../workloads/role-inputs.ts';
 
 const isMemory = 'resource="memory"';
@@ -245,131 +233,4 @@ export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Pro
     hours: parts.flatMap(({ timesMs }) => timesMs.map((timeMs) => Math.round(timeMs / hourMs))),
     values: parts.flatMap(({ values }) => values),
   }));
-}
-
-/** The label with the name of a controller in the series of its owner, by its kind. */
-export const ownedLabels = {
-  ReplicaSet: 'replicaset',
-  ReplicationController: 'replicationcontroller',
-  Job: 'job_name',
-} as const;
-
-export type OwnedKind = keyof typeof ownedLabels;
-
-/** The owners that controllers had in these hours. @throws PrometheusError */
-export function askOwners(
-  question: HoursQuestion,
-  kind: OwnedKind,
-  names: readonly string[],
-): Promise<readonly Sample[]> {
-  const { hours, scope } = question;
-  const label = ownedLabels[kind];
-  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
-  const range = formatDuration((hours.last - hours.first + 1) * hourMs);
-  const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
-    askDownsampled('owner_history', ownerQuery(narrow(scope, matchers), label, range), {
-      ...question,
-      timeMs,
-    });
-  return names.length > mostByName
-    ? askInParts(label, ask)
-    : askByName(names, (some) => ask([oneOf(label, some)]));
-}
-
-/** An upper bound, because containers peak at different times. For hours that have only downsampled data of containers. */
-const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
-  isPlain: true,
-  peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
-};
-
-/** The highest usage of pods. If a source started later, the hours before come from the others. @throws PrometheusError */
-export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): Promise<HourlySeries[]> {
-  const { first } = question.hours;
-  const recorded = question.scope.labels.cadvisor.cluster === undefined ? [recordedPeaks] : [];
-  let found: HourlySeries[] = [];
-  let { last } = question.hours;
-  for (const { peakQuery, isPlain } of new Set([usage, ...podUsageSources, ...recorded, summedPeaks])) {
-    const query = {
-      id: 'pod_peak',
-      exporter: 'cadvisor',
-      allowsDownsampled: isPlain,
-      text: peakQuery,
-    } as const;
-    const rows = await askHours(query, { ...question, hours: { first, last } });
-    found = found.concat(rows);
-    for (const { hours } of rows) last = Math.min(last, (hours[0] ?? Infinity) - 1);
-    if (last < first) break;
-  }
-  return found;
-}
-
-export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
-  const { container } = scope.labels.cadvisor;
-  const selector = containerSeries(narrow(scope, inAnyPod(scope)));
-  return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
-}
-
-/** The highest usage of containers. @throws PrometheusError */
-export function askContainerPeaks(question: HoursQuestion): Promise<HourlySeries[]> {
-  return askHours(
-    { id: 'container_peak', exporter: 'cadvisor', allowsDownsampled: true, text: containerPeakQuery },
-    question,
-  );
-}
-
-/** The part of an hour in which a name belonged to one pod. Usage series have no uid, so only time tells such pods apart. */
-export interface Slice extends PodName {
-  readonly afterMs: number;
-  readonly untilMs: number;
-}
-
-/** Keeps a query below the 16 KiB of VictoriaMetrics, even with the longest names. */
-const slicesPerQuery = 6;
-
-/** For each slice, the peaks of the pod and of its containers. @throws PrometheusError */
-export async function askSlicePeaks(
-  question: Question,
-  usage: UsageSource,
-  slices: readonly Slice[],
-): Promise<Sample[][]> {
-  // Without current usage, it is unknown which source the store has.
-  const sources = usage === podUsageSources[0] ? podUsageSources : [usage];
-  const peaks = slices.map((): Sample[] => []);
-  const queries = slices.map((slice, i) => {
-    const scope = scopeOfName(question.scope, slice);
-    // Prometheus 2 includes the start of a range, where the last sample of the predecessor may be.
-    const range = formatDuration(Math.max(1, slice.untilMs - slice.afterMs - 1));
-    const agoMs = question.timeMs - slice.untilMs;
-    const offset = agoMs > 0 ? ` offset ${formatDuration(agoMs)}` : '';
-    const part = { sinceMs: slice.afterMs, offset };
-    const ofPod = sources.map((source) => source.peakQuery(scope, range, part)).join(' or ');
-    return withLabel('slice', String(i), `${ofPod} or ${containerPeakQuery(scope, range, offset)}`);
-  });
-  for (let from = 0; from < queries.length; from += slicesPerQuery) {
-    const query = queries.slice(from, from + slicesPerQuery).join(' or ');
-    for (const sample of await askSamples('pod_peak', query, question))
-      peaks[Number(sample.labels.slice)]?.push(sample);
-  }
-  return peaks;
-}
-
-/** The highest held memory of some pods, or else its anonymous part. @throws PrometheusError */
-export function askRssPeaks(
-  question: HoursQuestion,
-  names: readonly string[],
-): Promise<readonly HourlySeries[]> {
-  const { pod, container } = question.scope.labels.cadvisor;
-  const text = (scope: QueryScope, range: string): string => {
-    const metric = 'container_memory_rss';
-    const by = usageKeys(scope);
-    const ofContainers = maxBy([...by, container], overRange(containerSeries(scope, metric), range));
-    const held = leastHeldQuery((name) => podCgroupSeries(scope, name));
-    return `${maxBy(by, `max_over_time(${held}[${range}:5m])`)} or ${maxBy(by, overRange(podCgroupSeries(scope, metric), range))} or ${sumBy(by, ofContainers)}`;
-  };
-  return askByName(names, (some) =>
-    askHours(
-      { id: 'rss_peak', exporter: 'cadvisor', text },
-      { ...question, scope: narrow(question.scope, [oneOf(pod, some)]) },
-    ),
-  );
 }

@@ -14,6 +14,7 @@ export interface Collector {
 const cadvisorMetrics = [
   'container_memory_total_active_file_bytes',
   'container_memory_total_inactive_file_bytes',
+  'container_memory_mapped_file',
   'container_memory_max_usage_bytes',
   'container_memory_failcnt',
   'container_memory_events_max_total',
@@ -59,7 +60,7 @@ kubeScheduler:
     name: 'Grafana k8s-monitoring',
     sign: 'job=~"integrations/kubernetes/.+"',
     leavesOut:
-      /^(kube_pod_(status_qos_class|container_status_(running|terminated_reason)|created|overhead_memory_bytes)|pod_memory_working_set_bytes|kubelet_evictions|container_(oom_events_total|spec_memory_limit_bytes|memory_(total_.+|max_usage_bytes|failcnt|events_max_total))|kube_horizontalpodautoscaler_.+)$/,
+      /^(kube_pod_(status_qos_class|container_status_(running|terminated_reason)|created|overhead_memory_bytes)|pod_memory_working_set_bytes|kubelet_evictions|container_(oom_events_total|spec_memory_limit_bytes|memory_(total_.+|mapped_file|max_usage_bytes|failcnt|events_max_total))|kube_horizontalpodautoscaler_.+)$/,
     place: 'Add to the values of k8s-monitoring',
     settings: `clusterMetrics:
   kube-state-metrics:
@@ -100,7 +101,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     name: 'Azure Monitor managed Prometheus',
     sign: 'instance=~"ama-metrics-ksm[.].+"',
     leavesOut:
-      /^(kube_(pod_(status_qos_class|container_status_terminated_reason|overhead_memory_bytes)|job_owner|horizontalpodautoscaler_.+)|kubelet_evictions|container_(oom_events_total|memory_(total_.+|max_usage_bytes|failcnt|events_max_total)))$/,
+      /^(kube_(pod_(status_qos_class|container_status_terminated_reason|overhead_memory_bytes)|job_owner|horizontalpodautoscaler_.+)|kubelet_evictions|container_(oom_events_total|memory_(total_.+|mapped_file|max_usage_bytes|failcnt|events_max_total)))$/,
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: `default-targets-metrics-keep-list: |-

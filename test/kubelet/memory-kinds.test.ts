@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heldMemory } from '../../src/kubelet/memory-kinds.ts';
+import { heldMemory, scoredSharedMemory } from '../../src/kubelet/memory-kinds.ts';
 
 test.each([
   ['shared memory, with its page tables', { sharedBytes: 77, activeCacheBytes: 1 }, [99, 99]],
@@ -10,4 +10,19 @@ test.each([
   ['unknown', {}, [20, 100]],
 ])('the held memory, if what is not anonymous is %s', (_name, kinds, [leastBytes, mostBytes]) => {
   expect(heldMemory({ usageBytes: 100, rssBytes: 20, ...kinds })).toEqual({ leastBytes, mostBytes });
+});
+
+test.each([
+  ['all mapped', { sharedBytes: 70, mappedBytes: 75 }, [70, 70, 70]],
+  ['mostly files in a volume', { sharedBytes: 70, mappedBytes: 5 }, [5, 5, 5]],
+  ['known, but not how much is mapped', { sharedBytes: 70 }, [0, 70, 70]],
+  ['unknown, and the rest is large', {}, [0, 0, 80]],
+  ['unknown, and the rest is a volume', { memoryVolumeBytes: 70 }, [0, 0, 0]],
+  ['in the working set, for lack of anonymous memory', { rssBytes: undefined, sharedBytes: 70 }, [0, 0, 0]],
+])('shared memory in the OOM score, if it is %s', (_name, kinds, [leastBytes, likelyBytes, mostBytes]) => {
+  expect(scoredSharedMemory({ usageBytes: 100, rssBytes: 20, ...kinds })).toEqual({
+    leastBytes,
+    likelyBytes,
+    mostBytes,
+  });
 });

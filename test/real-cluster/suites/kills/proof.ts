@@ -6,7 +6,7 @@ import type { Explanation, Prediction, Score } from './score.ts';
 
 type Scores = readonly (readonly [source: string, score: Score])[];
 
-export type ScoreBySource = Readonly<Record<'live' | 'objects' | 'series', Score>>;
+export type ScoreBySource = Readonly<Record<'live' | 'objects' | 'series' | 'seriesWithoutMapped', Score>>;
 
 const row = (...cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
 const hitsIn = (all: readonly Prediction[]): string =>
@@ -39,7 +39,7 @@ function causeRows([source, { causes }]: Scores[number]): readonly string[] {
 
 export function proofOf(
   { seed, startMs, endMs, versions }: KillRecording,
-  { live, objects, series }: ScoreBySource,
+  { live, objects, series, seriesWithoutMapped }: ScoreBySource,
 ): string {
   const scores: Scores = [
     ['`kubectl evictrank`, during the run', live],
@@ -72,6 +72,7 @@ ${scores.map(([source, score]) => row(source, hitsIn(score.oneProcess), hitsIn(s
 
 In the last column, two of four containers split their memory among two to five processes. The kernel scores each process, but evictrank sees only their sum,
 and ranks those containers too early.
+kube-prometheus-stack drops \`container_memory_mapped_file\`. Without it, Prometheus alone has ${hitsIn(seriesWithoutMapped.oneProcess)} hits with one process.
 ${missesOf(scores)}
 ### The cause
 

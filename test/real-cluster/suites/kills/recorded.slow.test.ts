@@ -11,6 +11,7 @@ const { trials } = recording;
 
 let scores: ScoreBySource;
 beforeAll(async () => {
+  const series = recording.series.filter(({ labels }) => labels.__name__ !== 'container_memory_mapped_file');
   scores = {
     live: scoreOf(
       trials,
@@ -18,6 +19,7 @@ beforeAll(async () => {
     ),
     objects: scoreOf(trials, await answersFromObjects(recording)),
     series: scoreOf(trials, await answersFromSeries(recording)),
+    seriesWithoutMapped: scoreOf(trials, await answersFromSeries({ ...recording, series })),
   };
 });
 

@@ -114,7 +114,9 @@ it('leaves a Deployment to the owner that kube_deployment_owner names', async ()
   );
   expect(plan).toMatchObject({ patched: 2, addedBytes: 2 * 280 * 2 ** 20 });
   expect(await review('--patch')).not.toMatch(/^ +name: ui$/m);
-  expect((await write()).stderr).toContain(
+  const { stderr } = await write();
+  expect(stderr).toContain('Not found: 1.');
+  expect(stderr).toContain(
     'Set elsewhere:\n  - shop/Deployment/ui: needs 536Mi, but an operator would revert a patch: set this in Grafana/main',
   );
 });

@@ -160,8 +160,6 @@ async function writeEdits(
   const unproven = edited.flatMap(({ change, reason }) =>
     showsDiff && reason ? `${nameOf(change.review)}: ${reason}` : [],
   );
-  context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(proposals)}`);
-  context.tellNotes();
   const isSetElsewhere = (one: WorkloadReview): boolean => entryOf(one, chosen)?.status === 'set_elsewhere';
   const isSetThere = (one: WorkloadReview): boolean =>
     isSetElsewhere(one) && edited.some(({ change }) => change.review === one);
@@ -169,6 +167,8 @@ async function writeEdits(
   const sought = proposals.filter(
     ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
   );
+  context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(sought)}`);
+  context.tellNotes();
   const groups = [
     { title: 'Unproven, so check the edit', lines: unproven },
     ...notEditedGroups({ proposals: sought, failures, otherResources }),

@@ -6,12 +6,12 @@ import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { compareText } from '../foundation/text.ts';
 import type { PlanTotals } from '../review/plan-totals.ts';
-import type { ClusterReview, WorkloadReview } from '../review/review.ts';
+import type { WorkloadReview } from '../review/review.ts';
 import { type Totals, totalsOf, withPlan } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
-import { savedBytes } from './savings.ts';
+import { freedByPlan, savedBytes } from './savings.ts';
 import { plannedTotals, shownTotals } from './scope.ts';
 import { type Column, totalText } from './text.ts';
 import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
@@ -31,12 +31,15 @@ export interface PlannedAmounts extends PlanTotals {
 
 /** Null without a plan. */
 export function plannedAmounts(report: Report, workloads?: readonly WorkloadReview[]): PlannedAmounts | null {
-  const { price, cluster } = report;
+  const { price } = report;
   const plan = plannedTotals(report, workloads);
   if (plan === undefined) return null;
   return {
     ...plan,
-    costs: price === undefined ? null : costsOf(shownTotals(report, workloads), price, cluster),
+    costs:
+      price === undefined
+        ? null
+        : costsOf(shownTotals(report, workloads), price, report, freedByPlan(report)),
   };
 }
 
@@ -51,17 +54,19 @@ export interface GroupTotals extends Totals {
   readonly plan: PlannedAmounts | null;
 }
 
+/** @param clusterBytes see `savedBytes`. By default, the totals are those of all recommendations. */
 export function costsOf(
   { requestedBytes, freedBytes, addedBytes }: Totals,
   price: Price,
-  cluster: ClusterReview,
+  report: Report,
+  clusterBytes: number = report.cluster.freedBytes,
 ): Costs {
   const cost = (bytes: number | null): number | null => (bytes === null ? null : costOf(bytes, price));
   return {
     requested: cost(requestedBytes),
     freed: cost(freedBytes),
     added: cost(addedBytes),
-    saved: cost(freedBytes && savedBytes(freedBytes, cluster)),
+    saved: cost(freedBytes && savedBytes(freedBytes, clusterBytes, report)),
   };
 }
 
@@ -81,7 +86,7 @@ export function groupTotals(report: Report, mostRows = Infinity): readonly Group
       ...totals,
       evictions: tallyOf(evictions, mayMissEvictions(report)).count,
       oomKills: killTally(own).count,
-      costs: price === undefined ? null : costsOf(totals, price, report.cluster),
+      costs: price === undefined ? null : costsOf(totals, price, report),
       plan: plannedAmounts(report, own),
     };
   };

@@ -46,7 +46,7 @@ export function reviewHead(report: Report): ReviewHead {
     gain: headlineOf(report),
     state: sentences(
       requestedText(totals, price),
-      (scope === undefined || price !== undefined) && bindingText(report.cluster),
+      (scope === undefined || price !== undefined) && bindingText(report),
       ...(scope === undefined ? spareLines(report) : []),
     ),
     gaps,

@@ -190,6 +190,10 @@ describe('totals', () => {
     expect(reviewDocument(report, 0).costs?.saved).toBe(saved);
     for (const text of [gain, sections[0]?.lines.join()])
       expect(/\$([\d.]+) a month/.exec(text ?? '')?.[1]).toBe(saved === 0 ? undefined : saved.toFixed(2));
+    // Cuts that the plan leaves out take no share of the saving.
+    const withHeldCuts = { ...report, cluster: { ...report.cluster, freedBytes: 2 ** 40 } };
+    expect(reviewHead(withHeldCuts)).toMatchObject({ gain, state });
+    expect(reviewDocument(withHeldCuts, 0).plan?.costs?.saved).toBe(saved);
   });
 });
 

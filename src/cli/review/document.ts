@@ -71,7 +71,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       review.spareNodes?.map(({ cluster: name, ...spare }) => ({ ...clusterField(name), ...spare })) ?? null,
     teamLabel: review.teamLabel ?? null,
     groups: groupTotals(review),
-    costs: price === undefined ? null : { ...price, ...costsOf(totals, price, cluster) },
+    costs: price === undefined ? null : { ...price, ...costsOf(totals, price, review) },
     tradeOff: review.tradeOff ?? null,
     trend: review.trend ?? null,
     nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({

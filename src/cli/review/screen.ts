@@ -47,7 +47,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
       ...(requestedBytes && patched > 0
         ? barLines(requestedBytes, requestedBytes + added - freed, layout)
         : []),
-      ...sentences(isBindingAsked && bindingText(report.cluster)).flatMap((text) => wrap(text, layout)),
+      ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
     ],
     planLines(report, layout),
     [

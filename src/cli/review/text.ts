@@ -37,7 +37,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const groups = groupTable(report, layout.isWide ? undefined : mostGroups);
   const [found, trend] = [foundIn(report), trendSection(report)];
   const notes = sentences(
-    ...state.filter((line) => line !== bindingText(report.cluster)),
+    ...state.filter((line) => line !== bindingText(report)),
     unchanged > 0 &&
       `Not listed: ${count(unchanged, 'workload')} whose request can stay. --output wide lists all.`,
     ...reviewNotes(report),

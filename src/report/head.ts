@@ -99,7 +99,7 @@ function isAboveContainerLimit(review: WorkloadReview): boolean {
   const { containers, recommendation, patchedRequestBytes = Infinity } = review;
   return (
     limitToRaiseOf(review) === undefined &&
-    containers.some(({ isLimitHeld }) => isLimitHeld) &&
+    containers.some(({ isRaiseHeld }) => isRaiseHeld) &&
     patchedRequestBytes < (recommendation.requestBytes ?? 0)
   );
 }

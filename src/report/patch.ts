@@ -9,7 +9,7 @@ import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
 import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
-import { correctionNotes, needsLess, placeNote } from '../review/plan-notes.ts';
+import { correctionNotes, needsHigherLimit, placeNote } from '../review/plan-notes.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import type { ContainerSizing } from '../sizing/container-sizing.ts';
@@ -96,8 +96,8 @@ export function cautionNotes(
 }
 
 function heldNotes(held: readonly WorkloadReview[]): readonly string[] {
-  const lower = held.filter(needsLess);
-  const higher = held.filter((one) => !needsLess(one));
+  const lower = held.filter((one) => !needsHigherLimit(one));
+  const higher = held.filter(needsHigherLimit);
   return sentences(
     higher.length > 0 && `Held back by their limits (--raise-limits raises them): ${listOf(higher)}`,
     lower.length > 0 &&
@@ -242,7 +242,7 @@ export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPa
 /** Explains why a patch requests less than the report recommends. */
 function shortfallNotes(review: WorkloadReview, patchedBytes: number): readonly string[] {
   const { requestBytes = 0 } = review.recommendation;
-  const held = sizedParts(review).flatMap(({ name, isLimitHeld }) => (isLimitHeld ? name : []));
+  const held = sizedParts(review).flatMap(({ name, isRaiseHeld }) => (isRaiseHeld ? name : []));
   return sentences(
     held.length > 0 &&
       patchedBytes < requestBytes &&

@@ -87,7 +87,7 @@ export function keptLimitText(workload: SizedWorkload): string | undefined {
   const remedy =
     leak !== undefined
       ? 'fix its leak'
-      : recommendation.requestBytes !== undefined && parts.some(({ isLimitHeld }) => isLimitHeld)
+      : recommendation.requestBytes !== undefined && parts.some(({ isRaiseHeld }) => isRaiseHeld)
         ? `it needs ${formatMebibytes(recommendation.requestBytes)} per pod: add --raise-limits`
         : 'raise it by hand';
   return `${formatMebibytes(limitBytes)}; ${remedy}`;

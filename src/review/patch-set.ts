@@ -9,7 +9,7 @@ import type { Abstention } from '../sizing/recommendation.ts';
 import { type RequestsPlan, tryNewRequests } from './new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import { type Obstacle, planOf } from './plan.ts';
-import { needsLess } from './plan-notes.ts';
+import { needsHigherLimit } from './plan-notes.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 export interface PatchChoice {
@@ -56,7 +56,7 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
   const limited = workloads.filter((one) =>
     sizedParts(one).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
   );
-  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && needsLess(one);
+  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && !needsHigherLimit(one);
   const plan = tryNewRequests(stoppedBy(undefined), rankedNodes);
   requireDistinctTargets(plan.accepted);
   return {

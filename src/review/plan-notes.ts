@@ -34,7 +34,7 @@ export function placeNote({ workload, reach }: WorkloadReview, change?: ReviewPa
 export function heldLimitNote(review: WorkloadReview): string | undefined {
   const held = sizedParts(review).filter(({ isLimitHeld }) => isLimitHeld);
   if (held.length === 0) return undefined;
-  if (!needsLess(review)) return 'its limit is lower: add --raise-limits';
+  if (needsHigherLimit(review)) return 'its limit is lower: add --raise-limits';
   const doubt = held.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
   if (doubt !== undefined) return `its limit stays: ${doubt}`;
   return mayLowerLimits(review)
@@ -42,8 +42,9 @@ export function heldLimitNote(review: WorkloadReview): string | undefined {
     : 'its limit stays, because its OOM kills are unknown';
 }
 
-export function needsLess({ recommendation, requestBytes = 0 }: WorkloadReview): boolean {
-  return (recommendation.requestBytes ?? 0) < requestBytes;
+/** Each container has its own limit, so the pod's total doesn't tell. */
+export function needsHigherLimit(review: WorkloadReview): boolean {
+  return sizedParts(review).some(({ isRaiseHeld }) => isRaiseHeld);
 }
 
 /** Why containers get more than their peaks need. */

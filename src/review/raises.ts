@@ -32,7 +32,7 @@ function containersFor(
   { containers, patchedRequestBytes = Infinity }: WorkloadReview,
   requestBytes: number,
 ): readonly ContainerSizing[] {
-  const [held, another] = containers.filter(({ isLimitHeld }) => isLimitHeld);
+  const [held, another] = containers.filter(({ isRaiseHeld }) => isRaiseHeld);
   if (held === undefined || another !== undefined || requestBytes <= patchedRequestBytes) return containers;
   const bytes = (held.recommendedRequestBytes ?? 0) + requestBytes - patchedRequestBytes;
   return containers.map((one) =>

@@ -29,6 +29,8 @@ export interface ContainerSizing {
   readonly recommendedLimitBytes: number | undefined;
   /** True if the request is tied to a limit that stays, because limits may not change or too little is known to lower it. */
   readonly isLimitHeld: boolean;
+  /** True if that limit keeps the request from rising, and not from falling. */
+  readonly isRaiseHeld?: boolean;
   /** Why the limit is not lowered, if the lower one might be too low. */
   readonly limitDoubt?: string;
   /** That lower limit. */
@@ -224,7 +226,12 @@ function sizeContainer(
   if (limitBytes === undefined || limitFor(wantedBytes, requestBytes, limitBytes) === undefined)
     return { ...kept, recommendedRequestBytes: wantedBytes };
   if (!need.changesLimits)
-    return { ...kept, recommendedRequestBytes: limitBytes, isLimitHeld: wantedBytes !== limitBytes };
+    return {
+      ...kept,
+      recommendedRequestBytes: limitBytes,
+      isLimitHeld: wantedBytes !== limitBytes,
+      isRaiseHeld: wantedBytes > limitBytes,
+    };
   const isLimitHeld = wantedBytes < limitBytes && (!isKnown || need.onlyRaisesLimits === true);
   const recommendedRequestBytes = Math.max(
     isLimitHeld ? limitBytes : wantedBytes,

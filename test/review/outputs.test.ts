@@ -53,6 +53,17 @@ describe('patches', () => {
     expect(patchesOf(50, 60)).toContain('memory: 60Mi');
   });
 
+  test('ask for no higher limit if a limit holds back a cut, even if the pod as a whole needs more', () => {
+    const review = reviewOf(pod, app(400, 400));
+    const workloads = review.workloads.map((one) => ({
+      ...one,
+      recommendation: { ...one.recommendation, requestBytes: mi(450) } as WorkloadReview['recommendation'],
+    }));
+    const patches = reviewPatches({ ...review, workloads });
+    expect(patches).toContain('only lowered with it, by --limits');
+    expect(patches).not.toContain('--raise-limits');
+  });
+
   test('lower no request on the first day', () => {
     const review = reviewOf(pod, app(400));
     const workloads = review.workloads.map((one) => ({

@@ -6,7 +6,7 @@ import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../ledger/hour-states.ts';
 import { killKey, killsByTemplate } from '../ledger/kills.ts';
-import { firstHourOf, type Ledger, type Template, type TemplateContainer } from '../ledger/ledger.ts';
+import { firstHourOf, type Ledger, type Template } from '../ledger/ledger.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';
 import { keyOfPod, peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
 import { type UnattributedPeaks, unattributedPeaks } from '../ledger/unattributed.ts';
@@ -16,6 +16,7 @@ import type { MissingEvidence } from './gate.ts';
 import type { History, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
+import { isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
 import { releasesOf } from './rollbacks.ts';
 import {
@@ -137,7 +138,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
       ...killed,
       limitBytes,
-      isPeakAboveLimit: isPeakAboveLimit(templates, running, reading) || undefined,
+      isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
       missingEvidence:
         doubtAbout(workload, hours, reading) ??
         missingEvidence(counted, current, { neededHours: hours, window }),
@@ -265,62 +266,4 @@ function worstLeak(running: readonly Pod[], { leaks }: IndexedLedger): LeakTrend
   if (leaks.size === 0) return undefined;
   const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
   return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
-}
-
-/** Infinity if one of them has no limit, or they are not all known. */
-function sumOfLimits(containers: readonly TemplateContainer[]): number {
-  if (containers.every(({ image }) => image === undefined)) return Infinity;
-  return containers.reduce((sum, { limitBytes = Infinity }) => sum + limitBytes, 0);
-}
-
-/** Of one pod. The pods of a workload have the same limits, except during a rollout. */
-function lowestLimitOf(current: readonly Template[]): number | undefined {
-  const limits = current.map(({ spec }) =>
-    sumOfLimits(spec.containers.filter(({ kind }) => kind !== 'init')),
-  );
-  return limits.length === 0 || limits.includes(Infinity) ? undefined : Math.min(...limits);
-}
-
-/** How far a peak may exceed the limits: a pod's working set includes its sandbox, and the kernel lets it overshoot briefly. */
-const toleratedRatio = 1.1;
-
-/** Whether a running pod has a peak above every limit that it had. */
-function isPeakAboveLimit(
-  { current, lives }: WorkloadTemplates,
-  running: readonly Pod[],
-  reading: IndexedLedger,
-): boolean {
-  const { ledger, window } = reading;
-  const mostOf = ({ spec }: Template): number =>
-    (sumOfLimits(spec.containers) + (spec.overheadBytes ?? 0)) * toleratedRatio;
-  if (current.every((one) => highest(listHours(one.podPeaks, window)) <= mostOf(one))) return false;
-  return running.some((pod, i) => {
-    const limits = lives[i]?.specs.map(({ template }) => mostOf(template)) ?? [];
-    return limits.length > 0 && (peakOfPod(ledger, pod, window)?.peakBytes ?? 0) > Math.max(...limits);
-  });
-}
-
-/** Each hour is judged by the request of that hour. */
-function requestRatios(
-  counted: readonly CountedTemplate[],
-  { all, lives }: WorkloadTemplates,
-  running: readonly Pod[],
-  window: HourRange,
-): number[] | undefined {
-  const requests = new Map(all.map((one) => [one, requestOfSpec(one.spec)]));
-  const hasOtherRequests = new Set([...requests.values()].filter((bytes) => bytes !== undefined)).size > 1;
-  if (!hasOtherRequests && counted.every(({ changes }) => !changes.hasRemoved && changes.added.length === 0))
-    return undefined;
-  // Give up if a pod's request differs from its template's. That means a pod-level request, which has no series and so no
-  // history.
-  const addsUp = running.every(({ requestBytes }, i) => {
-    const template = lives[i]?.specs.at(-1)?.template;
-    return template === undefined || (requests.get(template) ?? requestBytes) === requestBytes;
-  });
-  if (!addsUp) return undefined;
-  return counted
-    .map(({ template }) =>
-      listHours(template.podPeaks, window).map((bytes) => bytes / (requests.get(template) ?? Number.NaN)),
-    )
-    .reduce(higherHours, listHours(undefined, window));
 }

@@ -4,17 +4,21 @@ import type { ClusterCapacity } from '../cluster/pool-figures.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { OwnerLabels } from '../cluster/teams.ts';
+import type {
+  Abstention,
+  Confidence,
+  KilledContainer,
+  LeakTrend,
+  Margin,
+  PlanEntry,
+  SizingFacts,
+} from '../cluster/workload-figures.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
 import type { ExtraState } from '../inputs/refresh/extras.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
 import type { Coverage } from '../ledger/pod-history.ts';
-import type { KilledContainer } from '../sizing/history.ts';
-import type { LeakTrend } from '../sizing/leaks.ts';
-import type { Margin } from '../sizing/margin.ts';
-import type { PlanEntry } from '../sizing/plan-entry.ts';
-import type { Abstention, Confidence, SizingFacts } from '../sizing/recommendation.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
 import type { PastTrends } from './trend.ts';

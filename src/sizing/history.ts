@@ -1,28 +1,15 @@
 /** The view of the ledger at one point in time, from which recommended requests are computed. */
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { KilledContainer } from '../cluster/workload-figures.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { TemplateSpec } from '../ledger/ledger.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';
-import type { ByHand, GateFacts } from './gate.ts';
+import type { GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { RevisionNotes } from './rollbacks.ts';
 
-/** A container with OOM kills in the window that nothing has fixed. */
-export interface KilledContainer {
-  /** Today's name, if it was renamed. */
-  readonly name: string;
-  /** The evidence for the cause of its OOM kills. */
-  readonly proof: KillProof;
-  /** The highest limit at which it was killed. Undefined if it had none, or the node caused the kills. */
-  readonly limitBytes: number | undefined;
-  /** True if the limit in its spec is higher today, or gone. */
-  readonly isLimitRaised: boolean;
-  /** The higher limit in the spec, if a resize had not applied it yet at the last kill. */
-  readonly wantedLimitBytes?: number | undefined;
-  /** Set if no patch changes that limit. */
-  readonly byHand?: ByHand | undefined;
-}
+export type { KilledContainer };
 
 /** What a recommended request depends on in addition to peaks. Undefined is unknown. */
 export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNodeBytes' | 'nodeRoomBytes'> {

@@ -1,24 +1,6 @@
-/** The hourly peaks of a workload over the window. */
-export interface HourlyPeaks {
-  readonly peakBytes: number;
-  /** Percentiles by nearest rank, so each is a peak that was seen. */
-  readonly medianBytes: number;
-  readonly p95Bytes: number;
-  readonly p99Bytes: number;
-  /** The median of the daily peaks; of the hourly ones if there are too few days. */
-  readonly typicalPeakBytes: number;
-  readonly observedHours: number;
-  /** Hours from the first with data to the last. */
-  readonly spanHours: number;
-  /** Share of the observed hours whose peak exceeded the request of that hour. */
-  readonly timeOverRequestRatio: number | undefined;
-  /** The same without the hours that today's request would cover. Only if pods had other requests. */
-  readonly uncoveredRatio?: number | undefined;
-  /** The real share of time above both that hour's request and today's. Only if the peak is above today's, and it was measured. */
-  readonly excessTimeRatio?: number | undefined;
-  /** The highest ratio of an hour's peak to its request. Only if pods had other requests, and never none. */
-  readonly peakRequestRatio?: number | undefined;
-}
+import type { HourlyPeaks } from '../cluster/workload-figures.ts';
+
+export type { HourlyPeaks };
 
 /** The highest peak / request among a workload's pods in each hour; NaN = today's request applies. */
 export type RequestRatios = readonly number[];

@@ -1,8 +1,6 @@
-/** A pod whose memory grows until it restarts. */
-export interface LeakTrend {
-  readonly growthBytesPerHour: number;
-  readonly resets: number;
-}
+import type { LeakTrend } from '../cluster/workload-figures.ts';
+
+export type { LeakTrend };
 
 /** If usage drops by this share of the peak within an hour, the pod has restarted. */
 const resetRatio = 0.33;

@@ -1,10 +1,11 @@
 /** How much a request adds to the peak. docs/evidence.md has the measurements behind the constants. */
+
+import type { Margin } from '../cluster/workload-figures.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { roundUp } from './memory-amount.ts';
 
-/** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
-export type Margin = number | 'auto';
+export type { Margin };
 
 /** Even a flat line gets a share of its peak and a fixed amount. */
 const STEADY_SHARE = 0.1;

@@ -1,4 +1,7 @@
 /** What the plan says about one workload. `review/plan.ts` decides it, and every view shows it. */
+import type { PlanEntry, PlanStatus } from '../cluster/workload-figures.ts';
+
+export type { PlanEntry, PlanStatus };
 
 /** The display name of each status, in the order in which views list them. */
 export const planStatuses = {
@@ -7,23 +10,9 @@ export const planStatuses = {
   fix_the_code: 'Fix the code',
   set_elsewhere: 'Set elsewhere',
   unsafe: 'Unsafe',
-} as const;
-
-export type PlanStatus = keyof typeof planStatuses;
+} as const satisfies Record<PlanStatus, string>;
 
 export const planStatusIds = Object.keys(planStatuses) as [PlanStatus, ...PlanStatus[]];
-
-export interface PlanEntry {
-  readonly status: PlanStatus;
-  /** What is left for a person to do or to know. Only a ready workload may have none. */
-  readonly note: string | undefined;
-  /** The request of one pod with the patch. Undefined without a patch. */
-  readonly requestBytes: number | undefined;
-  /** What the patch adds for all its pods; negative = freed, 0 without a patch. */
-  readonly changeBytes: number;
-  /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
-  readonly isRefused?: true;
-}
 
 /** For people. A change that is ready is named by its direction: in Kubernetes, "Ready" means healthy. */
 export function statusName({ status, changeBytes }: Pick<PlanEntry, 'status' | 'changeBytes'>): string {

@@ -1,7 +1,7 @@
+import type { Abstention, Confidence, SizingFacts } from '../cluster/workload-figures.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import {
   fitsNodes,
-  type GateFacts,
   isPossiblePeak,
   killedNeedBytes,
   lowestRequestBytes,
@@ -11,6 +11,8 @@ import {
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
+
+export type { Abstention, Confidence, SizingFacts };
 
 /** With less history, only workloads over their request or killed at their limit get a recommendation. */
 const MINIMUM_OBSERVED_HOURS = 6;
@@ -45,9 +47,7 @@ export const abstentions = {
   too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',
   pod_limit: 'it was OOM-killed at its pod-level limit, which has to be raised by hand',
   ignored: 'ignored in the settings',
-} as const;
-
-export type Abstention = keyof typeof abstentions;
+} as const satisfies Record<Abstention, string>;
 
 /** What determines a recommended request other than peak + margin. */
 export const requestSetters = {
@@ -61,8 +61,7 @@ export const requestSetters = {
   cap: 'cap',
 } as const;
 
-export const confidences = ['high', 'medium', 'low'] as const;
-export type Confidence = (typeof confidences)[number];
+export const confidences = ['high', 'medium', 'low'] as const satisfies readonly Confidence[];
 
 export type Recommendation =
   | {
@@ -81,28 +80,6 @@ export type Recommendation =
       readonly confidence: undefined;
       readonly abstention: Abstention;
     };
-
-export interface SizingFacts extends GateFacts {
-  /** Its pods are static: they are sized in manifests on their nodes. */
-  readonly isStatic: boolean;
-  readonly replicas: number;
-  /** Replicas whose usage and request are known now. */
-  readonly seenReplicas: number;
-  readonly hourly: HourlyPeaks | undefined;
-  readonly margin: Margin;
-  // The remaining fields are optional: an unknown value has no effect on the recommendation.
-  /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
-  readonly limitBytes?: number | undefined;
-  /** Peak without one short spike of a single pod; undefined if there was none. */
-  readonly usualPeakBytes?: number | undefined;
-  /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
-  readonly initNeedBytes?: number | undefined;
-  /** True if the audit of the inputs found a contradiction about one of its pods. */
-  readonly isDoubted?: boolean | undefined;
-  readonly isLeaking?: boolean | undefined;
-  readonly hasMemoryAutoscaler?: boolean | undefined;
-  readonly isHistoryRead?: boolean | undefined;
-}
 
 /**
  * The memory request that each pod of a workload should have: peak + margin, rounded up; or why there is none.

@@ -15,8 +15,8 @@ const order = [
   'inputs',
   'cluster',
   'ledger',
-  'sizing',
   'ranking',
+  'sizing',
   'advice',
   'messages',
   'history',
@@ -76,14 +76,6 @@ const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
   .filter((file) => /\.tsx?$/.test(file))
   .map((file) => join('src', file));
 const imports = files.flatMap(importsOf);
-
-it('ranks without running any code of sizing', () => {
-  const users = files.filter(
-    (file) =>
-      file.startsWith('src/ranking/') && /^import (?!type )[^;]*\/sizing\//m.test(readFileSync(file, 'utf8')),
-  );
-  expect(users).toEqual([]);
-});
 
 const folderOf = (file: string): string => relative('src', file).split('/')[0] ?? '';
 
@@ -159,6 +151,7 @@ describe('the structure', () => {
 
   it('detects each kind of violation', () => {
     expect(brokenImports([{ file: 'src/kubelet/rank.ts', target: '../ranking/build.ts' }])).toHaveLength(1);
+    expect(brokenImports([{ file: 'src/ranking/snapshot.ts', target: '../sizing/gate.ts' }])).toHaveLength(1);
     expect(brokenImports([{ file: 'src/cluster/pod.ts', target: '../app.ts' }])).toHaveLength(1);
     expect(strayUsers([{ file: 'src/inputs/refresh/collect.ts', target: 'axios' }])).toHaveLength(1);
   });

@@ -1,0 +1,139 @@
+/** What a snapshot says about the size of a workload. `sizing/` computes it, and `ranking/` only carries it. */
+import type { KillProof } from '../kubelet/kill-cause.ts';
+
+/** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
+export type Margin = number | 'auto';
+
+/** The hourly peaks of a workload over the window. */
+export interface HourlyPeaks {
+  readonly peakBytes: number;
+  /** Percentiles by nearest rank, so each is a peak that was seen. */
+  readonly medianBytes: number;
+  readonly p95Bytes: number;
+  readonly p99Bytes: number;
+  /** The median of the daily peaks; of the hourly ones if there are too few days. */
+  readonly typicalPeakBytes: number;
+  readonly observedHours: number;
+  /** Hours from the first with data to the last. */
+  readonly spanHours: number;
+  /** Share of the observed hours whose peak exceeded the request of that hour. */
+  readonly timeOverRequestRatio: number | undefined;
+  /** The same without the hours that today's request would cover. Only if pods had other requests. */
+  readonly uncoveredRatio?: number | undefined;
+  /** The real share of time above both that hour's request and today's. Only if the peak is above today's, and it was measured. */
+  readonly excessTimeRatio?: number | undefined;
+  /** The highest ratio of an hour's peak to its request. Only if pods had other requests, and never none. */
+  readonly peakRequestRatio?: number | undefined;
+}
+
+/** A pod whose memory grows until it restarts. */
+export interface LeakTrend {
+  readonly growthBytesPerHour: number;
+  readonly resets: number;
+}
+
+/** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
+export type MissingEvidence =
+  | 'history_late'
+  | 'crashing'
+  | 'few_samples'
+  | 'short_lives'
+  | 'container_unseen'
+  | 'unattributed_peak';
+
+/**
+ * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.
+ */
+export type ByHand = 'init' | 'pod_limit';
+
+export interface GateFacts {
+  /** Largest request of any current replica. */
+  readonly requestBytes?: number | undefined;
+  readonly oomKills?: number | undefined;
+  /** Sum of the limits that the workload's killed containers had when they were killed. */
+  readonly killedAtLimitBytes?: number | undefined;
+  /** True if each of these limits has been raised or removed since. */
+  readonly isLimitRaised?: boolean | undefined;
+  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. They still keep the request from being lowered. */
+  readonly areKillsFixed?: boolean | undefined;
+  /** Set if all kills that are not fixed yet were at a limit that no patch changes. */
+  readonly killedByHand?: ByHand | undefined;
+  /** Set if only some containers were killed at their limits: what the other containers need, plus the pod's overhead. */
+  readonly sparedBytes?: number | undefined;
+  /** Memory of the largest node that its cluster had in the window. */
+  readonly largestNodeBytes?: number | undefined;
+  /** The largest request with which its pods fit on the nodes that they must run on. */
+  readonly nodeRoomBytes?: number | undefined;
+  /** True if its peak is above the limit that the pod had at that time. */
+  readonly isPeakAboveLimit?: boolean | undefined;
+  /** Set if nothing may be lowered, although no kill is known. */
+  readonly missingEvidence?: MissingEvidence | undefined;
+}
+
+/** A container with OOM kills in the window that nothing has fixed. */
+export interface KilledContainer {
+  /** Today's name, if it was renamed. */
+  readonly name: string;
+  /** The evidence for the cause of its OOM kills. */
+  readonly proof: KillProof;
+  /** The highest limit at which it was killed. Undefined if it had none, or the node caused the kills. */
+  readonly limitBytes: number | undefined;
+  /** True if the limit in its spec is higher today, or gone. */
+  readonly isLimitRaised: boolean;
+  /** The higher limit in the spec, if a resize had not applied it yet at the last kill. */
+  readonly wantedLimitBytes?: number | undefined;
+  /** Set if no patch changes that limit. */
+  readonly byHand?: ByHand | undefined;
+}
+
+export interface SizingFacts extends GateFacts {
+  /** Its pods are static: they are sized in manifests on their nodes. */
+  readonly isStatic: boolean;
+  readonly replicas: number;
+  /** Replicas whose usage and request are known now. */
+  readonly seenReplicas: number;
+  readonly hourly: HourlyPeaks | undefined;
+  readonly margin: Margin;
+  // The remaining fields are optional: an unknown value has no effect on the recommendation.
+  /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
+  readonly limitBytes?: number | undefined;
+  /** Peak without one short spike of a single pod; undefined if there was none. */
+  readonly usualPeakBytes?: number | undefined;
+  /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
+  readonly initNeedBytes?: number | undefined;
+  /** True if the audit of the inputs found a contradiction about one of its pods. */
+  readonly isDoubted?: boolean | undefined;
+  readonly isLeaking?: boolean | undefined;
+  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly isHistoryRead?: boolean | undefined;
+}
+
+export type Abstention =
+  | MissingEvidence
+  | 'static_pods'
+  | 'doubtful_inputs'
+  | 'history_unread'
+  | 'no_data'
+  | 'short_history'
+  | 'memory_autoscaler'
+  | 'leak'
+  | 'impossible_peak'
+  | 'too_large_for_nodes'
+  | 'pod_limit'
+  | 'ignored';
+
+export type Confidence = 'high' | 'medium' | 'low';
+
+export type PlanStatus = 'ready' | 'needs_decision' | 'fix_the_code' | 'set_elsewhere' | 'unsafe';
+
+export interface PlanEntry {
+  readonly status: PlanStatus;
+  /** What is left for a person to do or to know. Only a ready workload may have none. */
+  readonly note: string | undefined;
+  /** The request of one pod with the patch. Undefined without a patch. */
+  readonly requestBytes: number | undefined;
+  /** What the patch adds for all its pods; negative = freed, 0 without a patch. */
+  readonly changeBytes: number;
+  /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
+  readonly isRefused?: true;
+}

@@ -18,7 +18,7 @@ const capacity = z.object({
   spareNodes: z
     .int()
     .nullable()
-    .describe('At most 10. Null if nodes are added on demand, or no pod can move.'),
+    .describe('At most 10. Null if nodes are added on demand, no pod can move, or taints are unread.'),
   plannedSpareNodes: z.int().nullable(),
   evictions: z.int().nullable().describe('Known evictions for memory in the window.'),
   fillsFirst: z.enum(['memory', 'cpu', 'pods']).nullable(),

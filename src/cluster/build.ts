@@ -99,7 +99,8 @@ function problemsOf(id: InputId, row: CollectedInput): InputProblem[] {
     report('backend_notice', `the backend reported for ${id}: ${notice}`, 'see the notice');
   }
   if (outcome === 'failed') {
-    report('input_failed', `${error?.message ?? 'the query failed'}. ${cost}`, error?.remedy ?? remedy);
+    const effect = row.isOld ? 'The last result is used.' : cost;
+    report('input_failed', `${error?.message ?? 'the query failed'}. ${effect}`, error?.remedy ?? remedy);
   }
   const needed = source?.isByUid ? [] : identity;
   const unnamed = needed.filter((label) => isMissingFromAny(samples, keys[label]));

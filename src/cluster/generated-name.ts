@@ -14,6 +14,13 @@ export function controllerNameOf(podName: string): string | undefined {
   return generatedName.exec(podName)?.[1];
 }
 
+/** What an owner appends to its own name, by the label of what it makes: a hash, a version, or the minutes since 1970. */
+export const revisionEnds = {
+  replicaset: /-[4-9b-df]{6,10}$/,
+  replicationcontroller: /-\d+$/,
+  job_name: /-\d{8}$/,
+} as const;
+
 /** Kubernetes cuts a longer prefix of a generated name. */
 export const longestPrefix = 58;
 

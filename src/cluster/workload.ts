@@ -2,6 +2,7 @@ import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { OwnerInputs } from '../inputs/workloads/owner-inputs.ts';
 import { addedLabels } from '../inputs/workloads/role-inputs.ts';
 import type { Sample } from '../prometheus/client.ts';
+import { revisionEnds } from './generated-name.ts';
 import { clusterOf, joinKey, podKey } from './keys.ts';
 import { NameMap } from './name-map.ts';
 import { controllerOf, ownerIn, topController } from './owner.ts';
@@ -84,13 +85,24 @@ function containerRoles({ containers = [], keys }: OwnerInputs['rows']['pods']):
   return rolesOfSiblings(pods);
 }
 
-function ownersBy({ samples, keys }: OwnerInputs['rows']['pods'], label: string) {
-  const owners = new NameMap<WorkloadRef>();
+/** If the samples are old, a controller that they lack belongs to the known owner that would give it its name. */
+function ownersBy(
+  { samples, keys, isOld }: OwnerInputs['rows']['pods'],
+  label: keyof typeof revisionEnds,
+): Pick<NameMap<WorkloadRef>, 'get'> {
+  const [owners, byOwnName] = [new NameMap<WorkloadRef>(), new NameMap<WorkloadRef>()];
   for (const sample of samples) {
     const owner = ownerIn(sample);
     const { [keys.namespace]: namespace, [label]: owned } = sample.labels;
     if (owner === undefined || owned === undefined) continue;
     owners.within(clusterOf(sample, keys), namespace).set(owned, owner);
+    if (isOld) byOwnName.within(clusterOf(sample, keys), namespace).set(owner.name, owner);
   }
-  return owners;
+  if (!isOld) return owners;
+  const end = revisionEnds[label];
+  return {
+    get: (cluster, namespace, name = '') =>
+      owners.get(cluster, namespace, name) ??
+      (end.test(name) ? byOwnName.get(cluster, namespace, name.replace(end, '')) : undefined),
+  };
 }

@@ -10,7 +10,7 @@ import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { isReserved, type KnownTraits, type NodePool, nodePools } from './node-pools.ts';
 import { type MeasuredPool, type PoolMoments, peakOf, podsUsage } from './pool-peak.ts';
-import { spareCounter } from './spare-nodes.ts';
+import { areRestrictionsRead, spareCounter } from './spare-nodes.ts';
 
 export interface PoolWeek {
   /** By cluster ('' without one), then by pool. */
@@ -43,14 +43,14 @@ interface Pool extends NodePool, MeasuredPool {
 const nodesAtOnce = 250;
 
 export function* capacityInSteps(
-  { nodes, plan }: Pick<Snapshot, 'nodes' | 'plan'>,
+  { nodes, plan, inputs }: Pick<Snapshot, 'nodes'> & Partial<Pick<Snapshot, 'plan' | 'inputs'>>,
   facts: PoolFacts,
 ): Steps<readonly ClusterCapacity[]> {
   const clusters: ClusterCapacity[] = [];
   // Virtual nodes report a size that no machine has.
   const machines = nodes.filter(({ node }) => node.platform !== 'virtual');
   for (const own of groupBy(machines, ({ node }) => node.cluster ?? '').values())
-    clusters.push(yield* clusterCapacity(own, plan, facts));
+    clusters.push(yield* clusterCapacity(own, plan, facts, areRestrictionsRead(inputs)));
   return clusters;
 }
 
@@ -58,6 +58,7 @@ function* clusterCapacity(
   all: readonly RankedNode[],
   plan: Snapshot['plan'],
   { traits, week, evictions }: PoolFacts,
+  knowsRestrictions: boolean,
 ): Steps<ClusterCapacity> {
   const cluster = all[0]?.node.cluster;
   const past = week?.moments.get(cluster ?? '');
@@ -77,12 +78,14 @@ function* clusterCapacity(
       ...amounts,
       plannedBytes: planned && requestsOf(after(nodes)),
       ...peakOf(some, nowRatio, week?.wholeClusters.has(cluster ?? '') === true),
-      spareNodes: yield* countNow(fixed),
-      plannedSpareNodes: planned && (yield* countPlanned(after(fixed))),
+      spareNodes: knowsRestrictions ? yield* countNow(fixed) : undefined,
+      plannedSpareNodes: knowsRestrictions && planned ? yield* countPlanned(after(fixed)) : undefined,
       evictions: ownEvictions && total(ownEvictions, ({ count }) => count),
       fillsFirst: firstToFill(nodes, amounts),
       isAutoscaled: fixed.length === 0,
     };
+    // The pool may be reserved or full.
+    if (!knowsRestrictions) return { ...figures, verdict: undefined };
     return { ...figures, verdict: nodes.every(isReserved) ? 'reserved' : verdictOn(figures) };
   }
 

@@ -4,9 +4,10 @@ import type { Pod } from '../cluster/pod.ts';
 import { mostSpareNodes } from '../cluster/pool-figures.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
+import { schedulingInputs } from '../inputs/catalogue/scheduling-inputs.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
+import type { InputState, RankedNode } from '../ranking/snapshot.ts';
 import { movePods, movingPods } from './node-loss.ts';
 import { isReserved } from './node-pools.ts';
 import { memoryOf } from './nodes-needed.ts';
@@ -54,6 +55,16 @@ export function spareCounter(all: readonly RankedNode[]): SpareCounter {
     }
     return most;
   };
+}
+
+/** False if the taints, cordons or pod limits of nodes were not read. Only a Prometheus has inputs. */
+export function areRestrictionsRead(inputs: readonly InputState[] = []): boolean {
+  return (
+    inputs.length === 0 ||
+    Object.keys(schedulingInputs).every((id) =>
+      inputs.some((one) => one.id === id && one.outcome !== 'failed'),
+    )
+  );
 }
 
 /** Pods of Windows and virtual nodes don't compete for the Linux nodes. */

@@ -25,6 +25,8 @@ export interface CollectedInput<Id extends AnyInputId = InputId> {
   readonly outcome: 'ok' | 'empty' | 'failed';
   /** True if it is only empty because its extra is off, or has no result. */
   readonly isUnread?: true;
+  /** True if the samples are from an earlier refresh. Only set for owners. */
+  readonly isOld?: true;
   /** The source with data; undefined if none has any. */
   readonly source: InputSource | undefined;
   readonly samples: readonly Sample[];

@@ -44,7 +44,7 @@ export const extraCatalogue = {
   },
   details: {
     what: 'disks, kinds of memory and taints',
-    cost: 'Disks are unknown, and distances are rougher.',
+    cost: 'Disks and spare nodes are unknown, and distances are rougher.',
     keptMinutes: 5,
   },
   kills: { what: 'OOM kills', cost: lowersNothing, keptMinutes: 5, subject: 'workloads' },

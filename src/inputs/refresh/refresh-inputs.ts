@@ -15,6 +15,7 @@ import {
   selectionOf,
 } from './collect.ts';
 import { awaitedExtras, type Extras } from './extras.ts';
+import { createOwnerKeeper } from './last-owners.ts';
 import { createPodListReader, podListIds } from './pod-list.ts';
 import { createRecentChanges } from './recent-changes.ts';
 import { createTimer } from './schedule.ts';
@@ -62,11 +63,12 @@ type ExtraInputReader = (extras: Extras, changes: Changes, collection: Collectio
 
 function createExtraInputReader(name: keyof typeof extraInputIds): ExtraInputReader {
   const ids: readonly InputId[] = extraInputIds[name];
+  const keepOwners = createOwnerKeeper();
   let refreshes = 0;
   let kept: { readonly rows: Partial<Rows>; readonly refresh: number } | undefined;
   return async (extras, changes, collection) => {
     const refresh = ++refreshes;
-    const rows = await extras.run(name, collection, async (own, reportGap) => {
+    const result = await extras.run(name, collection, async (own, reportGap) => {
       // After a refresh that it missed, it can't know what has changed.
       const earlier = kept?.refresh === refresh - 1 ? kept.rows : {};
       const [current, updated] = await Promise.all([
@@ -76,9 +78,10 @@ function createExtraInputReader(name: keyof typeof extraInputIds): ExtraInputRea
       kept = { rows: updated, refresh };
       const all = { ...current.rows, ...updated };
       for (const { error } of Object.values(all)) if (error !== undefined) reportGap(error);
-      return all;
+      return { rows: all, atMs: own.timeMs };
     });
-    return rows ?? Object.fromEntries(ids.map((id) => [id, unreadInput(id, collection)]));
+    if (result !== undefined) return keepOwners(result.rows, result.atMs, collection.timeMs);
+    return Object.fromEntries(ids.map((id) => [id, unreadInput(id, collection)]));
   };
 }
 

@@ -15,6 +15,8 @@ import { askOperatorContainers, withWorkloadLabels } from './role-inputs.ts';
 interface OwnerInput {
   readonly samples: readonly Sample[];
   readonly keys: LabelKeys;
+  /** True if the samples are older than the list of pods. */
+  readonly isOld?: true;
   /** Only in `pods`: see `askOperatorContainers`. */
   readonly containers?: readonly Sample[];
 }

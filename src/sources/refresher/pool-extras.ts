@@ -3,6 +3,7 @@ import { finishInTurns } from '../../foundation/steps.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import type { Extras } from '../../inputs/refresh/extras.ts';
 import { capacityInSteps, type PoolFacts } from '../../placement/capacity.ts';
+import { areRestrictionsRead } from '../../placement/spare-nodes.ts';
 import { isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
 import { createTraitReader } from '../pools/node-traits.ts';
 import { createEvictionReader } from '../pools/pool-evictions.ts';
@@ -42,7 +43,16 @@ export function createPoolExtras(): PoolExtras {
     async withCapacity(snapshot, { traits, week, evictions }, question, extras) {
       const { nodes, plan, evaluatedAtMs: atMs } = snapshot;
       const capacity = await extras.run('pools', question, async () => {
-        const known = [traits, week, evictions, plan, nodes[0]?.scheduling].map(Boolean).join();
+        const known = [
+          traits,
+          week,
+          evictions,
+          plan,
+          nodes[0]?.scheduling,
+          areRestrictionsRead(snapshot.inputs),
+        ]
+          .map(Boolean)
+          .join();
         const pauseMs = pauseMsPerPod * nodes.reduce((sum, { pods }) => sum + pods.length, 0);
         if (last?.known !== known || Math.abs(atMs - last.atMs) >= pauseMs)
           last = {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { findEndHistory } from '../../src/sources/history/series-ends.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
@@ -38,3 +38,37 @@ it('a pod of a StatefulSet that was evicted may return on another node', async (
   const { evictions: found } = await findEndHistory(backend, { sinceMs: nowMs - 60 * 60_000, nowMs });
   expect(found).toMatchObject([{ name: 'db-0', node: 'node-1', replacement: 'db-0' }]);
 });
+
+it.for([20, 50])(
+  'names the pod that was evicted in a gap of %i minutes, and no earlier one',
+  async (minutes) => {
+    const gapMs = evictedMs - minutes * 60_000;
+    const [before, after] = [
+      [nowMs - 180 * 60_000, gapMs],
+      [evictedMs + 60_000, nowMs],
+    ] as const;
+    const pod = (name: string) => ({ namespace: 'shop', pod: name, uid: name });
+    const info = (name: string) => ({ __name__: 'kube_pod_info', node: 'node-1', ...pod(name) });
+    const reason = (name: string) => ({
+      __name__: 'kube_pod_status_reason',
+      reason: 'Evicted',
+      ...pod(name),
+    });
+    const own = await startPrometheusWith([
+      ...[info('api'), info('old')].flatMap((labels) => [series(labels, before), series(labels, after)]),
+      series(reason('old'), [nowMs - 85 * 60_000, gapMs]),
+      ...['api', 'old'].map((name) => series(reason(name), after)),
+      series(counter, [nowMs - 85 * 60_000, evictedMs]),
+      series(counter, [evictedMs, nowMs], 2),
+    ]);
+    onTestFinished(() => own.stop());
+    const found = await findEndHistory(
+      { client: clientFor(own.url), scope },
+      { sinceMs: nowMs - 60 * 60_000, nowMs },
+    );
+    expect(found).toMatchObject({
+      evictions: [{ name: 'api', signal: 'memory.available', afterMs: gapMs - stepMs, beforeMs: after[0] }],
+      unattributed: [],
+    });
+  },
+);

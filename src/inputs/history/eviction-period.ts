@@ -3,6 +3,7 @@ import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { hourMs } from '../queries/hours.ts';
 import { type LabelKeys, series } from '../queries/scope.ts';
 import { creationTime } from '../queries/substitutes.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';
@@ -59,6 +60,27 @@ export const createdLabel = 'evictrank_created';
 
 /** What happened to the nodes and their pods, scrape by scrape. @throws PrometheusError */
 export async function collectPeriod(period: Period, question: Question): Promise<PeriodInputs> {
+  const found = await collectScrapes(period, question);
+  return startsInGap(found)
+    ? collectScrapes({ ...period, startMs: period.startMs - hourMs }, question)
+    : found;
+}
+
+/** True if an older pod first appears as evicted. Only scrapes from before the gap show whether it still ran then. */
+function startsInGap({ startMs, pods }: PeriodInputs): boolean {
+  const idOf = ({ labels }: Sample): string => JSON.stringify(labels);
+  const isBefore = ({ value }: Sample): boolean => value * 1000 <= startMs;
+  const explained = new Set(
+    [
+      ...pods.lastAlive,
+      ...pods.firstSeen.filter(isBefore),
+      ...pods.created.filter((one) => !isBefore(one)),
+    ].map(idOf),
+  );
+  return [...pods.evicted, ...pods.terminated].some((pod) => !explained.has(idOf(pod)));
+}
+
+async function collectScrapes(period: Period, question: Question): Promise<PeriodInputs> {
   const { client, scope, signal } = question;
   const keys = scope.labels.ksm;
   const { startMs, endMs } = period;

@@ -1,18 +1,26 @@
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vite';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
+
+const root = normalizePath(fileURLToPath(new URL('../src/web/', import.meta.url)));
+const [index, fleet] = [`${root}index.html`, `${root}fleet.html`];
+
+/** The first page of a fleet is index.html with another script. */
+const fleetPage: Plugin = {
+  name: 'fleet-page',
+  resolveId: (id) => (id === fleet ? id : null),
+  load: (id) => (id === fleet ? readFileSync(index, 'utf8').replace('./app.tsx', './fleet.tsx') : null),
+};
 
 /** Builds the page into the folder given by build.mjs. Relative addresses also work behind a proxy with a path prefix. */
 export default defineConfig({
-  root: fileURLToPath(new URL('../src/web/', import.meta.url)),
+  root,
+  plugins: [fleetPage],
   base: './',
   logLevel: 'warn',
   build: {
     emptyOutDir: true,
-    rolldownOptions: {
-      input: ['index', 'fleet'].map((name) =>
-        fileURLToPath(new URL(`../src/web/${name}.html`, import.meta.url)),
-      ),
-    },
+    rolldownOptions: { input: [index, fleet] },
     target: ['chrome111', 'firefox115', 'safari16.4'],
     // Nothing inline: the Content-Security-Policy allows only files.
     assetsInlineLimit: 0,

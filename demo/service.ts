@@ -32,6 +32,7 @@ export async function startService(
       `--prometheus.url=${prometheusUrl}`,
       `--web.listen-address=127.0.0.1:${port}`,
       priorityClassesFlag(cluster),
+      '--team-label=team',
       '--refresh.interval=15s',
     ],
     readyUrl: `${url}/-/ready`,

@@ -123,11 +123,26 @@ function ownerSeries(cluster: DemoCluster): readonly Simple[] {
   });
 }
 
+/** By namespace. The others have no team. */
+const teams: Readonly<Record<string, string>> = {
+  analytics: 'data',
+  batch: 'data',
+  data: 'data',
+  payments: 'shop',
+  shop: 'shop',
+  media: 'web',
+  search: 'web',
+};
+
 /** As with `--metric-labels-allowlist=namespaces=[*]`. */
 function namespaceSeries(cluster: DemoCluster): readonly Simple[] {
   return [...new Set(cluster.pods.map(({ namespace }) => namespace))].map((namespace) => ({
     metric: 'kube_namespace_labels',
-    labels: { namespace, label_kubernetes_io_metadata_name: namespace },
+    labels: {
+      namespace,
+      label_kubernetes_io_metadata_name: namespace,
+      ...(teams[namespace] && { label_team: teams[namespace] }),
+    },
     valueAt: one,
     history: 'hours' as const,
   }));

@@ -1,4 +1,4 @@
-# Written by `evictrank alerts`, whose --help has the settings.
+# Written by `evictrank alerts`; see its --help.
 groups:
   - name: evictrank-hourly
     interval: 1h

@@ -42,8 +42,10 @@ export interface ChartSettings {
 const changesResults =
   /^(?:labels\.|kubelet\.|review\.|(?:window\.duration|prometheus\.selector|priority-classes|team-label)$)/;
 
+export type ChartValues = z.infer<typeof valuesSchema>;
+
 /** @throws UsageError */
-export function parseChartValues(text: string, title: string): ChartSettings {
+export function parseChartValues(text: string, title: string): ChartValues {
   const { content, problem } = parseSecretYaml(text);
   if (problem !== undefined) throw new UsageError(`${title} ${problem}`);
   const { data, error } = valuesSchema.safeParse(content ?? {});
@@ -53,6 +55,10 @@ export function parseChartValues(text: string, title: string): ChartSettings {
       remedy: "compare it with the chart's values.yaml",
     });
   }
+  return data;
+}
+
+export function chartSettingsOf(data: ChartValues): ChartSettings {
   const rule = data.prometheusRule;
   const teams = Object.entries(rule?.teams ?? {});
   const config = Object.entries({ 'team-label': data.teamLabel, ...data.config }).filter(

@@ -45,7 +45,7 @@ unless ${pressure} == 1${onWatchedNodes(settings)}`,
       keepFiringFor: `${holdMinutes}m`,
       summary: `${theNode} ran low on disk.`,
       description: diskDanger(
-        'had {{ $value | humanizePercentage }} of its disk left before evictions.',
+        'had {{ humanizePercentage $value }} of its disk left before evictions.',
         settings,
       ),
       page: 'node',

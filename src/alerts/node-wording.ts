@@ -3,7 +3,7 @@ import { reportedMinutes } from '../dangers/end-progress.ts';
 import { select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { nodeKey, type RuleSettings, watchedNamespaces } from './promql.ts';
-import { bytesOf, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
+import { gibibytes, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 const opening = `${subjectBy(nodeKey)}Node {{ $labels.node }}`;
 const askAboutNode = run(`kubectl evictrank node ${nameIn('node')}`);
@@ -22,7 +22,7 @@ export function diskDanger(predicate: string, settings: RuleSettings): string {
 /** @param ranks selects the ranks of a team's pods. */
 function dangerText(kind: string, ranks: string, { namespaces }: RuleSettings): string {
   const danger = (matcher = ''): string => select(metrics.dangerPosition.name, '%s', kind, matcher);
-  const amount = lookUp(select(metrics.dangerCauseBytes.name, '%s', kind), ` (${bytesOf('.Value')})`);
+  const amount = lookUp(`${select(metrics.dangerCauseBytes.name, '%s', kind)}/2^30>0.05`, ` (${gibibytes})`);
   const cause = ` Cause: {{ .Labels.cause }}${amount}.`;
   if (namespaces.length === 0)
     return lookUp(

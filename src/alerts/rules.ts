@@ -147,5 +147,5 @@ function hourlyRule({ clusterLabel }: RuleSettings) {
 /** Without folding lines, so that expressions stay readable. */
 function toYaml(document: unknown): string {
   const body = stringify(document, { lineWidth: 0, aliasDuplicateObjects: false, blockQuote: 'literal' });
-  return `# Written by \`evictrank alerts\`, whose --help has the settings.\n${body}`;
+  return `# Written by \`evictrank alerts\`; see its --help.\n${body}`;
 }

@@ -30,7 +30,7 @@ export function serviceAlerts(): readonly Alert[] {
       for: '1h',
       keepFiringFor: '30m',
       summary: 'The cluster has no spare node.',
-      description: `{{ range ${fullPools} }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node${inCluster} is lost, pods are evicted or fit on no node. {{ range ${fullest} }}\`evictrank lose-node {{ .Labels.node }}\` shows which. {{ end }}Add a node, or lower the requests that \`evictrank review\` finds too high.`,
+      description: `{{ range ${fullPools} }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node${inCluster} is lost, pods are evicted or fit on no node. {{ range ${fullest} }}\`evictrank lose-node {{ .Labels.node }}\` shows which. {{ end }}Add a node, or lower requests with \`evictrank review\`.`,
       page: 'nodes',
     },
     {
@@ -40,7 +40,7 @@ export function serviceAlerts(): readonly Alert[] {
       for: '10m',
       keepFiringFor: '5m',
       summary: 'evictrank is not scraped.',
-      description: `The links may be down too. 1. Find evictrank's pod: ${findPod}. 2. If it is not ready, read \`kubectl logs --previous\`. 3. If it is, look for it on the page /targets of Prometheus.`,
+      description: `The links may be down too. 1. Find evictrank's pod: ${findPod}. 2. If it is not ready, read \`kubectl logs --previous\`. 3. If it is, look for it in /targets of Prometheus.`,
       page: 'service',
     },
     {
@@ -76,7 +76,7 @@ or group by (cluster) (last_over_time(${metrics.buildInfo.name}[10m])) unless on
       for: '10m',
       keepFiringFor: '5m',
       summary: 'evictrank gets no new data.',
-      description: `Ratios and other alerts${inCluster} may be missing or out of date. The link shows why, and so does ${check}.`,
+      description: `Ratios and other alerts${inCluster} may be missing or stale. The link shows why, and so does ${check}.`,
       page: 'service',
     },
     {
@@ -86,7 +86,7 @@ or group by (cluster) (last_over_time(${metrics.buildInfo.name}[10m])) unless on
       for: '15m',
       keepFiringFor: '10m',
       summary: 'Some nodes are not ranked.',
-      description: `The memory usage of pods is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}${inCluster}${listOf(`topk(5, ${complete('cluster=%q')} < 1)`, '{{ .Labels.node }}')}. Their kubelets may not be scraped. Run ${check}.`,
+      description: `Pod usage is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}${inCluster}${listOf(`topk(5, ${complete('cluster=%q')} < 1)`, '{{ .Labels.node }}')}. Their kubelets may not be scraped. Run ${check}.`,
       page: 'service',
     },
     {

@@ -7,11 +7,14 @@ export const inCluster = '{{ with $labels.cluster }} of cluster {{ . }}{{ end }}
 export const theNode = `Node {{ $labels.node }}${inCluster}`;
 export const theWorkload = `{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}${inCluster}`;
 
-/** An amount such as `36.17Gi`. A template can't round it further, and cutting digits off would contradict the commands. */
-export const bytesOf = (value: string): string => `{{ ${value} | humanize1024 }}`;
+/** The value of the alert with four digits, such as `142.3Mi`. */
+export const bytes = '{{ humanize1024 $value }}';
 
-/** The value of the alert. */
-export const bytes = bytesOf('$value');
+/** The result of a query in GiB, rounded as commands do. A template can't divide by itself. */
+export const gibibytes = '{{ printf "%.1fGi" .Value }}';
+
+/** The value of the alert, with one decimal from 1 GiB on. */
+export const manyBytes = `{{ range printf "vector(%f)/2^30>1" $value | query }}${gibibytes}{{ else }}${bytes}{{ end }}`;
 
 /** Sets `$of` to matchers for these labels of the alert, which `lookUp` needs. */
 export function subjectBy(key: string): string {
@@ -25,7 +28,7 @@ export function subjectBy(key: string): string {
  * @param query has `%s` for the matchers of `subjectBy`, or `%[1]s` if it needs them again.
  */
 export function lookUp(query: string, text: string, otherwise = ''): string {
-  return `{{ range printf \`topk(1, ${query})\` $of | query }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
+  return `{{ range printf \`topk(1,${query})\` $of | query }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
 }
 
 /** A label for a command. Labels can hold anything, and `urlquery` leaves nothing that a shell would act on. */
@@ -38,5 +41,5 @@ export const runStep = `{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Lab
 
 /** `: a, b`: the results of a query about the alert's cluster, which replaces `%q`. */
 export function listOf(query: string, each: string): string {
-  return `{{ range $i, $one := printf \`${query}\` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} ${each}{{ end }}`;
+  return `{{ range $i, $_ := printf \`${query}\` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} ${each}{{ end }}`;
 }

@@ -1,18 +1,18 @@
 /** Descriptions of the alerts about workloads. */
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
 import { workloadKey } from './promql.ts';
-import { bytes, lookUp, nameIn, run, subjectBy } from './wording.ts';
+import { bytes, lookUp, manyBytes, nameIn, run, subjectBy } from './wording.ts';
 
 const opening = `${subjectBy(workloadKey)}{{ $labels.namespace }}/{{ $labels.workload }}`;
 const own = ({ name }: MetricFamily): string => `${name}{%s}`;
 /** `urlquery` would spoil the names of roles and groups. */
 const review = run(
-  `kubectl evictrank review -n ${nameIn('namespace')} {{ reReplaceAll "^-+|[^[:word:].:=+-]" "" $labels.workload }}`,
+  `kubectl evictrank review -n ${nameIn('namespace')} {{ reReplaceAll "^-+|[^\\\\w.:=+-]" "" $labels.workload }}`,
 );
 
 /** In the unit of manifests. */
 const inMebibytes = (metric: MetricFamily, before: string, after = ''): string =>
-  lookUp(`round(${own(metric)} / 2^20)`, `${before}{{ .Value }}Mi${after}`);
+  lookUp(`round(${own(metric)}/2^20)`, `${before}{{ .Value }}Mi${after}`);
 const advised = (verb: string): string =>
   inMebibytes(metrics.workloadAdvisedRequest, ` ${verb} the request to `, '.');
 
@@ -41,7 +41,7 @@ export const overRequestText = [
 ].join('');
 
 export const belowRequestText = [
-  `${opening} could free ${bytes}, unless usage spikes.`,
+  `${opening} could free ${manyBytes}, unless usage spikes.`,
   advised('Lower'),
   lookUp(own(metrics.workloadMemoryUnused), ' Confidence: {{ .Labels.confidence }}.'),
   review,

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
-import { parseChartValues } from '../../src/alerts/chart-values.ts';
+import { chartSettingsOf, parseChartValues } from '../../src/alerts/chart-values.ts';
 
 test('a setting of 0 reaches the preview, and an empty one does not', () => {
-  const { environment } = parseChartValues('teamLabel: ""\nconfig: {kubelet.memory-threshold: 0}', 'values');
+  const { environment } = chartSettingsOf(
+    parseChartValues('teamLabel: ""\nconfig: {kubelet.memory-threshold: 0}', 'values'),
+  );
   expect(environment).toEqual({ EVICTRANK_KUBELET_MEMORY_THRESHOLD: '0' });
 });

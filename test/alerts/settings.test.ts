@@ -168,21 +168,29 @@ test.each<[string, Series, string]>([
   ),
 );
 
-test('the alert about an unused request follows its thresholds and names the new request', () =>
-  expectAlerts(
-    below,
-    ['ratio=0.8', 'unused=0.1Gi', 'unusedPerPod=32Mi', 'coverage=0.5'].map((one) => `--set=${below}.${one}`),
-    {
-      ...sized,
-      [ofShop('memory_request_bytes')]: 250 * MiB,
-      [ofShop('memory_peak_bytes')]: 150 * MiB,
-      [ofShop('replicas')]: 9,
-      [ofShop('memory_unused_bytes').replace('}', ',confidence="low"}')]: 450 * MiB,
-      [ofShop('window_coverage_ratio')]: 0.5,
-    },
-    [{ ...workload('shop'), severity: 'info' }],
-    `shop/api could free 450Mi, unless usage spikes. Lower the request to 200Mi. Confidence: low. ${review}`,
-  ));
+test.each([
+  [9, '450Mi'],
+  [195, '9.5Gi'],
+])(
+  'the alert about an unused request follows its thresholds and names the new request: %s pods',
+  (replicas, freed) =>
+    expectAlerts(
+      below,
+      ['ratio=0.8', 'unused=0.1Gi', 'unusedPerPod=32Mi', 'coverage=0.5'].map(
+        (one) => `--set=${below}.${one}`,
+      ),
+      {
+        ...sized,
+        [ofShop('memory_request_bytes')]: 250 * MiB,
+        [ofShop('memory_peak_bytes')]: 150 * MiB,
+        [ofShop('replicas')]: replicas,
+        [ofShop('memory_unused_bytes').replace('}', ',confidence="low"}')]: replicas * 50 * MiB,
+        [ofShop('window_coverage_ratio')]: 0.5,
+      },
+      [{ ...workload('shop'), severity: 'info' }],
+      `shop/api could free ${freed}, unless usage spikes. Lower the request to 200Mi. Confidence: low. ${review}`,
+    ),
+);
 
 test.each([
   ['--set=ratio=2', 'must be written [TEAM.]ALERT.SETTING=VALUE'],
@@ -223,4 +231,16 @@ test('the docs have every threshold with its default', () => {
     for (const [name, one] of Object.entries(thresholds))
       expect(docs).toContain(`| \`${name}\` | \`${one.default}\` |`);
   }
+});
+
+test('several values files are merged as Helm does', async () => {
+  const values = (name: string, own: object) =>
+    `--values=${session.file(name, { prometheusRule: { alerts: { [over]: own } } })}`;
+  const { stdout } = await session.run(
+    'alerts',
+    values('a.json', { ratio: 2, for: '7h' }),
+    values('b.json', { ratio: 3 }),
+  );
+  expect(stdout).toContain('for: 7h');
+  expect(stdout).toBe((await session.run('alerts', `--set=${over}.ratio=3`, `--set=${over}.for=7h`)).stdout);
 });

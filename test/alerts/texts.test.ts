@@ -78,7 +78,7 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
   expect(await expand(series)).toMatchObject({
     EvictrankNodeNearEviction: {
       description: expect.stringMatching(
-        / left\. Cause: bank\/db \(36\.17Gi\)\. Next: bank\/web, its only replica\. Run `look`\.$/,
+        / left\. Cause: bank\/db \(36\.2Gi\)\. Next: bank\/web, its only replica\. Run `look`\.$/,
       ),
     },
     EvictrankContainerNearingLimit: {

@@ -2,8 +2,12 @@ import { type Command, Option } from 'commander';
 import { z } from 'zod';
 import { importantPriority } from '../../advice/nodes/node-state.ts';
 import { asUsage, priorityOf } from '../../advice/simulation/scenario.ts';
-import type { ChartSettings } from '../../alerts/chart-values.ts';
-import { parseChartValues } from '../../alerts/chart-values.ts';
+import {
+  type ChartSettings,
+  type ChartValues,
+  chartSettingsOf,
+  parseChartValues,
+} from '../../alerts/chart-values.ts';
 import { previewAlerts } from '../../alerts/preview.ts';
 import type { RuleSettings } from '../../alerts/promql.ts';
 import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
@@ -16,6 +20,7 @@ import { teamLabelKey } from '../../config/workload-labels.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { fileTitle } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
+import { merged } from '../../repository/data.ts';
 import { readAsServed } from '../../sources/refresher/as-served.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
@@ -31,7 +36,7 @@ interface AlertsOptions extends TuningFlags, SettingOptions {
   readonly 'labels.cluster'?: string;
   readonly 'grafana.url'?: string;
   readonly preview?: true;
-  readonly values?: string;
+  readonly values?: readonly string[];
   readonly importantPriority: string;
   readonly output?: string;
 }
@@ -40,7 +45,7 @@ interface AlertsOptions extends TuningFlags, SettingOptions {
 export function define(command: Command, context: CommandContext): void {
   command
     .option('--preview', 'list the ratio alerts that would fire, from Prometheus')
-    .option('--values <FILE>', "take the settings from the chart's values")
+    .addOption(repeatable('--values <FILE>', "take the settings from the chart's values; may be repeated"))
     .option('--team-label <LABEL>', 'label of pods or namespaces with the team, as in evictrank serve')
     .addOption(
       repeatable(
@@ -89,8 +94,8 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.addHelpText('after', settingsHelp);
   command.action(async (flags: AlertsOptions) => {
-    const { values: file, preview } = flags;
-    const chart = parseChartValues(file === undefined ? '' : await readText(file), fileTitle(file ?? ''));
+    const { values = [], preview } = flags;
+    const chart = await readChart(values);
     const given = withChart(flags, chart);
     const terminal = {
       ...context.terminal,
@@ -132,6 +137,14 @@ function formatOf<Format extends string>(
   throw new UsageError(
     `--output ${output} ${preview ? "doesn't work with" : 'needs'} --preview. Allowed choices are ${formats.join(', ')}`,
   );
+}
+
+/** Later files override earlier ones, as in Helm. @throws UsageError */
+async function readChart(files: readonly string[]): Promise<ChartSettings> {
+  let values: ChartValues = {};
+  for (const file of files)
+    values = merged(values, parseChartValues(await readText(file), fileTitle(file))) as ChartValues;
+  return chartSettingsOf(values);
 }
 
 /** Flags add to the chart's lists, and replace its other values. */

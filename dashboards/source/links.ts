@@ -27,14 +27,16 @@ const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 /** A label of the series, by the same title. */
 const label = (column: string): string => `\${__field.labels.${column.toLowerCase()}}`;
 
-/** To another dashboard with its own time range. @param set variable → title of the column it is set from */
-function toBoard(board: Board, set: Readonly<Record<string, string>>, read = cell): DataLink {
-  const values = Object.entries({ cluster: 'Cluster', ...set }).map(
-    ([name, column]) => `var-${name}=${read(column)}`,
+/**
+ * To another dashboard with its own time range.
+ * @param set variable → title of the column it is set from, or null to keep its value
+ */
+function toBoard(board: Board, set: Readonly<Record<string, string | null>>, read = cell): DataLink {
+  const values = Object.entries({ datasource: null, page: null, cluster: 'Cluster', ...set }).map(
+    ([name, column]) => (column === null ? `\${${name}:queryparam}` : `var-${name}=${read(column)}`),
   );
-  const kept = ['datasource', 'page'].map((name) => `\${${name}:queryparam}`);
   const { uid, title } = boards[board];
-  return { title, url: `/d/${uid}?${[...kept, ...values].join('&')}` };
+  return { title, url: `/d/${uid}?${values.join('&')}` };
 }
 
 const inRange = ({ title, url }: DataLink): DataLink => ({ title, url: `${url}&\${${'__url_time_range'}}` });
@@ -62,6 +64,7 @@ export const links = {
   cluster: [toBoard('cluster', {})],
   workloads: [toBoard('workloads', {})],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
+  team: [toBoard('workloads', { cluster: null, team: 'Team' })],
   eviction: [toEviction],
   /** From a dashboard of hours, whose time range would hide the week. */
   workload: [toBoard('workload', ofWorkload)],

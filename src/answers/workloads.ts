@@ -54,6 +54,9 @@ const workloadRow = z.object({
     .nullable()
     .describe('Real share of the time over its request, if its peak is above that.'),
   team: z.string().nullable().describe('With --team-label.'),
+  isPlanPending: z
+    .boolean()
+    .describe('Its status is unknown: there is no plan, or it changed after the last one.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -177,7 +180,7 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
   const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
-  return stringify(texts, { header: true, columns, cast: { string: spreadsheetText } });
+  return stringify(texts, { header: true, columns, cast: { string: spreadsheetText, boolean: String } });
 }
 
 function rowOf(
@@ -214,5 +217,6 @@ function rowOf(
     confidence: summary.confidence,
     excessTimeRatio: hourly?.excessTimeRatio,
     team: teamOf(snapshot, workload),
+    isPlanPending: snapshot.plan === undefined || (snapshot.unplanned?.has(workloadText(workload)) ?? false),
   };
 }

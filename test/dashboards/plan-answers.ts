@@ -159,6 +159,17 @@ export function planAnswers(storeOf: () => Store): void {
     }
   });
 
+  test('shows no step for a workload that changed after the plan', async () => {
+    const { snapshot, endSeconds } = storeOf();
+    const unplanned = new Set(snapshot.plan?.keys());
+    const texts = [...renderSnapshot({ ...snapshot, plan: new Map(), unplanned })];
+    const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: endSeconds * 1000, texts }]));
+    onTestFinished(() => prometheus.stop());
+    const choice = { namespace: 'analytics', workload: 'report-builder' };
+    const panel = { file: 'workload.json', title: 'Step to take', choice };
+    expect(await valuesAt({ ...storeOf(), prometheus }, panel)).toEqual({});
+  });
+
   test('shows neither 0 nor a step without a plan', async () => {
     const { snapshot, endSeconds } = storeOf();
     const texts = [...renderSnapshot({ ...snapshot, plan: undefined })];

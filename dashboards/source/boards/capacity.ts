@@ -5,7 +5,7 @@ import { choice, layOut } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, type Shown } from '../look.ts';
 import { hoursOfWeek, legendLine, timeSeries } from '../panels.ts';
-import { inClusters } from '../queries.ts';
+import { inClusters, labeled } from '../queries.ts';
 import { type Columns, table } from '../table.ts';
 
 const poolKey = 'cluster, pool';
@@ -87,12 +87,14 @@ const clusters = table({
   },
 });
 
-function fitColumns(by: string): Columns {
+/** The total replaces the row without a team. Grafana reads its name in a link as the choice of all teams. */
+const byTeam = (vector: string): string =>
+  `${labeled(`sum(${vector})`, 'team', 'All')} or ${sumBy('team', vector)} unless vector(0)`;
+const byNamespace = (vector: string): string => sumBy('cluster, namespace', vector);
+
+function fitColumns(summed: (vector: string) => string): Columns {
   const of = ({ name }: MetricFamily): string =>
-    sumBy(
-      by,
-      `label_replace(${maxBy('cluster, namespace, team', select(name, inClusters))}, "team", "(no team)", "team", "")`,
-    );
+    summed(maxBy('cluster, namespace, team', select(name, inClusters)));
   return {
     Unused: { expr: of(metrics.namespaceUnused), ...bytes },
     Missing: { expr: of(metrics.namespaceMissing), ...bytes },
@@ -110,16 +112,16 @@ const fit = {
 const teams = table({
   ...fit,
   title: 'Teams',
-  description: `${fit.description} Teams need --team-label.`,
+  description: `${fit.description} Teams need --team-label. All includes workloads without a team.`,
   height: 6,
-  columns: { Team: { label: 'team' }, ...fitColumns('team') },
+  columns: { Team: { label: 'team', links: links.team }, ...fitColumns(byTeam) },
 });
 
 const namespaces = table({
   ...fit,
   title: 'Namespaces',
   height: 8,
-  columns: { Namespace: { label: 'namespace', links: links.namespace }, ...fitColumns('cluster, namespace') },
+  columns: { Namespace: { label: 'namespace', links: links.namespace }, ...fitColumns(byNamespace) },
 });
 
 const sum = (metric: MetricFamily): string => `sum(${unreserved(ofPool(metric))})`;

@@ -53,7 +53,7 @@ const ownVariables = [
 ];
 
 const ignored = maxBy(workloadKey, select(metrics.workloadException.name, chosen, 'exception="ignore"'));
-const unplanned = `${workload} unless on (${workloadKey}) (${metrics.workloadPlanStatus.name} or ${select(metrics.workloadException.name, 'exception="ignore"')})`;
+const withoutStatus = `${workload} unless on (${workloadKey}) (${metrics.workloadPlanStatus.name} or ${metrics.workloadPlanPending.name} or ${select(metrics.workloadException.name, 'exception="ignore"')})`;
 const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest, chosen);
 
 const statusOf = (id: string): string => withStatus(id, chosen);
@@ -88,13 +88,13 @@ const step = tileRow({
       color: colors.neutral,
     },
     {
-      expr: `(${unplanned}) and ${recommended} and on () ${hasPlan}`,
+      expr: `(${withoutStatus}) and ${recommended} and on () ${hasPlan}`,
       name: '{{cluster}} The review leaves its request as it is',
       text: 'No change',
       color: colors.neutral,
     },
     {
-      expr: `(${unplanned} unless ${recommended}) and on () ${hasPlan}`,
+      expr: `(${withoutStatus} unless ${recommended}) and on () ${hasPlan}`,
       name: '{{cluster}} For the reason: kubectl evictrank review -n {{namespace}} {{workload}} --verbose',
       text: 'No recommendation',
       color: colors.neutral,

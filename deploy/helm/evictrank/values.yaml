@@ -50,7 +50,7 @@ window:
     # Size of the claim.
     size: 1Gi
 
-# For a fleet in one store, a Deployment for each entry: `- {name: edge, selector: 'cluster=~"edge-.*"'}`. Each can have its own `config` and `resources`.
+# With `labels.cluster` in `config`, a Deployment for each entry: `- {name: edge, selector: 'cluster=~"edge-.*"'}`. Each can have its own `config` and `resources`.
 shards: []
 
 # Replicas of the Deployment. One is enough. The alert rules handle the duplicate series of several.

@@ -8,13 +8,16 @@ export interface PlannedWorkload {
   readonly summary: WorkloadSummary;
   /** Undefined if the snapshot has no plan for it. */
   readonly entry: PlanEntry | undefined;
+  /** It changed after the plan was made. */
+  readonly isPending: boolean;
 }
 
 export function plannedWorkloads({ workloads, plan, unplanned }: Snapshot): readonly PlannedWorkload[] {
   return workloads.flatMap((summary) => {
     const key = workloadText(summary.workload);
     const entry = plan?.get(key);
-    return plan !== undefined && entry === undefined && !unplanned?.has(key) ? [] : { summary, entry };
+    const isPending = unplanned?.has(key) ?? false;
+    return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
   });
 }
 
@@ -38,6 +41,11 @@ export const planGauges = {
     help: 'Present if the workload needs a change. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. Unless it is ready, the note says why in words, which can change while the status stays.',
     samples: ({ entry }, add) =>
       entry && add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
+  }),
+  workloadPlanPending: workload({
+    name: 'evictrank_workload_plan_pending',
+    help: 'Present if the workload changed after the last plan.',
+    samples: ({ isPending }, add) => add(isPending ? 1 : undefined),
   }),
   workloadPlanRequest: workload({
     name: 'evictrank_workload_plan_request_bytes',

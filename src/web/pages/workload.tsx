@@ -49,11 +49,11 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
         to={apiPath(['workloads'], { cluster, namespace, kind: address.parameters.get('kind') })}
         what="workloads"
       >
-        {({ workloads, plan }: WorkloadList) => {
+        {({ workloads }: WorkloadList) => {
           const row =
             workloads.find(({ workload }) => workload === name) ??
             workloads.find(({ workload }) => ownerNameOf(workload) === name);
-          if (row !== undefined) return <Workload row={row} killed={killed} hasPlan={plan !== null} />;
+          if (row !== undefined) return <Workload row={row} killed={killed} />;
           return killed?.lead ? (
             <Killed lead={killed.lead} />
           ) : (
@@ -75,9 +75,7 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
 function Workload({
   row,
   killed,
-  hasPlan,
 }: {
-  readonly hasPlan: boolean;
   readonly row: WorkloadRow;
   readonly killed: KillList | undefined;
 }): ComponentChildren {
@@ -104,7 +102,7 @@ function Workload({
     ),
     effect: row.plannedRequestBytes === null ? 'shows the reasons' : 'prints the patch',
   };
-  const step = explained.data?.limitActions[0] ?? ((row.status !== null || !hasPlan) && review);
+  const step = explained.data?.limitActions[0] ?? ((row.status !== null || row.isPlanPending) && review);
   const command = step && <CommandStep step={step} />;
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
   return (
@@ -121,7 +119,7 @@ function Workload({
           class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
           aria-label="Verdict"
         >
-          <h2 class="headline">{hasPlan ? stepText(row) : 'There is no plan yet'}</h2>
+          <h2 class="headline">{row.isPlanPending ? 'There is no plan for it yet' : stepText(row)}</h2>
           <p>
             {usageText(row)} {row.statusNote && sentence(noteWithCommand(row.statusNote).replace(/\.$/, ''))}
           </p>

@@ -47,6 +47,7 @@ describe('GET /api/v1/workloads', () => {
           exception: null,
           excessTimeRatio: null,
           team: null,
+          isPlanPending: true,
           status: null,
           statusNote: null,
           plannedRequestBytes: null,
@@ -102,9 +103,9 @@ describe('GET /api/v1/workloads', () => {
     const reply = await api.get('/api/v1/workloads?format=csv');
     expect(reply.type).toBe('text/csv');
     expect(reply.text.split('\n')).toEqual([
-      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team',
-      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,",
-      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,',
+      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team,isPlanPending',
+      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,,true",
+      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,,true',
       '',
     ]);
   });

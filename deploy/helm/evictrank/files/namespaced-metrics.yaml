@@ -39,6 +39,7 @@
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
 - evictrank_workload_plan_status
+- evictrank_workload_plan_pending
 - evictrank_workload_plan_request_bytes
 - evictrank_workload_plan_change_bytes
 - evictrank_workload_advised_request_bytes

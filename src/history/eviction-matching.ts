@@ -18,6 +18,8 @@ export interface Suspect {
   readonly ended: Interval;
   /** Whether it has DisruptionTarget from its kubelet. */
   readonly hasCondition: boolean;
+  /** Until when the other pods of its node are known to have run. */
+  readonly neighborsSeenMs?: number;
 }
 
 export interface Match {
@@ -36,6 +38,8 @@ function distanceMs({ ended }: Suspect, rise: Rise): number {
 }
 
 function fits(pod: Suspect, rise: Rise, delayMs: number): boolean {
+  // The next scrape may show that a neighbor was evicted instead.
+  if (pod.sign === 'probable' && rise.beforeMs > (pod.neighborsSeenMs ?? Infinity)) return false;
   return distanceMs(pod, rise) <= delayMs && !(pod.hasCondition && isOwnLimitSignal(rise.signal));
 }
 

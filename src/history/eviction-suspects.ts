@@ -78,6 +78,7 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
       pods.map(arrivalOf).sort((a, b) => compareArrivals(a, b) || compareText(a.name, b.name)),
     ]),
   );
+  const neighbors = groupBy(period.pods.alive, (pod) => nodeKeyOf(pod, keys));
   return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
     const timeOf = timesOf(pod);
     const hasCondition = timeOf('terminated') !== undefined;
@@ -133,6 +134,9 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
         afterMs,
         beforeMs,
         ended,
+        neighborsSeenMs: Math.min(
+          ...(neighbors.get(nodeKeyOf(pod, keys)) ?? []).map(({ value }) => Math.round(value * 1000)),
+        ),
         replacement: replacement?.name,
         wasUnderPressure: nodeWas(period.underPressure, pressureDelayMs),
       },

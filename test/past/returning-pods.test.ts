@@ -72,3 +72,21 @@ it.for([20, 50])(
     });
   },
 );
+
+it('blames no replaced pod for an eviction until its neighbors have been scraped again', async () => {
+  const [startMs, countedMs] = [nowMs - 90 * 60_000, evictedMs + 5000];
+  const api = { namespace: 'shop', pod: 'api', uid: 'c' };
+  const own = await startPrometheusWith([
+    { ...series(podOn('node-1', 'a'), [startMs, evictedMs]), staleAtMs: evictedMs },
+    series(podOn('node-2', 'b'), [evictedMs, nowMs]),
+    series({ __name__: 'kube_pod_info', node: 'node-1', ...api }, [startMs, nowMs]),
+    series({ __name__: 'kube_pod_status_reason', reason: 'Evicted', ...api }, [evictedMs + stepMs, nowMs]),
+    series(counter, [startMs + 5000, countedMs], 0),
+    series(counter, [countedMs, nowMs]),
+  ]);
+  onTestFinished(() => own.stop());
+  const at = (timeMs: number) =>
+    findEndHistory({ client: clientFor(own.url), scope }, { sinceMs: nowMs - 60 * 60_000, nowMs: timeMs });
+  expect(await at(countedMs + 10_000)).toMatchObject({ evictions: [], unattributed: [{ count: 1 }] });
+  expect(await at(countedMs + stepMs)).toMatchObject({ evictions: [{ name: 'api' }], unattributed: [] });
+});

@@ -21,6 +21,8 @@ export interface Period {
 export interface PodTimes {
   /** Also of pods on other nodes that may be replacements. */
   readonly firstSeen: readonly Sample[];
+  /** The last scrape of the pods that still run. */
+  readonly alive: readonly Sample[];
   /** This and the following cover pods that ended or disappeared. */
   readonly lastSeen: readonly Sample[];
   readonly lastAlive: readonly Sample[];
@@ -246,6 +248,7 @@ async function collectPodTimes({ startMs, endMs, nodes }: Period, question: Ques
   ]);
   return {
     firstSeen: [...present, ...firstSeen],
+    alive,
     lastSeen: ended,
     lastAlive,
     lastPending,

@@ -2,11 +2,14 @@ import type { Answer, Labels, Sample, Series, SharedNames } from './client.ts';
 import { QueryFailure } from './failures.ts';
 import { shareNames } from './shared-names.ts';
 
-/** One series in a response; a point is `[<seconds>, "<value>"]`. */
+/** Seconds and a value, which is sent as text. */
+type JsonPoint = readonly [number, string | number];
+
+/** One series in a response. */
 interface JsonRow {
   readonly metric: Labels;
-  readonly value: readonly [number, string];
-  readonly values: readonly (readonly [number, string])[];
+  readonly value: JsonPoint;
+  readonly values: readonly JsonPoint[];
 }
 
 export type RowReader<Row> = (row: JsonRow, rows: Row[], drop: (timeMs: number) => void) => void;
@@ -68,6 +71,11 @@ const beginning =
   /^\{"status":"success",(?:"isPartial":(?:true|false),)?"data":\{"resultType":"[a-z]+","result":\[(?=\{"metric":)/;
 /** Found only between two rows: inside a string, every quote has a backslash before it. */
 const boundary = '},{"metric":';
+/**
+ * The value of a point, if it is a whole number of four to ten digits. V8 would keep each such text in its table of strings until
+ * a full collection. Without the quotes, peaks are parsed in half the time.
+ */
+const quotedAmount = /,"([1-9]\d{3,9})"\]/g;
 /** Characters parsed at once: a few hundred rows. */
 const defaultPieceLength = 1 << 16;
 
@@ -95,7 +103,8 @@ export function createAnswerReader<Row>(readRow: RowReader<Row>, pieceLength = d
     // Searching one long row again after each piece would take too long.
     readAt = end < 0 ? 2 * text.length : pieceLength;
     if (end < 0) return;
-    for (const row of JSON.parse(`[${text.slice(0, end + 1)}]`) as JsonRow[]) readRow(row, rows, drop);
+    const piece = text.slice(0, end + 1).replace(quotedAmount, ',$1]');
+    for (const row of JSON.parse(`[${piece}]`) as JsonRow[]) readRow(row, rows, drop);
     text = text.slice(end + 2);
   }
 

@@ -35,6 +35,16 @@ test.each([
   expect(read(vector(text), readSample).rows).toEqual([{ labels: { pod: 'pod-0' }, value }]);
 });
 
+test('amounts of any length are exact, and a label that looks like one stays text', () => {
+  const texts = ['1024', '0123', '4294967296', '68719476736', '1024.5', '-4096', '7'];
+  const metric = { note: ',"1024"]', port: '8080' };
+  const body = answer(
+    'vector',
+    texts.map((text) => ({ metric, value: [1, text] })),
+  );
+  expect(read(body, readSample).rows).toEqual(texts.map((text) => ({ labels: metric, value: Number(text) })));
+});
+
 test.each(['NaN', '+Inf', '-Inf', '1e308', '-1e308'])('rejects the value "%s"', (text) => {
   expect(() => read(vector('1', text), readSample)).toThrow(`the value of {"pod":"pod-1"} is ${text}`);
 });

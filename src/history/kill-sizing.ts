@@ -2,6 +2,7 @@ import { summaryOfPod } from '../advice/remedies/covering-request.ts';
 import type { KillSizing } from '../advice/remedies/kill-fix.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import { workloadsNamedLike } from '../ranking/workload-index.ts';
 import type { PodEnd } from './pod-end.ts';
 
 /**
@@ -17,6 +18,7 @@ export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
     other.kind === workload.kind &&
     ownerNameOf(other.name) === workload.name;
   const summary =
-    summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ?? snapshot.workloads.find(isOwn);
+    summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ??
+    workloadsNamedLike(workload.name, snapshot).find(isOwn);
   return { summary, margin: snapshot.requestMargin };
 }

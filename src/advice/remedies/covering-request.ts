@@ -1,7 +1,9 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
+
 import type { OwnedPod } from '../../cluster/pod.ts';
 import { ownerText, workloadText } from '../../cluster/workload.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { workloadsNamedLike } from '../../ranking/workload-index.ts';
 import type { Margin } from '../../sizing/margin.ts';
 import { withMargin } from '../../sizing/margin.ts';
 
@@ -48,8 +50,8 @@ export function summaryOfPod(
   { workloads }: Snapshot,
 ): WorkloadSummary | undefined {
   const key = ownerText(pod);
-  return workloads.find(
-    ({ workload }) => workload.name === pod.workload.name && workloadText(workload) === key,
+  return workloadsNamedLike(pod.workload.name, { workloads }).find(
+    ({ workload }) => workloadText(workload) === key,
   );
 }
 

@@ -107,9 +107,11 @@ export async function run(args: string[]): Promise<void> {
     if (timeMs > (refreshes.at(-1)?.timeMs ?? 0)) refreshes.push({ timeMs, answers: [] });
     const turn = refreshes.length;
     const brief = briefPods(cluster, timeMs);
-    const asked = podsNamedIn(query, brief.pods);
+    const node = /kube_node_info\{node=~?"([^"|]+)"/.exec(query)?.[1]?.replaceAll('\\', '');
+    const nodes = node === undefined ? brief.nodes : cluster.nodes.filter(({ name }) => name === node);
+    const asked = node === undefined ? podsNamedIn(query, brief.pods) : [];
     const rows =
-      rule?.rows({ ...brief, pods: asked ?? brief.pods }, timeMs) ??
+      rule?.rows({ ...brief, nodes, pods: asked ?? brief.pods }, timeMs) ??
       joined.flatMap((part, i) => rowsOfPart(part, i, brief.pods, timeMs));
     const lastingRows = asked === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
     const separator = lastingRows.length > 0 ? ',' : '';

@@ -64,6 +64,8 @@ export interface Life {
   /** Oldest first. */
   specs: readonly { readonly fromHour: number; readonly template: Template }[];
   lastHour: number;
+  /** True once its containers have added up to the pod's request. If they no longer do, a resize is unread. Never stored. */
+  hasAddedUp?: true | undefined;
 }
 
 /** The pods of one name. Series of usage have no uid, so peaks are kept by name. */
@@ -223,7 +225,7 @@ export function findLife(named: NamedPods | undefined, uid: string | undefined):
 export function lifeOf(named: NamedPods, uid: string | undefined): Life {
   const known = findLife(named, uid);
   if (known !== undefined) return known;
-  const life = { uid, node: undefined, specs: [], lastHour: 0 };
+  const life = { uid, node: undefined, specs: [], lastHour: 0, hasAddedUp: undefined };
   // Unlike a spread, `concat` allocates no spare capacity, which saves memory.
   named.lives = named.lives.concat(life);
   return life;

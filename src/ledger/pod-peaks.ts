@@ -119,18 +119,15 @@ function judgeResized(
   };
 }
 
-/** Lives whose containers have added up to the pod's request. If they no longer do, the ledger has yet to read a resize. */
-const addedUp = new WeakSet<Life>();
-
 /** Undefined if the pod always had one request, or its containers don't add up to it, as with pod-level resources. */
 function resizedLife(named: NamedPods | undefined, { uid, requestBytes }: RunningPod): Life | undefined {
   const life = findLife(named, uid);
   if (life === undefined || requestBytes === undefined) return undefined;
   const requests = life.specs.map(({ template }) => requestOfTemplate(template.spec));
-  if (requests.at(-1) === requestBytes) addedUp.add(life);
+  if (requests.at(-1) === requestBytes) life.hasAddedUp = true;
   // If the pod still has an earlier request, the kubelet may not have applied the ledger's last one.
   else if (requests.at(-2) === requestBytes) return undefined;
-  return addedUp.has(life) && requests.some((bytes) => bytes !== requestBytes) ? life : undefined;
+  return life.hasAddedUp && requests.some((bytes) => bytes !== requestBytes) ? life : undefined;
 }
 
 const requestsOfSpecs = new WeakMap<TemplateSpec, number | undefined>();

@@ -6,6 +6,8 @@ import { type SizingParts, summarizeWorkloads } from './workload-summary.ts';
 
 export type Sizes = Pick<Snapshot, 'workloads'> & WindowCoverage;
 
+export const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
+
 export function* sizesOf({ nodes, requestMargin, exceptions }: Snapshot, parts: SizingParts): Steps<Sizes> {
   const workloads = yield* summarizeWorkloads(nodes, parts, { margin: requestMargin, exceptions });
   return { workloads: Object.freeze(workloads), ...coverageOf(parts.history) };

@@ -16,6 +16,7 @@ import type { PrometheusClient } from '../prometheus/client.ts';
 import { sharedLimit } from '../prometheus/shared-limit.ts';
 import { createShortageReader } from '../sources/outlook/shortages.ts';
 import { createStageTimes, type StageTimes } from '../sources/refresh.ts';
+import { coreAlone } from '../sources/refresher/core-alone.ts';
 import type { Deadline } from '../sources/refresher/extra-runner.ts';
 import { createRefresher, type Refresher } from '../sources/refresher/refresher.ts';
 import { askEarlierProgress, withEarlierProgress } from './earlier-alert-state.ts';
@@ -113,7 +114,11 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
         ]);
         ends = { ...kills, ...evictions };
       });
-      last = withAlertState(refreshed, ends, alertState);
+      try {
+        last = withAlertState(refreshed, ends, alertState);
+      } catch (error) {
+        last = { ...coreAlone(refreshed, error), areEndsMissing: true };
+      }
       alertState = last.alertState ?? alertState;
       return last;
     },

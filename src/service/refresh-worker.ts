@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
+import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
@@ -17,6 +18,7 @@ import { knownKillsOf } from '../sources/history/known-kills.ts';
 import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pods/pod-detail.ts';
 import { createStageTimes, problemsBehind } from '../sources/refresh.ts';
+import { coreAlone } from '../sources/refresher/core-alone.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
 import { allowGrowthInPause, limitGrowthOfLargeHeap } from './heap-growth.ts';
@@ -24,6 +26,7 @@ import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
 import { createRefreshLoop } from './refresh-loop.ts';
+import { pauseAfterRefresh } from './refresh-pause.ts';
 import { listNodes } from './routes/nodes.ts';
 import { clientLeft } from './shared/problem-details.ts';
 import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refresh-state.ts';
@@ -118,6 +121,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
 
   for (;;) {
     const startedMs = performance.now();
+    const usedBefore = performance.eventLoopUtilization();
     const stages = createStageTimes((stage) => {
       logger.debug({ stage }, 'refreshing');
       return limitGrowthOfLargeHeap(stage);
@@ -125,8 +129,13 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
     let packed: PackedText | undefined;
     try {
-      const snapshot = await refresh(Date.now(), stages);
-      packed = await stages.measure('render', () => pack(snapshot));
+      let snapshot = await refresh(Date.now(), stages);
+      packed = await stages.measure('render', () =>
+        pack(snapshot).catch((error: unknown) => {
+          snapshot = coreAlone(snapshot, error);
+          return pack(snapshot);
+        }),
+      );
       if (wasNodeListAsked) await prepareNodeList(snapshot, version);
       wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };
@@ -159,10 +168,12 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     };
     port.postMessage(message, packed === undefined ? [] : [packed.deflated.buffer]);
     allowGrowthInPause();
-    // From start to start, to keep the interval constant.
-    const pause = delay(Math.max(0, config.refreshIntervalMs - elapsedSeconds() * 1000));
-    // Once the peaks, the history or a late extra are first there, the next refresh begins at once.
-    await Promise.race([pause, (state.lastOutcome === 'ok' && firstReading()) || pause]);
+    const times = {
+      // From start to start, to keep the interval constant.
+      leftMs: config.refreshIntervalMs - elapsedSeconds() * 1000,
+      busyMs: performance.eventLoopUtilization(usedBefore).active,
+    };
+    await pauseAfterRefresh(times, state.lastOutcome === 'ok' ? firstReading() : undefined);
   }
 }
 

@@ -16,6 +16,7 @@ import {
   witnessPods,
 } from '../cluster/store-lag.ts';
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
+import { urgently } from '../foundation/background.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
@@ -52,6 +53,9 @@ import { nodesWithOutlook } from './outlook/node-outlook.ts';
 export const refreshStages = ['collect', 'join', 'window', 'rank', 'extras', 'render'] as const;
 export type RefreshStage = (typeof refreshStages)[number];
 
+/** These wait for work in the background. The others go before it. */
+const waitingStages: readonly RefreshStage[] = ['window', 'extras'];
+
 /** Measures how long each stage of a refresh takes. */
 export interface StageTimes {
   /** Runs a stage and adds its time. Waiting requests are answered first. */
@@ -73,7 +77,7 @@ export function createStageTimes(
       await nextTurn();
       await onBegin(stage);
       const startedMs = performance.now();
-      const result = await task();
+      const result = await (waitingStages.includes(stage) ? task() : urgently(task));
       seconds[stage] = (seconds[stage] ?? 0) + Math.round(performance.now() - startedMs) / 1000;
       return result;
     },

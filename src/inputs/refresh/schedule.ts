@@ -211,20 +211,18 @@ export function createTimer(name: TaskName): Timer {
   };
 }
 
-/** Runs a task, and records its success or failure in its timer. */
-export async function runTimed<Result>(
-  timer: Timer,
-  timeMs: number,
-  task: () => Promise<Result>,
-): Promise<Result> {
-  try {
-    const result = await task();
-    timer.succeeded(timeMs);
-    return result;
-  } catch (error) {
-    timer.failed(timeMs);
-    throw error;
-  }
+/** Runs a task, and records its success or failure in its timer. It doesn't hold the task meanwhile, nor what that refers to. */
+export function runTimed<Result>(timer: Timer, timeMs: number, task: () => Promise<Result>): Promise<Result> {
+  return task().then(
+    (result) => {
+      timer.succeeded(timeMs);
+      return result;
+    },
+    (error: unknown) => {
+      timer.failed(timeMs);
+      throw error;
+    },
+  );
 }
 
 /** Runs the task if it is due. Otherwise it repeats the last outcome, which may be an error. */

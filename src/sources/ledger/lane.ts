@@ -29,7 +29,7 @@ export interface LaneState {
   readonly seconds: Map<TaskName, number>;
   /** The step under way, and the time of its refresh. */
   step?: { readonly name: TaskName; readonly atMs: number } | undefined;
-  /** The last refresh at which nothing was left but what is due at every refresh. */
+  /** The last refresh at which nothing was left but routine. */
   caughtUpAtMs?: number;
 }
 
@@ -58,8 +58,9 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
       task.steps(reading, target, timerOf(name)).map((step) => ({ name, task, step })),
     );
     onProgress?.(done, done + due.length);
-    if (due.every(({ name }) => schedule[name].intervalMs === 0 && state.seconds.has(name)))
-      state.caughtUpAtMs = atMs;
+    const isRoutine = ({ name, task }: (typeof due)[number]): boolean =>
+      state.seconds.has(name) && (task.isRoutine?.(reading, target) ?? schedule[name].intervalMs === 0);
+    if (due.every(isRoutine)) state.caughtUpAtMs = atMs;
     const isReadingHours = due.some(({ name }) => name === 'usage');
     const next = due.find(({ task }) =>
       isHeldBack?.() ? task.isUrgent?.(reading, target) : !(isReadingHours && task.followsHours),

@@ -2,6 +2,7 @@
 
 import pLimit from 'p-limit';
 import { recentMs } from '../../dangers/danger.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
 import { createKillNodeFinder } from '../../inputs/history/kill-nodes.ts';
 import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
@@ -128,18 +129,17 @@ const mostRecent = 10;
 
 /**
  * The kills to examine: the last of each container of each template, and recent ones. Kills that were examined after all their
- * samples had arrived are skipped.
+ * samples had arrived are skipped. Those that have waited longest come first.
  */
 export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs }: ReadTarget): KillStep[] {
   const afterMs = (windowAt(ledger, evaluatedAtMs).first - 1) * hourMs;
   const recentOf = (kills: readonly KillStep[]): KillStep[] =>
     kills.slice(-mostRecent).filter(({ atMs }) => atMs > evaluatedAtMs - recentMs);
-  return [...killsByTemplate(ledger, afterMs)]
-    .flatMap(([template, kills]) => (template ? [...new Set([...lastKills(kills), ...recentOf(kills)])] : []))
-    .filter((kill) => {
-      const examinedAtMs = ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
-      return examinedAtMs < Math.min(sampledUntilMs, kill.atMs + lateMs);
-    });
+  const examinedAtMs = (kill: KillStep): number => ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
+  const kills = [...killsByTemplate(ledger, afterMs)]
+    .flatMap(([template, own]) => (template ? [...new Set([...lastKills(own), ...recentOf(own)])] : []))
+    .filter((kill) => examinedAtMs(kill) < Math.min(sampledUntilMs, kill.atMs + lateMs));
+  return sortBy(kills, examinedAtMs);
 }
 
 /** @param examinedAtMs the time of the store's newest samples. @throws PrometheusError */

@@ -1,5 +1,6 @@
 import { podKey } from '../../cluster/keys.ts';
-import { finishInTurns, type Steps } from '../../foundation/steps.ts';
+import { finishInBackground } from '../../foundation/background.ts';
+import type { Steps } from '../../foundation/steps.ts';
 import { askRssPeaks } from '../../inputs/ledger/peak-inputs.ts';
 import type { HourRange, HoursQuestion } from '../../inputs/queries/hours.ts';
 import { listHours } from '../../ledger/hour-rows.ts';
@@ -25,7 +26,7 @@ interface Growing {
  */
 export async function readLeaks(ledger: Ledger, question: HoursQuestion): Promise<Map<string, LeakTrend>> {
   const { hours, scope } = question;
-  const growing = await finishInTurns(findGrowing(ledger, hours));
+  const growing = await finishInBackground(findGrowing(ledger, hours));
   const names = new Set([...growing.keys()].map((key) => key.slice(key.lastIndexOf('\0') + 1)));
   for (const series of await askRssPeaks(question, [...names])) {
     const rss = growing.get(podKey(series, scope.labels.cadvisor) ?? '')?.rss ?? [];

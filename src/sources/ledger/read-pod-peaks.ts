@@ -1,5 +1,5 @@
 /** Reads all that the core needs of the past: the hourly peaks of pods, and the requests of those that were resized. */
-import { finishInTurns } from '../../foundation/steps.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
 import { askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
@@ -63,7 +63,7 @@ export async function readRecentPeaks(
   const witness = witnessOf(reading, target);
   const client = witness ? withWitness(reading.client, witness) : reading.client;
   const peaks = await askRecentPeaks({ ...question, client, sinceMs }, question.usage);
-  await finishInTurns(noteHigherPeaks(reading, peaks, timeMs));
+  await finishInBackground(noteHigherPeaks(reading, peaks, timeMs));
   await change(() => noteCreations(ledger, target.pods));
   await addPeaks(question, peaks, sinceMs);
   noteResizes(reading, target);

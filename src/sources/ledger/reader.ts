@@ -2,8 +2,8 @@
 
 import pLimit from 'p-limit';
 import { sampledUntilMs, toleratedLagMs } from '../../cluster/store-lag.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
-import { finishInTurns } from '../../foundation/steps.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
@@ -58,6 +58,8 @@ export interface LedgerReader {
   peaksRead(): Promise<void>;
   /** What the core ranks with. It waits for nothing, so a peak may still rise while it is used. */
   podHistory(timeMs: number): PodHistory;
+  /** True once the first read of the extras has ended. */
+  hasCaughtUp(): boolean;
   /** The states of the extras `kills` and `history`. */
   extraStates(timeMs: number): ExtraState[];
   /** Runs a task on the history. The ledger doesn't change until the task ends. */
@@ -97,7 +99,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     change: (steps) =>
       alone(() => {
         const started = steps();
-        return started && finishInTurns(started);
+        return started && finishInBackground(started);
       }),
   };
   const coreClient = forHistory(settings.coreClient ?? settings.client);
@@ -217,6 +219,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       };
       return (isKept ? readCoreFirst(target) : readAll(target)).then(saveIfDue);
     },
+    hasCaughtUp: () => extras.state.caughtUpAtMs !== undefined,
     peaksRead: () => coreWork,
     podHistory: (timeMs) => podHistoryAt(reading, stateAt(timeMs)),
     extraStates: (timeMs) => (isCoreOnly ? [] : extraStatesAt(reading, stateAt(timeMs))),

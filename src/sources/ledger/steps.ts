@@ -13,7 +13,14 @@ import { examineKills, readKillHours, readNewKills, unexaminedKills } from './re
 import { readLeaks } from './read-leaks.ts';
 import { readNodeLives } from './read-nodes.ts';
 import { readEarlierSpecs, readMissingOwners } from './read-usage.ts';
-import { completeHours, type LedgerReading, openHours, type ReadTarget, usageQuestion } from './reading.ts';
+import {
+  completeHours,
+  type LedgerReading,
+  openHours,
+  overlapMs,
+  type ReadTarget,
+  usageQuestion,
+} from './reading.ts';
 import { leastHours } from './selection.ts';
 
 export interface LedgerTask {
@@ -25,6 +32,8 @@ export interface LedgerTask {
   readonly followsHours?: true;
   /** True if it doesn't wait until the core has its peaks, because alerts depend on it. */
   isUrgent?(reading: LedgerReading, target: ReadTarget): boolean;
+  /** True if its steps only follow the present, which never ends in a large cluster. Omitted = if it is due at every refresh. */
+  isRoutine?(reading: LedgerReading, target: ReadTarget): boolean;
   /** The steps that are due, in order. Always call `timer.isDue`, so that the timer notices if the clock was set back. */
   steps(reading: LedgerReading, target: ReadTarget, timer: Timer): Step[];
 }
@@ -81,6 +90,8 @@ export const ledgerTasks = {
   killCauses: {
     what: 'the causes of OOM kills',
     cost: 'Their limits are taken for the cause.',
+    isRoutine: ({ ledger }, target) =>
+      unexaminedKills(ledger, target).every(({ atMs }) => atMs > target.sampledUntilMs - overlapMs),
     steps(reading, target, timer) {
       const { evaluatedAtMs: timeMs, sampledUntilMs } = target;
       const kills = unexaminedKills(reading.ledger, target).slice(0, killsAtOnce);

@@ -4,9 +4,8 @@ import { momentOf } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import type { NodeEvictions } from '../../placement/capacity.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
 import { findEndHistory } from '../history/series-ends.ts';
-import { overlapMs, unreadSlices, windowStartMs } from './slices.ts';
+import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
 
 /** Undefined if the store could show none. */
 export function nodeEvictions({
@@ -27,7 +26,7 @@ export function nodeEvictions({
 
 /** Don't call it concurrently. @throws PrometheusError */
 export type EvictionReader = (
-  snapshot: Snapshot,
+  extent: Extent,
   backend: Backend,
 ) => Promise<readonly NodeEvictions[] | undefined>;
 
@@ -35,17 +34,17 @@ export function createEvictionReader(): EvictionReader {
   const read = keptUntilDue<readonly NodeEvictions[] | undefined>('poolEvictions');
   let known: readonly NodeEvictions[] | undefined;
   let readUntilMs = 0;
-  return (snapshot, backend) =>
-    read(snapshot.evaluatedAtMs, false, async () => {
-      for (const { sinceMs, untilMs } of unreadSlices(snapshot, readUntilMs)) {
+  return (extent, backend) =>
+    read(extent.evaluatedAtMs, false, async () => {
+      for (const { sinceMs, untilMs } of unreadSlices(extent, readUntilMs)) {
         // The signs of one eviction can be on both sides of a slice's end.
         const period = {
           sinceMs: sinceMs - overlapMs / 2,
-          nowMs: Math.min(snapshot.evaluatedAtMs, untilMs + overlapMs / 2),
+          nowMs: Math.min(extent.evaluatedAtMs, untilMs + overlapMs / 2),
         };
         const found = nodeEvictions(await findEndHistory(backend, period));
         known = (known ?? found) && [
-          ...(known ?? []).filter(({ atMs }) => atMs > windowStartMs(snapshot) && atMs <= sinceMs),
+          ...(known ?? []).filter(({ atMs }) => atMs > windowStartMs(extent) && atMs <= sinceMs),
           ...(found ?? []).filter(({ atMs }) => atMs > sinceMs && atMs <= untilMs),
         ];
         readUntilMs = untilMs;

@@ -12,12 +12,12 @@ import type { PoolWeek } from '../../placement/capacity.ts';
 import type { KnownTraits } from '../../placement/node-pools.ts';
 import type { PoolMoment, PoolMoments } from '../../placement/pool-peak.ts';
 import type { Series } from '../../prometheus/client.ts';
-import { enoughRatio, type Snapshot } from '../../ranking/snapshot.ts';
+import { enoughRatio } from '../../ranking/snapshot.ts';
 import { readTraits } from './node-traits.ts';
-import { type Slice, unreadSlices, windowStartMs } from './slices.ts';
+import { type Extent, type Slice, unreadSlices, windowStartMs } from './slices.ts';
 
 /** Don't call it concurrently. After a failure, it continues where it stopped. @throws PrometheusError */
-export type WeekReader = (snapshot: Snapshot, traits: KnownTraits, backend: Backend) => Promise<PoolWeek>;
+export type WeekReader = (extent: Extent, traits: KnownTraits, backend: Backend) => Promise<PoolWeek>;
 
 interface Kept {
   readonly stepMs: number;
@@ -32,21 +32,17 @@ const manyNodes = 1_000;
 export function createWeekReader(): WeekReader {
   const read = keptUntilDue<PoolWeek>('poolWeek');
   let kept: Kept | undefined;
-  return (snapshot, traits, backend) =>
-    read(snapshot.evaluatedAtMs, false, async () => {
-      if (
-        kept === undefined ||
-        kept.readUntilMs > snapshot.evaluatedAtMs + hourMs ||
-        isRenamed(kept, traits)
-      ) {
-        const stepMs = (snapshot.nodes.length > manyNodes ? 30 : 5) * 60_000;
+  return (extent, traits, backend) =>
+    read(extent.evaluatedAtMs, false, async () => {
+      if (kept === undefined || kept.readUntilMs > extent.evaluatedAtMs + hourMs || isRenamed(kept, traits)) {
+        const stepMs = (extent.nodes > manyNodes ? 30 : 5) * 60_000;
         kept = { stepMs, moments: new Map(), nodes: new Map(), readUntilMs: 0 };
       }
-      for (const slice of unreadSlices(snapshot, kept.readUntilMs)) {
+      for (const slice of unreadSlices(extent, kept.readUntilMs)) {
         await readSlice(kept, traits, { ...backend, ...slice, stepMs: kept.stepMs });
         kept.readUntilMs = slice.untilMs;
       }
-      forgetUntil(kept, windowStartMs(snapshot));
+      forgetUntil(kept, windowStartMs(extent));
       return weekOf(kept);
     });
 }

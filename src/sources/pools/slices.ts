@@ -7,22 +7,36 @@ export interface Slice {
   readonly untilMs: number;
 }
 
+/** All that reading the window needs of a snapshot. That can take minutes, and must not keep its pods in memory. */
+export interface Extent extends Pick<Snapshot, 'evaluatedAtMs' | 'windowSeconds'> {
+  readonly nodes: number;
+  readonly pods: number;
+}
+
+export function extentOf({ evaluatedAtMs, windowSeconds, nodes }: Snapshot): Extent {
+  return {
+    evaluatedAtMs,
+    windowSeconds,
+    nodes: nodes.length,
+    pods: nodes.reduce((sum, one) => sum + one.pods.length, 0),
+  };
+}
+
 /** Bound what one query reads. */
 const mostNodeHours = 10_000;
 const mostPodHours = 300_000;
 /** Read again, because samples may arrive late. */
 export const overlapMs = hourMs / 2;
 
-export function windowStartMs({ evaluatedAtMs, windowSeconds }: Snapshot): number {
+export function windowStartMs({ evaluatedAtMs, windowSeconds }: Extent): number {
   return evaluatedAtMs - 1000 * windowSeconds;
 }
 
 /** The unread part of the window, oldest first. The larger the cluster, the shorter the slices. */
-export function* unreadSlices(snapshot: Snapshot, readUntilMs: number): Generator<Slice> {
-  const { nodes, evaluatedAtMs: endMs } = snapshot;
-  const pods = nodes.reduce((sum, one) => sum + one.pods.length, 0);
-  const lengthMs = hourMs * Math.ceil(Math.min(7 * 24, mostNodeHours / nodes.length, mostPodHours / pods));
-  const startMs = Math.max(windowStartMs(snapshot), Math.min(readUntilMs, endMs) - overlapMs);
+export function* unreadSlices(extent: Extent, readUntilMs: number): Generator<Slice> {
+  const { nodes, pods, evaluatedAtMs: endMs } = extent;
+  const lengthMs = hourMs * Math.ceil(Math.min(7 * 24, mostNodeHours / nodes, mostPodHours / pods));
+  const startMs = Math.max(windowStartMs(extent), Math.min(readUntilMs, endMs) - overlapMs);
   for (let sinceMs = startMs; sinceMs < endMs; sinceMs += lengthMs)
     yield { sinceMs, untilMs: Math.min(endMs, sinceMs + lengthMs) };
 }

@@ -5,8 +5,9 @@ import { joinKey } from '../../cluster/keys.ts';
 import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
 import { nodesWithCpu, schedulingWithCpu } from '../../cluster/scheduling-series.ts';
 import { ownerText, ownerTextLookup } from '../../cluster/workload.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import { valueAt } from '../../foundation/maps.ts';
-import { finishInTurns, type Steps } from '../../foundation/steps.ts';
+import type { Steps } from '../../foundation/steps.ts';
 import { collectCpu, collectNodeCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { awaitedExtras } from '../../inputs/refresh/extras.ts';
@@ -38,7 +39,7 @@ export function createCpuReader(): CpuReader {
     const known = await read(question.timeMs, false, async () => {
       const facts = schedulingWithCpu(await collectCpu(question));
       return {
-        workloads: await finishInTurns(largestRequests(snapshot, facts)),
+        workloads: await finishInBackground(largestRequests(snapshot, facts)),
         ofNode: facts.ofNode,
         nodes,
       };

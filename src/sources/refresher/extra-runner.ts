@@ -38,6 +38,12 @@ interface Slot {
   durationSeconds?: number;
 }
 
+interface Run extends Pick<Slot, 'failure'> {
+  readonly name: ExtraName;
+  readonly atMs: number;
+  readonly startedMs: number;
+}
+
 /** How long one refresh waits for all extras together. What takes longer counts for the next refresh. */
 const extrasWaitMs = 5_000;
 /** If one extra has used up that time, those that follow still get this long. */
@@ -48,25 +54,34 @@ export function createExtraRunner(settings: RunnerSettings): ExtraRunner {
   const slots = new Map<ExtraName, Slot>();
   let firstRuns: Promise<void>[] = [];
 
-  async function start(
+  /** No promise holds the task. A slow one would keep the snapshot that it began with in memory. */
+  function start(
     name: ExtraName,
     slot: Slot,
     atMs: number,
     task: ExtraTask<PrometheusClient, unknown>,
   ): Promise<void> {
-    const startedMs = performance.now();
-    let failure: Slot['failure'];
+    const run: Run = { name, atMs, startedMs: performance.now() };
+    const reportGap = ({ message }: Error): void => {
+      run.failure = { error: message, isReported: true };
+    };
     try {
-      const value = await task(slot.client, ({ message }) => {
-        failure = { error: message, isReported: true };
-      });
-      slot.result = { value, atMs };
+      return settle(slot, run, task(slot.client, reportGap));
     } catch (error) {
-      failure = { error: describeError(error) };
-      logger.warn({ extra: name, ...failure }, 'an extra failed');
+      return settle(slot, run, Promise.reject(error));
     }
-    slot.failure = failure;
-    slot.durationSeconds = (performance.now() - startedMs) / 1000;
+  }
+
+  async function settle(slot: Slot, run: Run, work: Promise<unknown>): Promise<void> {
+    try {
+      slot.result = { value: await work, atMs: run.atMs };
+      slot.failure = run.failure;
+    } catch (error) {
+      slot.failure = { error: describeError(error) };
+      logger.warn({ extra: run.name, ...slot.failure }, 'an extra failed');
+    }
+    slot.durationSeconds = (performance.now() - run.startedMs) / 1000;
+    slot.running = undefined;
   }
 
   function at(nowMs: number): Extras {
@@ -89,9 +104,7 @@ export function createExtraRunner(settings: RunnerSettings): ExtraRunner {
         const isSlow = 1000 * (slot.durationSeconds ?? 0) > extrasWaitMs;
         slot.running = start(name, slot, nowMs, (client, reportGap) =>
           task({ ...question, client }, reportGap),
-        ).then(() => {
-          slot.running = undefined;
-        });
+        );
         await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
       }
       if (slot.running !== undefined && slot.durationSeconds === undefined) firstRuns.push(slot.running);

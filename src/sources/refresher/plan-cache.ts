@@ -2,9 +2,10 @@
 
 import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
 import { workloadText } from '../../cluster/workload.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import { quantityOfBytes } from '../../foundation/quantity.ts';
-import { finishInTurns, type Steps } from '../../foundation/steps.ts';
+import type { Steps } from '../../foundation/steps.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../../kubelet/pod-spec.ts';
 import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
 import type { TemplateContainer, TemplateSpec } from '../../ledger/ledger.ts';
@@ -61,7 +62,9 @@ export function createPlanner(): Planner {
       changedSince(last, snapshot).size === 0
     )
       return last;
-    const entries = await ledger.read(atMs, (history) => finishInTurns(planFor(snapshot, history, parts)));
+    const entries = await ledger.read(atMs, (history) =>
+      finishInBackground(planFor(snapshot, history, parts)),
+    );
     const premises = new Map(workloads.map((one) => [workloadText(one.workload), premiseOf(one)]));
     last = { entries, premises, policies, circumstances, atMs };
     return last;

@@ -1,5 +1,5 @@
 /** The extras behind the capacity of pools. */
-import { finishInTurns } from '../../foundation/steps.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import type { Extras } from '../../inputs/refresh/extras.ts';
 import { capacityInSteps, type PoolFacts } from '../../placement/capacity.ts';
@@ -8,6 +8,7 @@ import { isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
 import { createTraitReader } from '../pools/node-traits.ts';
 import { createEvictionReader } from '../pools/pool-evictions.ts';
 import { createWeekReader } from '../pools/pool-week.ts';
+import { extentOf } from '../pools/slices.ts';
 
 export interface PoolExtras {
   /** Needs no plan, so it can run while that is made. */
@@ -34,8 +35,8 @@ export function createPoolExtras(): PoolExtras {
       const [week, evictions] =
         traits && isHistoryKnown(snapshot)
           ? await Promise.all([
-              extras.run('pool_week', question, (own) => readWeek(snapshot, traits, own)),
-              extras.run('pool_evictions', question, (own) => readEvictions(snapshot, own)),
+              extras.run('pool_week', question, (own) => readWeek(extentOf(snapshot), traits, own)),
+              extras.run('pool_evictions', question, (own) => readEvictions(extentOf(snapshot), own)),
             ])
           : [];
       return { traits, week, evictions };
@@ -53,10 +54,10 @@ export function createPoolExtras(): PoolExtras {
         ]
           .map(Boolean)
           .join();
-        const pauseMs = pauseMsPerPod * nodes.reduce((sum, { pods }) => sum + pods.length, 0);
+        const pauseMs = pauseMsPerPod * extentOf(snapshot).pods;
         if (last?.known !== known || Math.abs(atMs - last.atMs) >= pauseMs)
           last = {
-            capacity: await finishInTurns(capacityInSteps(snapshot, { traits, week, evictions })),
+            capacity: await finishInBackground(capacityInSteps(snapshot, { traits, week, evictions })),
             atMs,
             known,
           };

@@ -21,6 +21,7 @@ import { ledgerFileOf } from '../ledger/saved-ledger.ts';
 import { createPipeline, type Pipeline } from '../pipeline.ts';
 import { type RefreshParts, refreshCore, type StageTimes } from '../refresh.ts';
 import { copyHistory, type SnapshotHistory } from '../review/review.ts';
+import { coreAlone } from './core-alone.ts';
 import { createExtraRunner, type Deadline } from './extra-runner.ts';
 import { createSnapshotExtras } from './snapshot-extras.ts';
 
@@ -138,7 +139,7 @@ export function createRefresher(
             Promise.all([
               addExtras(core, { extras, client: backend.client, podSpecs }),
               runMore?.(extras, evaluatedAtMs),
-            ]),
+            ]).catch((error: unknown) => [coreAlone(core.snapshot, error)] as const),
           );
       const states = sortBy([...extras.states(), ...ledger.extraStates(evaluatedAtMs)], ({ name }) => name);
       return Object.freeze({

@@ -3,16 +3,13 @@
 import { restrictionScheduling } from '../../cluster/scheduling.ts';
 import { optOutLabel } from '../../cluster/teams.ts';
 import type { Config } from '../../config/options.ts';
-import { finishInTurns } from '../../foundation/steps.ts';
 import { type Extras, hasResult } from '../../inputs/refresh/extras.ts';
 import { createTimer } from '../../inputs/refresh/schedule.ts';
 import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
 import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import { clustersIn, isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
-import { type Sizes, sizesOf, withSizes } from '../../review/sized-snapshot.ts';
-import type { KnownWeeks } from '../../review/workload-summary.ts';
-import { noHistory } from '../../sizing/history.ts';
+import { noSizes, withSizes } from '../../review/sized-snapshot.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { createDiskHoursReader } from '../outlook/disk-cycles.ts';
 import { createLimitScanner } from '../outlook/limit-scan.ts';
@@ -25,6 +22,7 @@ import { createCpuReader } from './cpu-cache.ts';
 import { createPlanner, withPlan } from './plan-cache.ts';
 import { createPolicyReader } from './policies.ts';
 import { createPoolExtras } from './pool-extras.ts';
+import { createSizer } from './size-cache.ts';
 
 export interface ExtraParts {
   readonly extras: Extras;
@@ -37,8 +35,6 @@ export type SnapshotExtras = (core: Core, parts: ExtraParts) => Promise<Snapshot
 /** How long one refresh may read past days of nodes. */
 const nodeDaysMs = 2_000;
 
-const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
-
 export function createSnapshotExtras({ windowMs, teamLabel }: Config, ledger: LedgerReader): SnapshotExtras {
   const nodeDays = createNodeDaysCache(windowMs, nodeDaysMs);
   const memory = {
@@ -47,7 +43,7 @@ export function createSnapshotExtras({ windowMs, teamLabel }: Config, ledger: Le
     readDiskHours: createDiskHoursReader(),
     silences: new Map(),
   };
-  const weeks: KnownWeeks = new Map();
+  const size = createSizer(ledger);
   const [readCpu, readPolicies, makePlan] = [createCpuReader(), createPolicyReader(), createPlanner()];
   const readTimeOver = createTimeOverReader(ledger);
   const readTeams = teamLabel === undefined ? undefined : createLabelReader(teamLabel);
@@ -59,20 +55,13 @@ export function createSnapshotExtras({ windowMs, teamLabel }: Config, ledger: Le
     { extras, client, podSpecs },
   ) => {
     const question = { client, scope, timeMs: core.evaluatedAtMs };
-    // Otherwise the past of pods would be added to the wrong workloads.
     const areWorkloadsKnown = (['owners', 'roles'] as const).every((name) =>
       hasResult(extras.states(), name),
     );
     const [nodes, sizes = noSizes, policies, cpu = restrictionScheduling, teams, optOuts] = await Promise.all(
       [
         nodesWithOutlook(core, { client, scope, findNode, memory, extras }, nodeDays),
-        extras.run('sizing', question, ({ timeMs }) =>
-          ledger.read(timeMs, (history) =>
-            finishInTurns(
-              sizesOf(core, { history: areWorkloadsKnown ? history : noHistory, initNeedBytes, weeks }),
-            ),
-          ),
-        ),
+        extras.run('sizing', question, () => size({ snapshot: core, initNeedBytes }, areWorkloadsKnown)),
         extras.run('policies', question, (own) => readPolicies(own, witness, clustersIn(core.nodes))),
         extras.run('cpu', question, (own) => readCpu(core, own)),
         readTeams && extras.run('teams', question, (own) => readTeams(core, own)),

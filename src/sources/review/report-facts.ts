@@ -12,6 +12,7 @@ import { findEndHistory } from '../history/series-ends.ts';
 import { readTraits } from '../pools/node-traits.ts';
 import { nodeEvictions } from '../pools/pool-evictions.ts';
 import { createWeekReader } from '../pools/pool-week.ts';
+import { extentOf } from '../pools/slices.ts';
 
 export interface ReportFacts {
   readonly evictions: EvictionHistory | undefined;
@@ -36,7 +37,8 @@ export async function readReportFacts(snapshot: Snapshot, backend: Backend): Pro
   const { traits } =
     (await extras.run('pool_names', { ...backend, timeMs: nowMs }, (own) => readTraits(own))) ?? {};
   const week =
-    traits && (await extras.run('pool_week', backend, (own) => createWeekReader()(snapshot, traits, own)));
+    traits &&
+    (await extras.run('pool_week', backend, (own) => createWeekReader()(extentOf(snapshot), traits, own)));
   failures.push(...extraProblems(extras.states()).map(({ message }) => message));
   const { poolLabel } = backend.scope;
   if (poolLabel !== undefined && traits && ![...traits.values()].some(({ label }) => label))

@@ -4,12 +4,13 @@ import { extraProblems } from '../../cluster/extra-problems.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { prefixLookup } from '../../cluster/pod-prefixes.ts';
 import { workloadText } from '../../cluster/workload.ts';
+import { finishInBackground } from '../../foundation/background.ts';
 import { extend } from '../../foundation/objects.ts';
 import type { Steps } from '../../foundation/steps.ts';
-import { finishInTurns } from '../../foundation/steps.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
+import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
 import { awaitedExtras } from '../../inputs/refresh/extras.ts';
 import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
@@ -54,28 +55,38 @@ interface Known {
 export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOverReader {
   const read = keptUntilDue<TimeShares>('timeOver');
   const known = new Map<string, Known>();
+
+  /** Takes minutes in a large cluster, so it gets nothing that holds a snapshot. */
+  async function readShares(
+    subjects: Promise<Subject[]>,
+    keys: readonly string[],
+    question: Question & { readonly usage: UsageSource },
+  ): Promise<TimeShares> {
+    const lastHour = lastCompleteHour(question.timeMs);
+    for (const batch of batchesOf(await subjects)) {
+      await readBatch(batch, question);
+      for (const one of batch)
+        known.set(keyOf(one.summary), { counts: one.counts, share: shareOf(one), lastHour });
+    }
+    for (const key of keys) if (known.get(key)?.lastHour !== lastHour) known.set(key, { lastHour });
+    return new Map([...known].map(([key, { share }]) => [key, share]));
+  }
+
   return (snapshot, question) => {
     const over = new Map(snapshot.workloads.filter(needsShare).map((one) => [keyOf(one), one]));
     const lastHour = lastCompleteHour(question.timeMs);
     const due = [...over].flatMap(([key, one]) => (known.get(key)?.lastHour === lastHour ? [] : one));
-    return read(question.timeMs, due.length > 0, async () => {
+    return read(question.timeMs, due.length > 0, () => {
       // A workload may be without pods for a while.
       for (const [key, one] of known)
         if (!over.has(key) && lastHour - one.lastHour > retriedHours) known.delete(key);
       const usage = usageSourceOf({
         usageMetric: snapshot.inputs.find(({ id }) => id === 'pod_usage')?.source,
       });
-      const subjects = await ledger.read(question.timeMs, (history) =>
-        finishInTurns(subjectsOf(due, snapshot, history, known)),
+      const subjects = ledger.read(question.timeMs, (history) =>
+        finishInBackground(subjectsOf(due, snapshot, history, known)),
       );
-      for (const batch of batchesOf(subjects)) {
-        await readBatch(batch, { ...question, usage });
-        for (const one of batch)
-          known.set(keyOf(one.summary), { counts: one.counts, share: shareOf(one), lastHour });
-      }
-      for (const key of due.map(keyOf))
-        if (known.get(key)?.lastHour !== lastHour) known.set(key, { lastHour });
-      return new Map([...known].map(([key, { share }]) => [key, share]));
+      return readShares(subjects, due.map(keyOf), { ...question, usage });
     });
   };
 }

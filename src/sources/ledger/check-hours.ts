@@ -29,7 +29,7 @@ export function readTotal(
 }
 
 /** The total by which peaks are checked. If pod usage is a sum of containers, that sum is too costly to repeat at each check. */
-function peakTotalOf(target: ReadTarget): TotalName {
+export function peakTotalOf(target: ReadTarget): TotalName {
   return usageSourceOf(target).isPlain ? 'podPeaks' : 'containerPeaks';
 }
 
@@ -78,7 +78,7 @@ export interface TotalCheck {
 }
 
 /** How many of the newest gaps get a query of their own. Older ones are checked at each turn. */
-const mostGaps = 3;
+export const mostGaps = 3;
 
 /** The totals that were 0 when their hours were read. Checking them is cheap, because the store has almost nothing to read. */
 export function emptyTotals(reading: LedgerReading, target: ReadTarget): TotalCheck[] {

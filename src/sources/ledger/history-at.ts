@@ -103,7 +103,8 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
     ...readLedger(ledger, {
       window: windowAt(ledger, timeMs),
       areKillsKnown: facts.areKillsExported === true && !isBehind(kills, 0),
-      isLate: (cluster) => isLate || (lag !== undefined && isLagging(lag, cluster)),
+      isLate: (cluster) =>
+        isLate || backlog.returned.has(cluster ?? '') || (lag !== undefined && isLagging(lag, cluster)),
       hasUsageOfNow: usage.untilMs === timeMs,
       leaks: facts.leaks ?? new Map(),
       hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),

@@ -21,6 +21,7 @@ import { coreTasks } from './core-steps.ts';
 import { extraStatesAt, historyAt, podHistoryAt, type ReaderState } from './history-at.ts';
 import { createLane, type Lane } from './lane.ts';
 import { createBacklog, type LedgerReading, type LedgerRefresh, type ReadTarget } from './reading.ts';
+import { noteClusters } from './returned-clusters.ts';
 import type { LedgerFile } from './saved-ledger.ts';
 import { type PodSelection, select } from './selection.ts';
 import { ledgerTasks } from './steps.ts';
@@ -211,6 +212,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   return {
     advance(refresh) {
       const target = targetOf(refresh);
+      if (isKept) noteClusters(reading, refresh);
       previousAtMs = latest?.evaluatedAtMs ?? 0;
       latest = {
         evaluatedAtMs: target.evaluatedAtMs,

@@ -79,6 +79,10 @@ export interface Backlog {
   checkedTurn?: number;
   /** Whether the store has lagged since the last hours were checked. */
   hasLagged: boolean;
+  /** The clusters that had samples at the last refresh. */
+  clusters?: ReadonlySet<string>;
+  /** Clusters that are new or back, and not read yet, with the time at which they caught up; Infinity while they lag. */
+  readonly returned: Map<string, number>;
 }
 
 export function createBacklog(): Backlog {
@@ -92,6 +96,7 @@ export function createBacklog(): Backlog {
     higherPeaks: new Map(),
     resizedPods: new Map(),
     hasLagged: false,
+    returned: new Map(),
   };
 }
 

@@ -7,6 +7,7 @@ import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';
 import { checkEmptyHours, checkHours, emptyTotals, takeTurn } from './check-hours.ts';
+import { checkClusterGaps } from './cluster-gaps.ts';
 import { readChangedPods } from './read-changed-pods.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
@@ -21,6 +22,7 @@ import {
   type ReadTarget,
   usageQuestion,
 } from './reading.ts';
+import { hasUnreadCluster, uncheckedClusters } from './returned-clusters.ts';
 import { leastHours } from './selection.ts';
 
 export interface LedgerTask {
@@ -71,7 +73,9 @@ export const ledgerTasks = {
       const { evaluatedAtMs: timeMs } = target;
       // Decide from the ledger's cursor, not the timer: the timer counts from the last step, which may have read older hours.
       const hasClosed = !ledger.cursors.usage.hours.has(completeHours(reading, target).last);
-      const isOpenDue = timeMs > ledger.cursors.usage.untilMs && (hasClosed || isUsageOld(reading, timeMs));
+      const isOpenDue =
+        timeMs > ledger.cursors.usage.untilMs &&
+        (hasClosed || hasUnreadCluster(reading) || isUsageOld(reading, timeMs));
       const ranges = dueRanges(reading, target, 'usage', isOpenDue);
       return timer.isDue(timeMs, true)
         ? ranges.map((hours) => () => readUsageHours(reading, target, hours))
@@ -161,12 +165,15 @@ export const ledgerTasks = {
     steps(reading, target, timer) {
       const { backlog } = reading;
       const { first, last } = completeHours(reading, target);
-      const hasCaughtUp = backlog.hasLagged && !target.isLagging;
+      const returned = uncheckedClusters(reading);
+      const hasCaughtUp = returned.length > 0 || (backlog.hasLagged && !target.isLagging);
       if (!timer.isDue(target.evaluatedAtMs, hasCaughtUp) || !canCheck(reading, target)) return [];
       return [
         async () => {
           await checkHours(reading, target, { first: Math.max(first, last - recentHours + 1), last });
+          await checkClusterGaps(reading, target);
           backlog.hasLagged = target.isLagging;
+          for (const cluster of returned) backlog.returned.delete(cluster);
         },
       ];
     },

@@ -1,0 +1,28 @@
+/** The totals of an hour are sums over all clusters, so they don't show that one of them had no samples. */
+
+import { groupBy } from '../../foundation/maps.ts';
+import { inCluster } from '../../inputs/queries/scope.ts';
+import { peakAt } from '../../ledger/hour-rows.ts';
+import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import { mostGaps, peakTotalOf, readTotal } from './check-hours.ts';
+import { completeHours, type LedgerReading, type ReadTarget } from './reading.ts';
+
+/** Marks the hours to be checked in which a cluster had no peak, but has samples now. @throws PrometheusError */
+export async function checkClusterGaps(reading: LedgerReading, target: ReadTarget): Promise<void> {
+  const { ledger, scope, backlog } = reading;
+  const clusters = [...(backlog.clusters ?? [])];
+  if (clusters.length < 2) return;
+  const templates = groupBy([...ledger.templates.values()], ({ spec }) => spec.cluster ?? '');
+  for (const cluster of clusters.filter(Boolean)) {
+    const own = { ...reading, scope: inCluster(scope, cluster) };
+    const empty = hoursIn(completeHours(reading, target)).filter(
+      (hour) => !templates.get(cluster)?.some(({ podPeaks }) => podPeaks && peakAt(podPeaks, hour) >= 0),
+    );
+    for (const hours of rangesOf(empty).slice(0, mostGaps)) {
+      const listed = await readTotal(own, target, { name: 'pods', hours });
+      if (listed.size === 0) continue;
+      const peaks = await readTotal(own, target, { name: peakTotalOf(target), hours });
+      for (const hour of peaks.keys()) if (listed.has(hour)) backlog.unchecked.add(hour);
+    }
+  }
+}

@@ -199,7 +199,9 @@ export const ledgerTasks = {
   },
 } as const satisfies Partial<Record<TaskName, LedgerTask>>;
 
-function isUsageOld({ ledger, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
+function isUsageOld({ ledger, backlog, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
+  // After a restart, it is unknown which pods have changed since the window file was written.
+  if (backlog.sampledUntilMs.changedPods === undefined) return true;
   return timeMs - ledger.cursors.usage.untilMs >= usageIntervalMs;
 }
 

@@ -4,7 +4,7 @@ import type { ShardList } from '../answers/shards.ts';
 
 function Clusters({ shards, missing }: ShardList & { readonly missing: string | null }): JSX.Element {
   return (
-    <main>
+    <main class="content">
       <h1>{missing ? `No shard has cluster ${missing}` : 'Clusters'}</h1>
       <ul>
         {shards
@@ -33,7 +33,9 @@ async function show(page: Element): Promise<void> {
 const page = document.getElementById('page') as Element;
 show(page).catch(({ message }: Error) =>
   render(
-    <main>The clusters could not be read: {message}. The page of each shard is at shards/NAME/.</main>,
+    <main class="content">
+      The clusters could not be read: {message}. The page of each shard is at shards/NAME/.
+    </main>,
     page,
   ),
 );

@@ -6,6 +6,7 @@ const describedSetting = /^( +)(Eviction(?: [A-Z][a-z]+)+):(.*)$/;
 export function asDocument(text: string): string {
   if (/^\s*"[\w.-]+" *:/.test(text) && /[,{] *(\/\/.*)?$/m.test(text)) return closedJson(text) ?? text;
   const lines = text.split('\n');
+  if (/^Data\s+====\s*$/m.test(text) && /^Name: /m.test(text)) return describedFiles(lines);
   return lines.some((line) => describedSetting.test(line)) ? describedSettings(lines) : text;
 }
 
@@ -21,6 +22,20 @@ function closedJson(text: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Each file of a described ConfigMap becomes a document. */
+function describedFiles(lines: readonly string[]): string {
+  let isInFile = false;
+  const kept = lines.map((line, i) => {
+    if (line.trimEnd() === '----') {
+      isInFile = true;
+      return '---';
+    }
+    if (/^(?:----|====)\s*$/.test(lines[i + 1] ?? '') || line.startsWith('Events:')) isInFile = false;
+    return isInFile ? line : '';
+  });
+  return kept.join('\n');
 }
 
 /** Keeps only the objects' names and their eviction settings, because the rest of that output is not YAML. */

@@ -295,6 +295,11 @@ const described = (name: string, amount: string) =>
 
 test.each([
   ['kubectl describe', `${described('a', '260Mi')}\n\n${described('b', '350Mi')}`, /260Mi.*350Mi/s],
+  [
+    'a described ConfigMap',
+    'Name:  a\n\nData\n====\nkubelet:\n----\nevictionHard:\n  memory.available: 260Mi\n\nBinaryData\n====\n\nEvents:  <none>\n',
+    /260Mi/,
+  ],
   ['lines of JSON', '  "evictionHard": {\n  "memory.available": "260Mi"\n },', /260Mi/],
   ['lines of JSON with a comment', '"evictionHard": { // low\n  "memory.available": "260Mi"\n }', /260Mi/],
 ])('reads the thresholds in %s', async (_, text, amounts) => {

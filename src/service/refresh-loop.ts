@@ -95,9 +95,11 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
   async function restoreAlertState(extras: Extras, nowMs: number): Promise<void> {
     await extras.run('earlier_alerts', backend, async (own) => {
       if (isRestored) return;
+      // An empty answer counts only once the search for kills, which has a witness, has shown that the store has a past.
+      const hasPast = ledger.killsSince(nowMs - recentMs) !== undefined;
       const earlier = await askEarlierProgress(own, nowMs);
       alertState = withEarlierProgress(alertState, earlier);
-      isRestored = true;
+      isRestored = hasPast || earlier.some(({ timesMs }) => timesMs.length > 1);
     });
   }
 

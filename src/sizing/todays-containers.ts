@@ -80,13 +80,19 @@ function addHours(a: number[], b: readonly number[] | undefined): number[] {
 export function hoursWithoutRemoved(counted: CountedTemplate, window: HourRange): number[] {
   const { template, changes } = counted;
   const hours = listHours(template.podPeaks, window);
-  if (!changes.hasRemoved) return hours;
+  // Until kube-state-metrics lists a pod, its usage goes to its predecessor of the same name. `addedBytes` would count it again.
+  const early = changes.added
+    .filter((name) => template.containerPeaks.has(name))
+    .map((name) => listHours(template.containerPeaks.get(name), window));
+  if (!changes.hasRemoved && early.length === 0) return hours;
   const lasting = lastingContainers(template);
   const kept = keptContainers(counted, window);
   // Init containers don't run next to the others.
   for (const name of template.containerPeaks.keys()) if (!lasting.has(name)) kept.delete(name);
   const sums = [...kept.values()].reduce<number[] | undefined>((sum, own) => addHours(own, sum), undefined);
-  return hours.map((bytes, i) => Math.min(bytes, sums?.[i] || bytes));
+  return hours.map((bytes, i) =>
+    changes.hasRemoved || early.some((own) => own[i]) ? Math.min(bytes, sums?.[i] || bytes) : bytes,
+  );
 }
 
 /** What the containers that were added since would have needed: their peaks in the pods that have them. */

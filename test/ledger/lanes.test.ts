@@ -44,3 +44,21 @@ test.each([
   );
   expect(facts.missingEvidence === 'history_late').toBe(isLate);
 });
+
+test('a window that was answered with nothing is unread, and not the time before the store began', async () => {
+  const { url } = await startStandIn(series, { leftOpen: true });
+  const real = clientFor(url);
+  let isEmpty = true;
+  const range: typeof real.range = async (query) => ({
+    ...(await real.range(query)),
+    ...(isEmpty && { rows: [] }),
+  });
+  const reader = windowOver(url, { ...settings, client: { ...real, range } });
+  await reader.advance(at(10));
+  const { coverageRatio, problems } = reader.podHistory(at(10).evaluatedAtMs);
+  expect(coverageRatio).toBe(0);
+  expect(problems).toContainEqual(expect.objectContaining({ kind: 'window_query_failed' }));
+  isEmpty = false;
+  await reader.advance(at(11));
+  expect(reader.podHistory(at(11).evaluatedAtMs).coverageRatio).toBe(1);
+});

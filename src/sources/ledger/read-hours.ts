@@ -5,6 +5,7 @@ import { forget } from '../../ledger/forget.ts';
 import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
 import { killKey, killsOf } from '../../ledger/kills.ts';
 import type { CursorName } from '../../ledger/ledger.ts';
+import { confirmIfEmpty } from './empty-hours.ts';
 import { createUsageTotals, noteCreations, readUsage } from './read-usage.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
 import { leastHours } from './selection.ts';
@@ -34,6 +35,7 @@ export async function readUsageHours(
   await change(() => noteCreations(ledger, target.pods));
   for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
     await readUsage(question, part);
+  if (reading.isKept) await confirmIfEmpty(question, question.totals.podPeaks);
   await change(() => {
     forgetCauses(
       reading,

@@ -1,4 +1,5 @@
 /** Reads all that the core needs of the past: the hourly peaks of pods, and the requests of those that were resized. */
+
 import { finishInBackground } from '../../foundation/background.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
@@ -12,6 +13,7 @@ import { recordPodPeaks } from '../../ledger/record-pod-peaks.ts';
 import { recordSpecs } from '../../ledger/record-specs.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
 import { withWitness } from '../../prometheus/witness.ts';
+import { confirmIfEmpty } from './empty-hours.ts';
 import { noteHigherPeaks } from './higher-peaks.ts';
 import { markRead } from './read-hours.ts';
 import { askSpecsOfPart, noteCreations, type UsageQuestion } from './read-usage.ts';
@@ -38,6 +40,7 @@ export async function readPeakHours(
     await addPeaks(question, peaks);
     await readRequests(question, valuesOf(resized, scope.labels.ksm.pod));
   }
+  if (reading.isKept) await confirmIfEmpty(question, total);
   await change(() => {
     const complete = markRead(reading, target, { what: 'peaks', hours });
     // The totals of the other hours say what the templates were given, so that the check of the history can compare them.

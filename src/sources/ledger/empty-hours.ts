@@ -1,0 +1,22 @@
+import type { HourlyTotal } from '../../inputs/history/hour-totals.ts';
+import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
+import { hourMs } from '../../inputs/queries/hours.ts';
+import { lastCompleteHour } from '../../ledger/ledger.ts';
+import { incompleteAnswer } from '../../prometheus/witness.ts';
+import type { UsageQuestion } from './read-usage.ts';
+
+/**
+ * Hours without any peak pass for the time before the store began, unless an older hour has one. If that answer was wrongly empty,
+ * every ratio would be too low. So another kind of query must agree, which costs nothing if it does.
+ * @param peaks the total of all pods in the hours of the question.
+ * @throws PrometheusError
+ */
+export async function confirmIfEmpty(question: UsageQuestion, peaks: HourlyTotal): Promise<void> {
+  const { ledger, hours, scope, usage, timeMs } = question;
+  const last = Math.min(hours.last, lastCompleteHour(timeMs));
+  if (last < hours.first || [...peaks.keys()].some((hour) => hour <= last)) return;
+  if ([...ledger.totals].some(([hour, { podPeaks }]) => hour < hours.first && podPeaks)) return;
+  const inLastHour = { ...question, timeMs: (last - 0.5) * hourMs };
+  if ((await askSamples('pod_peak', usage.peakQuery(scope, '5m'), inLastHour)).length > 0)
+    throw incompleteAnswer('pod_peak');
+}

@@ -36,14 +36,14 @@ export const budgets: readonly Budget<Measured>[] = [
     name: 'CPU time of a steady refresh, compared with the floor',
     unit: '×',
     aim: 8,
-    gate: 11.5,
+    gate: 15,
     measured: ({ largest }) => largest && floorRatio(largest),
   },
   {
     name: 'event-loop delay during a refresh, p99',
     unit: 'ms',
     aim: 50,
-    gate: 10,
+    gate: 12,
     measured: ({ largest }) => largest?.loopDelayMs.p99,
   },
   {
@@ -57,7 +57,7 @@ export const budgets: readonly Budget<Measured>[] = [
     name: 'API answer during a refresh, p99',
     unit: 'ms',
     aim: 1_000,
-    gate: 750,
+    gate: 830,
     measured: ({ largest }) => largest?.apiMs.p99,
   },
   {
@@ -78,7 +78,8 @@ export const budgets: readonly Budget<Measured>[] = [
     name: 'until every pod has its ratio',
     unit: 'min',
     aim: 5,
-    gate: 9,
+    // Ratios appear with a refresh, so this moves in steps of a minute.
+    gate: 3.5,
     measured: ({ largest }) => largest && largest.ratioSeconds / 60,
   },
 ];

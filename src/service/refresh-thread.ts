@@ -44,7 +44,7 @@ const longestStepMs = 5_000;
 const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
 /**
- * 50,000 pods just fit into 256 MiB. V8 collects a heap at the latest halfway to this size (`src/heap/memory-controller` of
+ * 50,000 pods keep about 265 MiB in use. V8 collects a heap at the latest halfway to this size (`src/heap/memory-controller` of
  * V8), so less costs CPU time. In a container, half of its memory is for other data. A refresh that needs more ends the
  * thread.
  */

@@ -116,7 +116,10 @@ describe.skipIf(missingProgram('helm'))(`two shards for six clusters${missingPro
     async function follow(cluster: string, text: string) {
       const { page } = await openPage(browser, `${url}/#/nodes/${full}?cluster=${cluster}`);
       await page.locator('main').getByText(text).first().waitFor();
-      return new URL(page.url()).pathname;
+      const { pathname } = new URL(page.url());
+      // An open page keeps asking its shard, also after that has stopped.
+      await page.close();
+      return pathname;
     }
     expect([await follow('eu-2', 'api'), await follow('us-3', 'api')]).toEqual([
       '/shards/eu/',

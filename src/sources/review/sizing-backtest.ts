@@ -7,6 +7,7 @@ import { formatMoment } from '../../foundation/time.ts';
 import { hourMs } from '../../inputs/queries/hours.ts';
 import { series } from '../../inputs/queries/scope.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import { type LaterUsage, type SizingTrial, trySizing } from '../../review/sizing-trial.ts';
 import type { SourceBackend } from '../backend.ts';
@@ -76,16 +77,14 @@ async function sizeAndCompare(
   const laterMs = Math.min(mostDays, Math.round(spareMs / dayMs), Math.floor(historyMs / dayMs) - 1) * dayMs;
   const sizedAtMs = endMs - laterMs;
 
-  const earlier = await readPrometheus(source, backend, { atMs: sizedAtMs, needsWindow: true }).catch(
-    ignoreNoPods,
-  );
+  const earlier = await readSizesAt(source, backend, sizedAtMs).catch(ignoreNoPods);
   if (earlier === undefined) {
     return { notTested: `Prometheus has no pods at ${formatMoment(sizedAtMs)}; try a shorter --since` };
   }
   const laterSource = { ...source, config: { ...source.config, windowMs: laterMs } };
   const later = await readPrometheus(laterSource, backend, { atMs: nowMs, needsWindow: true });
-  const trial = trySizing(earlier.snapshot.workloads, laterUsageLookup(later));
-  const caveats = [...new Set([earlier, later].flatMap(gapsOf))];
+  const trial = trySizing(earlier.workloads, laterUsageLookup(later));
+  const caveats = [...new Set([...earlier.gaps, ...gapsOf(later)])];
   if (trial.workloads.length === 0) {
     return { notTested: `no workload had a recommendation at ${formatMoment(sizedAtMs)}`, caveats };
   }
@@ -96,6 +95,20 @@ async function sizeAndCompare(
     ...trial,
     caveats,
   };
+}
+
+interface EarlierSizes extends Pick<Snapshot, 'workloads'> {
+  readonly gaps: readonly string[];
+}
+
+/** Keeps only the result, so that this window is freed before the later one is read. */
+async function readSizesAt(
+  source: PrometheusSource,
+  backend: SourceBackend,
+  atMs: number,
+): Promise<EarlierSizes> {
+  const reading = await readPrometheus(source, backend, { atMs, needsWindow: true });
+  return { workloads: reading.snapshot.workloads, gaps: gapsOf(reading) };
 }
 
 /** How far back there are nodes, in whole hours. The hour that ends at the first sample counts. */

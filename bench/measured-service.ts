@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../demo/child-server.ts';
 import { findFreePort } from '../demo/loopback.ts';
-import type { RefreshStage } from '../src/sources/refresh.ts';
+import type { RefreshStage } from '../src/sources/refresh-stages.ts';
 import type { WireServer } from './start-wire-server.ts';
 
 /** The log line of one refresh. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readableBytes } from '../src/foundation/byte-text.ts';
 import { arePeaksKnown } from '../src/ranking/snapshot.ts';
-import type { RefreshStage } from '../src/sources/refresh.ts';
+import type { RefreshStage } from '../src/sources/refresh-stages.ts';
 import { type FloorPart, measureGzip } from './floor.ts';
 import { missingFromKubernetes } from './kubernetes-check.ts';
 import {

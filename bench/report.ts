@@ -2,7 +2,7 @@ import { cpus, totalmem } from 'node:os';
 import { type Column, table as textTable } from '../src/cli/terminal/table.ts';
 import { layoutOf } from '../src/cli/terminal/terminal.ts';
 import { readableBytes } from '../src/foundation/byte-text.ts';
-import { refreshStages } from '../src/sources/refresh.ts';
+import { refreshStages } from '../src/sources/refresh-stages.ts';
 import type { Verdict } from './budgets.ts';
 import { floorRatio, type RefreshFigures } from './refresh-run.ts';
 import type { WindowCost } from './window-cost.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
-import type { RefreshStage } from '../sources/refresh.ts';
+import type { RefreshStage } from '../sources/refresh-stages.ts';
 
 /** Including garbage. Reached with about 65,000 pods. */
 const largeHeapBytes = 350 * 2 ** 20;

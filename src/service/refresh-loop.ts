@@ -15,7 +15,7 @@ import type { Extras } from '../inputs/refresh/extras.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import { sharedLimit } from '../prometheus/shared-limit.ts';
 import { createShortageReader } from '../sources/outlook/shortages.ts';
-import { createStageTimes, type StageTimes } from '../sources/refresh.ts';
+import { createStageTimes, type StageTimes } from '../sources/refresh-stages.ts';
 import { coreAlone } from '../sources/refresher/core-alone.ts';
 import type { Deadline } from '../sources/refresher/extra-runner.ts';
 import { createRefresher, type Refresher } from '../sources/refresher/refresher.ts';

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { joinCluster } from '../cluster/build.ts';
 import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -16,7 +15,6 @@ import {
   witnessPods,
 } from '../cluster/store-lag.ts';
 import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
-import { urgently } from '../foundation/background.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
@@ -48,41 +46,7 @@ import type { LedgerReader } from './ledger/reader.ts';
 import { witnessOf } from './ledger/witness.ts';
 import type { NodeDaysCache } from './outlook/node-days-cache.ts';
 import { nodesWithOutlook } from './outlook/node-outlook.ts';
-
-/** Stages of a refresh, in order. */
-export const refreshStages = ['collect', 'join', 'window', 'rank', 'extras', 'render'] as const;
-export type RefreshStage = (typeof refreshStages)[number];
-
-/** These wait for work in the background. The others go before it. */
-const waitingStages: readonly RefreshStage[] = ['window', 'extras'];
-
-/** Measures how long each stage of a refresh takes. */
-export interface StageTimes {
-  /** Runs a stage and adds its time. Waiting requests are answered first. */
-  measure<Result>(stage: RefreshStage, task: () => Result | Promise<Result>): Promise<Result>;
-  /** Rounded to milliseconds; only the stages that ran. */
-  readonly seconds: Readonly<Partial<Record<RefreshStage, number>>>;
-}
-
-/**
- * @param onBegin called before a stage, which waits for it.
- */
-export function createStageTimes(
-  onBegin: (stage: RefreshStage) => void | Promise<void> = () => undefined,
-): StageTimes {
-  const seconds: Partial<Record<RefreshStage, number>> = {};
-  return {
-    seconds,
-    async measure(stage, task) {
-      await nextTurn();
-      await onBegin(stage);
-      const startedMs = performance.now();
-      const result = await (waitingStages.includes(stage) ? task() : urgently(task));
-      seconds[stage] = (seconds[stage] ?? 0) + Math.round(performance.now() - startedMs) / 1000;
-      return result;
-    },
-  };
-}
+import { createStageTimes, type StageTimes } from './refresh-stages.ts';
 
 export interface RefreshParts extends Backend {
   /** Collects the inputs of all nodes; omitted = queries each input once. */

@@ -9,7 +9,7 @@ import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createEvictionSearch } from '../../src/service/recent-ends.ts';
-import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';
 import { clientFor } from '../prometheus/settings.ts';

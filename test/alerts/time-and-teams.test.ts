@@ -7,7 +7,7 @@ import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { PrometheusClient, RangeQuery } from '../../src/prometheus/client.ts';
 import { incompleteAnswer } from '../../src/prometheus/witness.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { lastingClient, nowMs } from '../sources/revised-cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

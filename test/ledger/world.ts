@@ -10,7 +10,7 @@ import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { clusterOf } from '../support/cluster.ts';

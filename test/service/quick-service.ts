@@ -8,7 +8,7 @@ import { packSnapshot } from '../../src/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
 import type { startRefreshThread as StartRefreshThread } from '../../src/service/refresh-thread.ts';
 import { createWebApp } from '../../src/service/server.ts';
-import { createStageTimes } from '../../src/sources/refresh.ts';
+import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { type ServiceClient, serviceClient } from '../support/service.ts';
 import { startApi } from './api/api-server.ts';

@@ -32,7 +32,11 @@ export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
       namesIn(/\bpod=~?"([\w|-]+)"/)?.flatMap((name) => byName.get(name) ?? []) ??
       namesIn(/\bcreated_by_name=~?"([^"]+)"/)?.flatMap((name) => byCreator.get(name) ?? []) ??
       cluster.pods;
-    const node = nodesByName.get(/\bnode="([^"]+)"/.exec(form.get('query') ?? '')?.[1] ?? '');
+    // A matcher for a kubelet also has the node's short host name.
+    const nodes = namesIn(/\bnode=~?"([^"]+)"/)?.flatMap(
+      (name) => nodesByName.get(name.replaceAll('\\', '')) ?? [],
+    );
+    const node = nodes?.length === 1 ? nodes[0] : undefined;
     response.setHeader('Content-Type', 'application/json');
     Readable.from(answer({ ...cluster, pods }, form, node)).pipe(response);
   });

@@ -1,6 +1,13 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { judge } from '../../bench/budgets.ts';
+import { makeCrowdedCluster } from '../../bench/commands/crowded-cluster.ts';
+import { startStandIn } from '../../bench/commands/stand-in.ts';
 import { commandBudgets } from '../../bench/commands/verdicts.ts';
+import { loadConfig } from '../../src/config/options.ts';
+import { nodeQueries } from '../../src/inputs/history/node-hour.ts';
+import { askSamples } from '../../src/inputs/queries/ask-in-parts.ts';
+import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { plainScope } from '../support/plain-scope.ts';
 
 const grownTo = (cpuSeconds: number, peakRssBytes: number) => ({
   name: 'nodes',
@@ -17,4 +24,19 @@ it.each([
   const commands = [grownTo(2, 2), grownTo(cpu, memory)];
   const verdicts = judge(commandBudgets, { commands, versionCpuSeconds: start, bareNodeCpuSeconds: 1 });
   expect(verdicts.map(({ isMet }) => isMet)).toEqual(met);
+});
+
+it('answers a query about one node with that node alone, or the cost would grow with the square', async () => {
+  const cluster = makeCrowdedCluster(300);
+  const { url, stop } = await startStandIn(cluster);
+  const client = createPrometheusClient(loadConfig({ flags: { 'prometheus.url': url }, environment: {} }));
+  onTestFinished(() => {
+    client.close();
+    stop();
+  });
+  const question = { client, scope: plainScope, timeMs: 0 };
+  const { name = '', workingSetBytes } = cluster.nodes[3] ?? {};
+  const [query] = (await nodeQueries({ cluster: undefined, name }, question))('node_working_set');
+  const samples = await askSamples('backtest', `max_over_time(max(${query})[1d:5m])`, question);
+  expect(samples).toEqual([{ labels: {}, value: workingSetBytes }]);
 });

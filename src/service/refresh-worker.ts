@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
-import { afterFailure, type ServedSnapshot } from '../dangers/alert-state.ts';
+import { afterFailure } from '../dangers/alert-state.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
@@ -19,13 +19,13 @@ import { createPastReader } from '../sources/past.ts';
 import { createPodDetailReader } from '../sources/pods/pod-detail.ts';
 import { problemsBehind } from '../sources/refresh.ts';
 import { createStageTimes } from '../sources/refresh-stages.ts';
-import { coreAlone } from '../sources/refresher/core-alone.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
 import { allowGrowthInPause, limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
+import { type Pack, packRefresh } from './pack-refresh.ts';
 import { createRefreshLoop } from './refresh-loop.ts';
 import { pauseAfterRefresh } from './refresh-pause.ts';
 import { listNodes } from './routes/nodes.ts';
@@ -80,7 +80,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       deadline: (waitMs) => delay(waitMs, undefined, { ref: false }),
     });
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
-  const pack = (snapshot: ServedSnapshot): Promise<PackedText> =>
+  const pack: Pack = (snapshot) =>
     packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods);
   let state: RefreshState = {};
   /** Since the last refresh, as by an open page. */
@@ -130,13 +130,9 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
     let packed: PackedText | undefined;
     try {
-      let snapshot = await refresh(Date.now(), stages);
-      packed = await stages.measure('render', () =>
-        pack(snapshot).catch((error: unknown) => {
-          snapshot = coreAlone(snapshot, error);
-          return pack(snapshot);
-        }),
-      );
+      const refreshed = await refresh(Date.now(), stages);
+      const { snapshot, packed: text } = await stages.measure('render', () => packRefresh(refreshed, pack));
+      packed = text;
       if (wasNodeListAsked) await prepareNodeList(snapshot, version);
       wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };

@@ -1,14 +1,19 @@
+import { gunzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import { withAlertState } from '../../src/dangers/alert-state.ts';
+import { gzipWithTail } from '../../src/service/metrics/packed-text.ts';
+import { packSnapshot } from '../../src/service/metrics/render.ts';
+import { packRefresh } from '../../src/service/pack-refresh.ts';
 import { withPlan } from '../../src/sources/refresher/plan-cache.ts';
 import { deployed, world } from '../ledger/world.ts';
+import { parseGauges } from '../simulation/views.ts';
 import { loopAt, named } from './loop-at.ts';
 
 vi.mock('../../src/dangers/alert-state.ts', { spy: true });
 vi.mock('../../src/sources/refresher/plan-cache.ts', { spy: true });
 
-test('a bug in putting the extras together leaves ratios and ranks, and is reported', async () => {
+test('a bug in putting the extras together or rendering them leaves ratios and ranks, and is reported', async () => {
   const { url } = await world([deployed('api-a1-x', [99], { request: mi(100), usage: mi(200) })]);
   const { at } = loopAt(url, { 'window.duration': '36h' });
   const coreOf = ({ gauges }: Awaited<ReturnType<typeof at>>) =>
@@ -29,5 +34,12 @@ test('a bug in putting the extras together leaves ratios and ranks, and is repor
     expect(failed.snapshot.problems).toContainEqual(expect.objectContaining({ subject: 'extras' }));
     expect(named(failed.gauges, 'workload_advised_request_bytes')).toEqual([]);
   }
-  expect((await at(0)).snapshot.plan?.size).toBeGreaterThan(0);
+  const recovered = (await at(0)).snapshot;
+  expect(recovered.plan?.size).toBeGreaterThan(0);
+
+  const broken = { ...recovered, capacity: [null as never] };
+  const { snapshot, packed } = await packRefresh(broken, (one) => packSnapshot(one, 0, []));
+  const gauges = parseGauges(gunzipSync(Buffer.concat(gzipWithTail(packed, ''))).toString());
+  expect(coreOf({ snapshot, gauges })).toEqual(healthy);
+  expect(snapshot.problems).toContainEqual(expect.objectContaining({ subject: 'extras' }));
 });

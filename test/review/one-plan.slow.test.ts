@@ -224,6 +224,8 @@ describe('the plan for the demo cluster', () => {
   test('is one screen, to which a pipe and options only append', async () => {
     const short = (await screen('review')).replace(/\nAdd --verbose .*\n$/, '');
     expect(short).toContain(shortUnits(`That frees ${freed()} and adds ${added()}`));
+    const { stdout: narrow } = await run(['review'], { isTerminal: true, columns: 100 });
+    expect(narrow.trimEnd().split('\n').length, narrow).toBeLessThanOrEqual(40);
     const wordsOf = (text: string): string => text.split(/\s+/).join(' ');
     for (const text of [
       await output(),

@@ -120,7 +120,9 @@ function groupsOf(report: Report): readonly Group[] {
   const rows = sortBy(sortBy(all, sizeOf, { isDescending: true }), harmOf, { isDescending: true });
   return planStatusIds.flatMap((status) => {
     const [title, own] = [planStatuses[status], rows.filter(({ entry }) => entry.status === status)];
-    if (status !== 'ready') return { title, rows: own, most: 2 };
+    // A whole cluster's review shares the screen with its pools.
+    const isBrief = report.filters === undefined && (status === 'set_elsewhere' || status === 'unsafe');
+    if (status !== 'ready') return { title, rows: own, most: isBrief ? 1 : 2 };
     return [
       {
         title: 'Raise',

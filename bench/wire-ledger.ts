@@ -96,7 +96,8 @@ const rules: readonly (readonly [RegExp, SeriesOfPod | null])[] = [
     /^group by \([^)]*node[^)]*\) \(max_over_time\(kube_pod_info/,
     whileRunning((pod) => [[listingOf(pod), 1]]),
   ],
-  [/"spec_part", "lowest_/, whileRunning((pod) => [...containerRows(pod), ...amountRows(pod, 'lowest_')])],
+  [/"spec_part", "lowest_/, whileRunning((pod) => amountRows(pod, 'lowest_'))],
+  [/"spec_part", "container"/, whileRunning(containerRows)],
   [
     /"search"/,
     whileCrashing(

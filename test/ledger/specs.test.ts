@@ -39,7 +39,7 @@ async function pointsOf(client: PrometheusClient, ranges: readonly HourRange[]):
     .sort();
 }
 
-test('only pods that changed are read hour by hour, unless the other answer is empty', async () => {
+test('only pods that changed are read hour by hour, unless another answer is empty', async () => {
   const pods = [
     ...['steady-a1-x', 'dipped-a1-x', 'patched-a1-x'].map((name) => deployed(name, [99], sizes)),
     deployed('brief-a1-x', [15.2, 10.2], sizes),
@@ -58,10 +58,11 @@ test('only pods that changed are read hour by hour, unless the other answer is e
   expect(await pointsOf(watched, [day])).toEqual(hourly);
   expect(readByHour).toEqual(new Set(['dipped-a1-x', 'patched-a1-x']));
 
-  const emptied: PrometheusClient = {
-    range: real.range,
-    instant: async (query) =>
-      query.query.includes('min_over_time') ? { rows: [], notices: [] } : real.instant(query),
-  };
-  expect(await pointsOf(emptied, [day])).toEqual(hourly);
+  for (const lost of [/"lowest_limit"/, /^(?!.*"spec_part", "pod").*"spec_part", "limit"/]) {
+    const emptied: PrometheusClient = {
+      range: real.range,
+      instant: async (query) => (lost.test(query.query) ? { rows: [], notices: [] } : real.instant(query)),
+    };
+    expect(await pointsOf(emptied, [day])).toEqual(hourly);
+  }
 });

@@ -81,10 +81,16 @@ function specQuery(scope: QueryScope, range?: string): string {
 }
 
 const lowestPrefix = 'lowest_';
-const lowestParts = new Map<string, string>(resizableParts.map((part) => [part, lowestPrefix + part]));
+/** From an amount to its lowest value, and back. */
+const counterparts = new Map<string, string>(
+  resizableParts.flatMap((part) => [
+    [part, lowestPrefix + part],
+    [lowestPrefix + part, part],
+  ]),
+);
 
-/** The parts of all containers in a period, and the lowest value of those that can be resized. */
-function periodQuery(scope: QueryScope, range: string): string {
+/** The parts of all containers in a period, and the lowest value of those that can be resized. As one query, they take too long. */
+function periodQueries(scope: QueryScope, range: string): string[] {
   const lowest = resizableParts.map((part) => {
     const selector = series(scope, specParts[part][0], isMemory);
     return withLabel(
@@ -93,7 +99,7 @@ function periodQuery(scope: QueryScope, range: string): string {
       minBy(partLabels(scope), `min_over_time(${selector}[${range}])`),
     );
   });
-  return `${anyOf(partQueries(scope, range))} or (${anyOf(lowest)})`;
+  return [anyOf(partQueries(scope, range)), anyOf(lowest)];
 }
 
 /** For fewer hours, one query is cheaper than two. */
@@ -134,7 +140,10 @@ async function askPeriod(question: HoursQuestion): Promise<readonly Sample[]> {
   const timeMs = Math.min(question.timeMs, hours.last * hourMs);
   const range = formatDuration(timeMs - (hours.first - 1) * hourMs);
   try {
-    return await askDownsampled('pod_specs', periodQuery(scope, range), { ...question, timeMs });
+    const answers = await Promise.all(
+      periodQueries(scope, range).map((query) => askDownsampled('pod_specs', query, { ...question, timeMs })),
+    );
+    return answers.flat();
   } catch (error) {
     if (error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind)) return [];
     throw error;
@@ -181,8 +190,8 @@ function isSteady(parts: readonly Sample[], { container }: LabelKeys): boolean {
     const part = labels.spec_part ?? '';
     const rowsOf = (wanted: string | undefined): Sample[] =>
       parts.filter((one) => one.labels.spec_part === wanted && one.labels[container] === labels[container]);
-    const lowest = lowestParts.get(part);
-    return rowsOf(part).length === 1 && (lowest === undefined || rowsOf(lowest)[0]?.value === value);
+    const other = counterparts.get(part);
+    return rowsOf(part).length === 1 && (other === undefined || rowsOf(other)[0]?.value === value);
   });
 }
 

@@ -265,6 +265,40 @@ test('a query of the history that hangs delays no rank', async () => {
   expect(summaryOf(await refresh(nowMs, createStageTimes()), 'api').recommended).toBe(464);
 });
 
+test('the refresh that brings the first ratios hardly waits, and the history starts another one', async () => {
+  const { url } = await world([deployed('api-a1-x', [99], roomy)]);
+  const { backend } = await service(url, nowMs);
+  const config = loadConfig({ flags: { 'prometheus.url': url }, environment: {} });
+  const [peaks, history] = [new AbortController(), new AbortController()];
+  const client: PrometheusClient = {
+    instant: backend.client.instant,
+    async range(query) {
+      await delay(600_000, undefined, query.id === 'container_peak' ? history : peaks).catch(() => undefined);
+      return backend.client.range(query);
+    },
+  };
+  const waitsMs: number[] = [];
+  const { refresh, firstReading } = createRefresher(config, backend, silentLogger, {
+    createClient: (purpose) => (purpose === 'history' ? client : backend.client),
+    deadline(waitMs) {
+      waitsMs.push(waitMs);
+      return delay(waitMs > 1_000 ? 60_000 : waitMs, undefined, { ref: false });
+    },
+  });
+  const next = async () => {
+    const { nodes } = await refresh(nowMs, createStageTimes());
+    return { ratio: nodes[0]?.pods[0]?.peak.usageRequestRatio, isPatient: Number(waitsMs.at(-1)) > 300 };
+  };
+  expect(await next()).toEqual({ ratio: undefined, isPatient: true });
+  peaks.abort();
+  await firstReading();
+  expect(await next()).toEqual({ ratio: expect.closeTo(0.2, 1), isPatient: false });
+  expect(firstReading()).toBeDefined();
+  history.abort();
+  await firstReading();
+  expect(await next()).toMatchObject({ isPatient: true });
+});
+
 test('a role that ran next to another for hours is not taken for its earlier name', async () => {
   const { review } = await world([
     ofOperator('db-0', { name: 'server', usage: mi(400) }, { createdMs: ago(30) }),

@@ -47,7 +47,7 @@ interface Run extends Pick<Slot, 'failure'> {
 /** How long one refresh waits for all extras together. What takes longer counts for the next refresh. */
 const extrasWaitMs = 5_000;
 /** If one extra has used up that time, those that follow still get this long. */
-const leastWaitMs = 300;
+export const leastWaitMs = 300;
 
 export function createExtraRunner(settings: RunnerSettings): ExtraRunner {
   const { isDisabled, refreshIntervalMs, logger, deadline, createClient } = settings;

@@ -23,7 +23,7 @@ import { type RefreshParts, refreshCore } from '../refresh.ts';
 import type { StageTimes } from '../refresh-stages.ts';
 import { copyHistory, type SnapshotHistory } from '../review/review.ts';
 import { coreAlone } from './core-alone.ts';
-import { createExtraRunner, type Deadline } from './extra-runner.ts';
+import { createExtraRunner, type Deadline, leastWaitMs } from './extra-runner.ts';
 import { createSnapshotExtras } from './snapshot-extras.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
@@ -81,11 +81,14 @@ export function createRefresher(
     file: ledgerFileOf(config, logger),
     logger,
   });
+  /** True in the refresh that brings the first peaks ahead of the history. The history will start another one. */
+  let isInHurry = false;
+  const waitAtMost: Deadline = (waitMs) => deadline(isInHurry ? leastWaitMs : waitMs);
   const runner = createExtraRunner({
     isDisabled,
     refreshIntervalMs,
     logger,
-    deadline,
+    deadline: waitAtMost,
     createClient: () => createClient('extra'),
   });
   const report = (error: unknown): void =>
@@ -96,8 +99,10 @@ export function createRefresher(
   const advance: LedgerReader['advance'] = async (refresh) => {
     const reading = ledger.advance(refresh).catch(report);
     firstReads ??= whileUnderWay([ledger.peaksRead().catch(report), reading]);
-    await Promise.race([reading, deadline(historyWaitMs)]);
+    isInHurry = firstReads.size > 0 && firstReads.size < lacking.length;
+    await Promise.race([reading, waitAtMost(historyWaitMs)]);
     lacking = [...firstReads];
+    isInHurry &&= lacking.length > 0;
   };
   const { nextParts, pastParts } = createPipeline(config, backend);
   const readPodSpecs = config.kubernetesPodSpecs
@@ -131,6 +136,7 @@ export function createRefresher(
     pastParts,
     async refresh(nowMs, stages, runMore) {
       podSpecs = await readPodSpecs?.();
+      isInHurry = false;
       extras = runner.at(nowMs);
       const core = await refreshCore({ ...(await nextParts()), ...kept, podSpecs, stages }, nowMs);
       const { evaluatedAtMs } = core.snapshot;

@@ -103,7 +103,7 @@ function findAlert(name: string, settings: RuleSettings): Alert {
   if (found !== undefined) return found;
   const names = alerts.map(({ alert }) => alert);
   throw new UsageError(`--set: these rules have no alert ${name}`, {
-    remedy: `did you mean ${closest(name, names)}?`,
+    remedy: `did you mean ${names.find((one) => one.endsWith(name)) ?? closest(name, names)}?`,
   });
 }
 

@@ -195,15 +195,18 @@ export function permissionFor(path: string): string {
 export function refusal(
   { status, body }: ApiAnswer,
   path: string,
-  { place, remedyFor }: Connection,
+  { place, remedyFor, whenUnreachable }: Connection,
 ): KubernetesApiError {
   const permission = permissionFor(path);
   const reason = reasonOf({ status, body });
   const why = reason === '' ? '' : `: ${reason}`;
-  const remedy = status === 429 ? 'it is overloaded; try again later' : remedyFor(status, permission, why);
   const subject = status >= 500 && isForKubelet(path) ? 'the kubelet could not be read: ' : '';
   // The answer is that of `kubectl proxy`.
   const isUnreachable = subject === '' && status >= 500 && reason.startsWith('dial tcp ');
+  const remedy =
+    status === 429
+      ? 'it is overloaded; try again later'
+      : (remedyFor(status, permission, why) ?? (isUnreachable ? whenUnreachable : undefined));
   const what = isUnreachable ? 'cannot be reached' : `answered ${status} to "${permission}"`;
   return new KubernetesApiError(`${subject}${place} ${what}${why}`, {
     status,

@@ -94,10 +94,11 @@ function apiOfProxy(socketPath: string, timeoutMs: number): KubernetesApi {
     place: 'the Kubernetes API',
     timeoutMs,
     loginMs: 900_000,
-    whenUnreachable: 'try kubectl get nodes',
+    whenUnreachable: 'try kubectl get nodes, or pass --prometheus.url',
     showsMessage: true,
     remedyFor: (status, permission, why) => {
-      if (why.includes('dial tcp 127.0.0.1:8080')) return 'kubectl found no kubeconfig; set --kubeconfig';
+      if (why.includes('dial tcp 127.0.0.1:8080'))
+        return 'kubectl found no kubeconfig; set --kubeconfig, or pass --prometheus.url';
       if (status === 401) return 'log in again, for example with kubectl get nodes';
       return status === 403 ? `you need permission to ${permission}; ${uses[permission]}` : undefined;
     },

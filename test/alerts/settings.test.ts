@@ -194,6 +194,7 @@ test.each([
 
 test.each([
   ['--set=ratio=2', 'must be written [TEAM.]ALERT.SETTING=VALUE'],
+  ['--set=OverRequest.ratio=2', `did you mean ${over}?`],
   ['--set=WorkloadOverRequest.ratio=2', `did you mean ${over}?`],
   [`--set=${over}.constructor=2`, 'it has enabled, severity, for, keepFiringFor, ratio'],
   [`--set=${over}.ratio=0.5`, 'at least 1'],

@@ -152,7 +152,7 @@ describe('a running cluster', () => {
       'anything, because nothing listens',
       /./,
       500,
-      /^evictrank: nodes: the Kubernetes API cannot be reached: dial tcp .*refused/,
+      /^evictrank: nodes: the Kubernetes API cannot be reached: dial tcp .*refused \(try .*--prometheus.url\)/,
       'dial tcp 127.0.0.1:1: connect: connection refused',
     ],
     [

@@ -187,7 +187,7 @@ function remarksOn(report: Report): readonly string[] {
     : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
   const unsized = report.workloads.filter(({ recommendation }) => recommendation.abstention !== undefined);
   const leftOut = sentences(
-    small > 0 && `${small} too small for a restart`,
+    small > 0 && `${small} not worth a restart`,
     unsized.length > 0 && `${unsized.length} without a recommendation`,
   );
   return sentences(

@@ -67,11 +67,11 @@ export const systemBudgets: readonly SystemBudget[] = [
   none('incomplete answers', (figures) =>
     answerChecks(figures).filter(({ found, expected }) => found !== expected),
   ),
-  ofPlain('the slowest query', { aim: 1 / 3, gate: 0.42 }, ({ slowest }) =>
+  ofPlain('the slowest query', { aim: 1 / 3, gate: 0.3 }, ({ slowest }) =>
     highest(slowest.map(({ cpuSeconds }) => cpuSeconds)),
   ),
-  ofPlain('until every pod has its ratio', { aim: 3, gate: 4.6 }, ({ service }) => service?.untilRatios),
-  ofPlain('the whole start', { aim: 6, gate: 13.5 }, ({ service }) => service?.wholeStart),
+  ofPlain('until every pod has its ratio', { aim: 3, gate: 3.4 }, ({ service }) => service?.untilRatios),
+  ofPlain('the whole start', { aim: 6, gate: 11.5 }, ({ service }) => service?.wholeStart),
   ofFloor('an hour of the service', { aim: 4.5, gate: 10.8 }, ({ service }) => service?.hour),
   ofOwnFloor('an hour without extras', { aim: 2.5, gate: 5.1 }, ({ withoutExtras }) => withoutExtras?.hour),
   ofFloor(

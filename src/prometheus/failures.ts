@@ -82,6 +82,11 @@ export function isTimeout(error: unknown): boolean {
   return error instanceof PrometheusError && error.kind === 'timeout';
 }
 
+/** Whether a backend that is down or hangs fails in this way. */
+export function isUnanswered({ kind }: PrometheusError): boolean {
+  return kind === 'unreachable' || kind === 'unavailable' || kind === 'timeout';
+}
+
 /** Whether the caller canceled the query. */
 export function isCanceled(error: unknown): error is PrometheusError {
   return error instanceof PrometheusError && error.kind === 'canceled';

@@ -18,7 +18,7 @@ import { openTelemetryProblems, renamingProblems } from '../cluster/store-proble
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
-import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
+import { extraInputIds, inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
 import {
   askNewestState,
   askNewestUsage,
@@ -36,7 +36,7 @@ import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import type { Sample } from '../prometheus/client.ts';
-import { PrometheusError } from '../prometheus/failures.ts';
+import { isUnanswered, PrometheusError } from '../prometheus/failures.ts';
 import type { Witness } from '../prometheus/witness.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
@@ -71,6 +71,8 @@ export interface RefreshParts extends Backend {
   readonly nodeDays?: NodeDaysCache | undefined;
   /** True for a time in the past, of which the store has all samples. */
   readonly isPast?: boolean;
+  /** True if the caller has an earlier snapshot, which is better than one that an outage has cut short. */
+  readonly hasLastData?: boolean;
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
@@ -120,8 +122,13 @@ export async function refreshCore(parts: RefreshParts, nowMs: number): Promise<C
   const pods = cluster.nodes.flatMap((node) => node.pods);
   // With a single node, don't measure the lag of usage: one kubelet's samples say nothing about the store.
   const measured = { pods: parts.node === undefined ? pods : [], usageMetric };
+  // This cheap query comes after the inputs, so it tells the failure of one of them from the start of an outage.
+  const onFailure = (error: PrometheusError): void => {
+    if (parts.hasLastData && isUnanswered(error) && inputs.some(isLostToCore)) throw error;
+  };
   const lag =
-    newest && (await measureLag({ client, scope, timeMs: evaluatedAtMs }, { nowMs, newest, ...measured }));
+    newest &&
+    (await measureLag({ client, scope, timeMs: evaluatedAtMs, onFailure }, { nowMs, newest, ...measured }));
   const refresh = { evaluatedAtMs, pods, usageMetric, lag };
   await stages.measure('window', () => ledger?.advance(refresh));
   const history = ledger?.podHistory(evaluatedAtMs) ?? noHistory;
@@ -149,6 +156,11 @@ export async function refreshCore(parts: RefreshParts, nowMs: number): Promise<C
     initNeedBytes: cluster.initNeedBytes,
     witness: witnessOf({ scope }, refresh),
   };
+}
+
+function isLostToCore({ id, outcome }: InputState): boolean {
+  const ofExtras: readonly string[] = Object.values(extraInputIds).flat();
+  return outcome === 'failed' && !ofExtras.includes(id);
 }
 
 export interface LagClues {

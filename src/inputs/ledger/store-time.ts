@@ -49,7 +49,7 @@ export function askNewestUsage(
   return askTimes(usage === undefined ? nowOrEarlier(times) : times, question);
 }
 
-/** A failure leaves the times unknown. If the store is down, the other queries of the refresh say so. */
+/** A failure leaves the times unknown. */
 async function askTimes(query: string, question: LagQuestion): Promise<NewestSamples> {
   const { cluster = '' } = question.scope.labels.ksm;
   const samples = await askSamples('store_lag', query, question).catch((error: unknown): Sample[] => {

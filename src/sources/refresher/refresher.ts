@@ -110,6 +110,7 @@ export function createRefresher(
     : undefined;
   const addExtras = createSnapshotExtras(config, ledger);
   let extras: Extras;
+  let hasLastData = false;
   let podSpecs: RefreshParts['podSpecs'];
   const kept = {
     collect: withEvidence(createInputCollector(() => extras)),
@@ -138,7 +139,11 @@ export function createRefresher(
       podSpecs = await readPodSpecs?.();
       isInHurry = false;
       extras = runner.at(nowMs);
-      const core = await refreshCore({ ...(await nextParts()), ...kept, podSpecs, stages }, nowMs);
+      const core = await refreshCore(
+        { ...(await nextParts()), ...kept, podSpecs, stages, hasLastData },
+        nowMs,
+      );
+      hasLastData = true;
       const { evaluatedAtMs } = core.snapshot;
       const [snapshot] = isDisabled
         ? [core.snapshot]

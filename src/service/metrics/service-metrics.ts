@@ -45,11 +45,14 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
   for (const name of misnamedDefaults) registry.removeSingleMetric(name);
+  const events = new Registry();
+  /** About a thousand lines that change only with a refresh, so no scrape has to wait for them. */
+  let eventsText: Promise<string> | undefined;
   const define = ({ name, help, labels }: MetricFamily) => ({
     name,
     help,
     labelNames: [...labels],
-    registers: [registry],
+    registers: [events],
   });
   const refreshDuration = new Histogram({
     ...define(serviceEvents.refreshDuration),
@@ -71,13 +74,18 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
     queryDone({ id, durationSeconds, samplesRead }) {
       queryDuration.observe({ query: id }, durationSeconds);
       if (samplesRead !== undefined) querySamples.inc({ query: id }, samplesRead);
+      eventsText = undefined;
     },
-    podEvicted: (rank) => evictions.inc({ rank }),
+    podEvicted(rank) {
+      evictions.inc({ rank });
+      eventsText = undefined;
+    },
     refreshDone(newState) {
       state = newState;
       const { lastOutcome, lastDurationSeconds } = state;
       if (lastOutcome !== undefined) refreshes.inc({ outcome: lastOutcome });
       if (lastDurationSeconds !== undefined) refreshDuration.observe(lastDurationSeconds);
+      eventsText = events.metrics();
     },
     async text() {
       const facts: ServiceFacts = { version, state };
@@ -87,7 +95,8 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
         servedClusters(state),
         ({ name }) => (name === undefined ? {} : { cluster: name }),
       );
-      return [...ofClusters, ...own, await registry.metrics()].join('');
+      const registered = await Promise.all([registry.metrics(), eventsText ?? events.metrics()]);
+      return [...ofClusters, ...own, registered.join('\n')].join('');
     },
   };
 }

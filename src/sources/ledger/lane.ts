@@ -60,7 +60,8 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     onProgress?.(done, done + due.length);
     const isRoutine = ({ name, task }: (typeof due)[number]): boolean =>
       state.seconds.has(name) && (task.isRoutine?.(reading, target) ?? schedule[name].intervalMs === 0);
-    if (due.every(isRoutine)) state.caughtUpAtMs = atMs;
+    // `isRoutine` may scan the whole ledger.
+    if (state.caughtUpAtMs !== atMs && due.every(isRoutine)) state.caughtUpAtMs = atMs;
     const isReadingHours = due.some(({ name }) => name === 'usage');
     const next = due.find(({ task }) =>
       isHeldBack?.() ? task.isUrgent?.(reading, target) : !(isReadingHours && task.followsHours),

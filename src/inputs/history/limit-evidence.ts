@@ -133,9 +133,10 @@ export function hitOfLimit(record: CgroupRecord, limit: Limit): LimitHit {
   // They may also come from another kill in the range. That matters if something speaks against the limit this time.
   const wasSteadyBelow = (record.steadyBytes ?? Infinity) < reachedRatio * limitBytes;
   const mayBeOfOtherKill = ends > 1 && (wasNodeFull || wasSteadyBelow);
+  const isEvidence = isHeld && !mayBeOfOtherKill;
   return {
-    wasLimitHit: isHeld && isNew && !mayBeOfOtherContainer && !mayBeOfOtherKill,
-    isLikeEarlierKill: isHeld && earlierKills > 0,
+    wasLimitHit: isEvidence && isNew && !mayBeOfOtherContainer,
+    isLikeEarlierKill: isEvidence && earlierKills > 0,
   };
 }
 

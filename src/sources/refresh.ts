@@ -18,7 +18,7 @@ import { openTelemetryProblems, renamingProblems } from '../cluster/store-proble
 import { EvictrankError } from '../foundation/errors.ts';
 import { finishInTurns } from '../foundation/steps.ts';
 import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
-import { extraInputIds, inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
+import { allExtraInputIds, inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
 import {
   askNewestState,
   askNewestUsage,
@@ -122,7 +122,7 @@ export async function refreshCore(parts: RefreshParts, nowMs: number): Promise<C
   const pods = cluster.nodes.flatMap((node) => node.pods);
   // With a single node, don't measure the lag of usage: one kubelet's samples say nothing about the store.
   const measured = { pods: parts.node === undefined ? pods : [], usageMetric };
-  // This cheap query comes after the inputs, so it tells the failure of one of them from the start of an outage.
+  // If an input failed, and the cheap query for the lag gets no answer either, an outage has begun.
   const onFailure = (error: PrometheusError): void => {
     if (parts.hasLastData && isUnanswered(error) && inputs.some(isLostToCore)) throw error;
   };
@@ -159,8 +159,7 @@ export async function refreshCore(parts: RefreshParts, nowMs: number): Promise<C
 }
 
 function isLostToCore({ id, outcome }: InputState): boolean {
-  const ofExtras: readonly string[] = Object.values(extraInputIds).flat();
-  return outcome === 'failed' && !ofExtras.includes(id);
+  return outcome === 'failed' && !allExtraInputIds.some((one) => one === id);
 }
 
 export interface LagClues {

@@ -67,7 +67,7 @@ describe.each(['unreachable', 'unavailable', 'timeout'] as const)(
       await expect(refresh(fails)).rejects.toMatchObject({ kind });
     });
 
-    it.each(['node_working_set', 'store_lag'])('goes on if only %s fails', async (failing) => {
+    it.each(['node_working_set', 'store_lag'])('succeeds if only %s fails', async (failing) => {
       const refresh = refresherFailingAs(kind);
       const { nodes } = await refresh();
       expect((await refresh((id) => id === failing)).nodes).toHaveLength(nodes.length);

@@ -35,6 +35,8 @@ export const extraInputIds = {
   ],
 } as const satisfies Record<string, readonly InputId[]>;
 
+export const allExtraInputIds: readonly InputId[] = Object.values(extraInputIds).flat();
+
 /** All inputs, including those queried on demand. */
 export const allInputs = { ...inputCatalogue, ...detailInputs, ...boundInputs };
 

@@ -2,7 +2,13 @@
 
 import type { PrometheusClient, Sample, SharedNames } from '../../prometheus/client.ts';
 import { together } from '../../prometheus/together.ts';
-import { extraInputIds, type InputId, inputCatalogue, inputIds } from '../catalogue/catalogue.ts';
+import {
+  allExtraInputIds,
+  extraInputIds,
+  type InputId,
+  inputCatalogue,
+  inputIds,
+} from '../catalogue/catalogue.ts';
 import { mostByName, type Question } from '../queries/ask-in-parts.ts';
 import type { Reread } from '../queries/source.ts';
 import { forgetMissing, type Stored } from '../queries/substitutes.ts';
@@ -23,7 +29,7 @@ import { createTimer } from './schedule.ts';
 type Rows = CollectedInputs['rows'];
 
 const extraNames = Object.keys(extraInputIds) as (keyof typeof extraInputIds)[];
-const otherIds: readonly InputId[] = [...podListIds, ...Object.values(extraInputIds).flat()];
+const otherIds: readonly InputId[] = [...podListIds, ...allExtraInputIds];
 const coreIds = inputIds.filter((id) => !otherIds.includes(id));
 
 const having = (ids: readonly InputId[], ...kinds: readonly Reread[]): InputId[] =>

@@ -7,24 +7,51 @@ import { parse } from 'yaml';
 import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { TextWriter } from '../../src/service/metrics/text-writer.ts';
 
 /** What the service exports for each snapshot; nothing while it is down. */
 export function scrapesOf(served: readonly (ServedSnapshot | undefined)[], isCompact = false): string[] {
   const choosePods = isCompact ? createPodChooser() : undefined;
   const own = 'evictrank_build_info 1\nevictrank_cluster_up 1\n';
-  return served.map((one) => (one ? own + [...renderSnapshot(one, 0, [], choosePods)].join('') : ''));
+  const writer = new TextWriter({ reusesPieces: true });
+  return served.map((one) =>
+    one ? own + Array.from(renderSnapshot(one, 0, [], choosePods, writer), String).join('') : '',
+  );
 }
 
-function inputSeries(scrapes: readonly string[]): object[] {
+/** The series whose names are in the expressions. promtool would spend most of its time on loading the others. */
+function inputSeries(scrapes: readonly string[], expressions: string): object[] {
+  const words = new Set(expressions.match(/[\w:]+/g));
+  if (words.has('__name__')) throw new Error('a rule selects series by __name__, so it may need all of them');
   const found = new Map<string, string[]>();
   for (const [step, text] of scrapes.entries()) {
-    for (const [, series = '', value = ''] of text.matchAll(/^(\w.*) (\S+)$/gm)) {
+    for (const [, series = '', name = '', value = ''] of text.matchAll(/^(([\w:]+).*) (\S+)$/gm)) {
+      if (!words.has(name)) continue;
       const values = found.get(series) ?? scrapes.map(() => 'stale');
       values[step] = value;
       found.set(series, values);
     }
   }
   return [...found].map(([series, values]) => ({ series, values: values.join(' ') }));
+}
+
+/** By the content of the files. The default and the compact metrics often give a rule the same series. */
+const results = new Map<string, readonly number[]>();
+
+function failedSteps(files: Readonly<Record<string, object>>): readonly number[] {
+  const key = JSON.stringify(files);
+  const known = results.get(key);
+  if (known !== undefined) return known;
+  const folder = mkdtempSync(join(tmpdir(), 'evictrank-timeline-'));
+  for (const [name, content] of Object.entries(files))
+    writeFileSync(join(folder, name), JSON.stringify(content));
+  const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', join(folder, 'test.json')]);
+  rmSync(folder, { recursive: true });
+  const output = `${stdout}${stderr}`;
+  const steps = [...output.matchAll(/got: \{\} (\S+)/g)].map(([, step]) => Number(step));
+  if (status !== 0 && steps.length === 0) throw new Error(output);
+  results.set(key, steps);
+  return steps;
 }
 
 /** The first and the last step of each period in which the alert fires. */
@@ -34,7 +61,11 @@ export function firingSteps(
   scrapes: readonly string[],
   stepMinutes = 1,
 ): number[][] {
-  const all: { alert: string }[] = parse(rules).groups.flatMap((group: { rules: unknown[] }) => group.rules);
+  const all: { alert: string; expr: string }[] = parse(rules).groups.flatMap(
+    (group: { rules: unknown[] }) => group.rules,
+  );
+  const chosen = all.filter((rule) => rule.alert === alert);
+  const series = inputSeries(scrapes, chosen.map(({ expr }) => expr).join('\n'));
   const interval = `${stepMinutes}m`;
   // promtool prints results only for a failed check, so each step claims that nothing fires.
   const checks = scrapes.map((_, step) => ({
@@ -42,21 +73,14 @@ export function firingSteps(
     eval_time: `${step * stepMinutes}m`,
   }));
   const files = {
-    'rules.json': { groups: [{ name: 'one', rules: all.filter((rule) => rule.alert === alert) }] },
+    'rules.json': { groups: [{ name: 'one', rules: chosen }] },
     'test.json': {
       rule_files: ['rules.json'],
       evaluation_interval: interval,
-      tests: [{ interval, input_series: inputSeries(scrapes), promql_expr_test: checks }],
+      tests: [{ interval, input_series: series, promql_expr_test: checks }],
     },
   };
-  const folder = mkdtempSync(join(tmpdir(), 'evictrank-timeline-'));
-  for (const [name, content] of Object.entries(files))
-    writeFileSync(join(folder, name), JSON.stringify(content));
-  const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', join(folder, 'test.json')]);
-  rmSync(folder, { recursive: true });
-  const output = `${stdout}${stderr}`;
-  const steps = [...output.matchAll(/got: \{\} (\S+)/g)].map(([, step]) => Number(step));
-  if (status !== 0 && steps.length === 0) throw new Error(output);
+  const steps = failedSteps(files);
   const lasts = steps.filter((step) => !steps.includes(step + 1));
   return steps.filter((step) => !steps.includes(step - 1)).map((first, i) => [first, lasts[i] as number]);
 }

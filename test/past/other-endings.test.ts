@@ -3,6 +3,7 @@ import { startSession } from '../cli/session.ts';
 import { recordedText } from '../kubernetes-1.34/recordings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
 
 const nowMs = fixedMoment();
 const session = startSession({ nowMs });
@@ -65,7 +66,7 @@ beforeAll(async () => {
       { ...idOf('drained'), reason: 'EvictionByEvictionAPI' },
       [20, 20],
     ),
-  ]);
+  ]).then(remembering);
 });
 afterAll(() => prometheus?.stop());
 afterAll(session.end);

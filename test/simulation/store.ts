@@ -105,8 +105,8 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
     return [status, body.replaceAll(`"${view}"`, `"${raw}"`)];
   }
 
-  async function quiet(turns = 2): Promise<void> {
-    for (let calm = 0; calm < turns; ) {
+  async function quiet(turns = 2, isAwaited = () => true): Promise<void> {
+    for (let calm = 0; calm < turns && isAwaited(); ) {
       const before = underWay === 0 ? queries : undefined;
       const { idle } = performance.eventLoopUtilization();
       await delay(2);
@@ -117,9 +117,11 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
 
   async function stuck(turns = 10): Promise<void> {
     const sinceMs = nowMs;
-    while (mayWait && nowMs === sinceMs) {
-      await quiet(turns);
-      if (waiting.size > 0 && nowMs === sinceMs) return;
+    // The polling must end with its refresh, because later ones keep the process from becoming quiet.
+    const isCurrent = () => mayWait && nowMs === sinceMs;
+    while (isCurrent()) {
+      await quiet(turns, isCurrent);
+      if (waiting.size > 0 && isCurrent()) return;
     }
     await new Promise(() => undefined);
   }

@@ -65,6 +65,7 @@ export function firingSteps(
     (group: { rules: unknown[] }) => group.rules,
   );
   const chosen = all.filter((rule) => rule.alert === alert);
+  if (chosen.length === 0) throw new Error(`the rules have no alert ${alert}`);
   const series = inputSeries(scrapes, chosen.map(({ expr }) => expr).join('\n'));
   const interval = `${stepMinutes}m`;
   // promtool prints results only for a failed check, so each step claims that nothing fires.

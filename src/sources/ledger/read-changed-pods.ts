@@ -1,15 +1,17 @@
-/** Between two reads of all pods, reads those whose new peak, limit or kill would change an answer. */
+/** Until the next read of all pods, reads those whose new peak, limit or kill would change an answer. */
 
+import { recentMs } from '../../dangers/danger.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { askResizedLimits } from '../../inputs/ledger/changed-pods.ts';
+import { hourAt } from '../../inputs/queries/hours.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { killsOf } from '../../ledger/kills.ts';
-import { findLife } from '../../ledger/ledger.ts';
+import { findLife, windowAt } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import { withWitness } from '../../prometheus/witness.ts';
 import { isNotable } from './higher-peaks.ts';
 import { isOfUnreadPod } from './read-kills.ts';
-import { noteCreations, readUsage } from './read-usage.ts';
+import { noteCreations, readUsage, type UsageQuestion } from './read-usage.ts';
 import { type LedgerReading, openHours, overlapMs, type ReadTarget, usageQuestion } from './reading.ts';
 import { partsByName } from './selection.ts';
 import { witnessOf } from './witness.ts';
@@ -45,7 +47,8 @@ export async function readChangedPods(reading: LedgerReading, target: ReadTarget
   ];
   const chosen = higher.slice(0, Math.max(0, mostPods - urgent.length));
   await reading.change(() => noteCreations(ledger, recreated));
-  await readPods(reading, target, [...urgent.slice(0, mostPods), ...chosen.map(({ name }) => name)]);
+  const names = [...urgent.slice(0, mostPods), ...chosen.map(({ name }) => name)];
+  await readPods(usageQuestion(reading, target, openHours(reading, target)), names);
   backlog.killedPods.clear();
   // Without its workload, each would raise an alert of its own. Known pods can wait, or a crash loop would flood the store.
   for (const name of [...unread].slice(mostPods)) backlog.killedPods.add(name);
@@ -53,8 +56,20 @@ export async function readChangedPods(reading: LedgerReading, target: ReadTarget
   backlog.sampledUntilMs.changedPods = target.sampledUntilMs;
 }
 
-/** Reads the open hours of some pods. @throws PrometheusError */
-async function readPods(reading: LedgerReading, target: ReadTarget, names: readonly string[]): Promise<void> {
-  for (const part of partsByName(names))
-    await readUsage(usageQuestion(reading, target, openHours(reading, target)), part);
+/**
+ * Reads some of the pods that were killed in the last hour. Alerts need their workloads, and the first read of all pods waits
+ * for the core.
+ * @throws PrometheusError
+ */
+export async function readKilledPods(reading: LedgerReading, target: ReadTarget): Promise<void> {
+  const { ledger, backlog } = reading;
+  const { first, last } = windowAt(ledger, target.evaluatedAtMs);
+  const hours = { first: Math.max(first, hourAt(target.evaluatedAtMs - recentMs)), last };
+  const names = [...backlog.killedPods].slice(0, mostPods);
+  await readPods(usageQuestion(reading, target, hours), names);
+  for (const name of names) backlog.killedPods.delete(name);
+}
+
+async function readPods(question: UsageQuestion, names: readonly string[]): Promise<void> {
+  for (const part of partsByName(names)) await readUsage(question, part);
 }

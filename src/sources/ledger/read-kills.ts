@@ -106,14 +106,19 @@ async function readKills(
   const afterMs = minuteOf(sinceMs);
   const known = new Set(killStepsOf(ledger, afterMs).map(killKey));
   await change(() => recordKills(ledger, { afterMs, untilMs, isReplaced }, steps));
-  const usageUntilMs = ledger.cursors.usage.untilMs;
-  for (const step of usageUntilMs > 0 ? steps : []) {
-    // A pod whose samples arrived late was missed by the last read of all pods, although it is older.
-    const missedMs = isOfUnreadPod(ledger, step) ? recentMs : overlapMs;
-    if (step.atMs > usageUntilMs - missedMs && !known.has(killKey(step)))
+  for (const step of steps) {
+    if (!known.has(killKey(step)) && mayLackSpec(ledger, step, target.evaluatedAtMs))
       reading.backlog.killedPods.add(step.name);
   }
   return { steps, suspects };
+}
+
+/** Whether the pod of a newly found kill should be read before all pods are. */
+function mayLackSpec(ledger: Ledger, kill: KillStep, nowMs: number): boolean {
+  const usageUntilMs = ledger.cursors.usage.untilMs;
+  // A pod whose samples arrived late was missed by the last read of all pods, although it is older.
+  if (isOfUnreadPod(ledger, kill)) return kill.atMs > (usageUntilMs || nowMs) - recentMs;
+  return usageUntilMs > 0 && kill.atMs > usageUntilMs - overlapMs;
 }
 
 /** Whether the ledger lacks the spec of the killed pod, and so its workload. */

@@ -8,7 +8,7 @@ import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';
 import { checkEmptyHours, checkHours, emptyTotals, takeTurn } from './check-hours.ts';
 import { checkClusterGaps } from './cluster-gaps.ts';
-import { readChangedPods } from './read-changed-pods.ts';
+import { readChangedPods, readKilledPods } from './read-changed-pods.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
@@ -65,9 +65,6 @@ export const ledgerTasks = {
   usage: {
     what: 'peaks',
     cost: 'Peaks may be missing until it succeeds.',
-    // The newest hours show the workloads of killed pods. In a large cluster, they are a step of their own.
-    isUrgent: ({ ledger }, { selection }) =>
-      ledger.cursors.usage.untilMs === 0 && selection.hoursAtOnce < ledger.rows.hoursKept,
     steps(reading, target, timer) {
       const { ledger } = reading;
       const { evaluatedAtMs: timeMs } = target;
@@ -84,10 +81,14 @@ export const ledgerTasks = {
   },
   changedPods: {
     what: 'the latest peaks and limits',
+    isUrgent: isBeforeFirstUsage,
     steps(reading, target, timer) {
       const { evaluatedAtMs: timeMs } = target;
+      const hasKilledPods = reading.backlog.killedPods.size > 0;
+      const isDue = timer.isDue(timeMs, hasKilledPods);
+      if (isBeforeFirstUsage(reading))
+        return isDue && hasKilledPods ? [() => readKilledPods(reading, target)] : [];
       const isCovered = timeMs === reading.ledger.cursors.usage.untilMs || isUsageOld(reading, timeMs);
-      const isDue = timer.isDue(timeMs, reading.backlog.killedPods.size > 0);
       return isDue && !isCovered ? [() => readChangedPods(reading, target)] : [];
     },
   },
@@ -198,6 +199,10 @@ export const ledgerTasks = {
     },
   },
 } as const satisfies Partial<Record<TaskName, LedgerTask>>;
+
+function isBeforeFirstUsage({ ledger, isKept }: LedgerReading): boolean {
+  return isKept && ledger.cursors.usage.untilMs === 0;
+}
 
 function isUsageOld({ ledger, backlog, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
   // After a restart, it is unknown which pods have changed since the window file was written.

@@ -24,9 +24,17 @@ export function pauseOf({ leftMs, busyMs }: RefreshTimes): Pause {
   return { usualMs, shortestMs: Math.min(usualMs, 3 * owedMs) };
 }
 
-/** @param firstReading resolves once the peaks, the history or a late extra are first there. */
-export async function pauseAfterRefresh(times: RefreshTimes, firstReading?: Promise<void>): Promise<void> {
+/** First results that the last refresh lacked. Each resolves when it is there. */
+export interface AwaitedResults {
+  readonly peaks?: Promise<void> | undefined;
+  /** The peaks, the history or a late extra. */
+  readonly any?: Promise<void> | undefined;
+}
+
+/** The shortest pause is time for the extras, so the first ratios don't wait for its end. */
+export async function pauseAfterRefresh(times: RefreshTimes, { peaks, any }: AwaitedResults): Promise<void> {
   const { usualMs, shortestMs } = pauseOf(times);
   const usual = delay(usualMs);
-  await Promise.all([delay(shortestMs), Promise.race([usual, firstReading ?? usual])]);
+  const early = Promise.all([delay(shortestMs), any ?? usual]);
+  await Promise.race([usual, early, peaks ?? usual]);
 }

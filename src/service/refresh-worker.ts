@@ -72,7 +72,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     logger,
   });
   const scope = queryScope(config);
-  const { refresh, ledger, firstReading, pastParts, historyOf, workloadHours, takeEvictedRanks } =
+  const { refresh, ledger, firstPeaks, firstReading, pastParts, historyOf, workloadHours, takeEvictedRanks } =
     createRefreshLoop({
       config,
       logger,
@@ -170,7 +170,10 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       leftMs: config.refreshIntervalMs - elapsedSeconds() * 1000,
       busyMs: performance.eventLoopUtilization(usedBefore).active,
     };
-    await pauseAfterRefresh(times, state.lastOutcome === 'ok' ? firstReading() : undefined);
+    await pauseAfterRefresh(
+      times,
+      state.lastOutcome === 'ok' ? { peaks: firstPeaks(), any: firstReading() } : {},
+    );
   }
 }
 

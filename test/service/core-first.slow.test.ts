@@ -69,6 +69,7 @@ test('no other query changes or withholds a ratio or rank if it fails or hangs',
       'quotas',
       'nodefs',
       'operator_containers',
+      'node_days',
     ]),
   );
   for (const id of others)
@@ -77,6 +78,23 @@ test('no other query changes or withholds a ratio or rank if it fails or hangs',
         cores,
       );
 });
+
+test.for([0.1, 0.95])(
+  'until the peaks are read, only the pod killed %s hours ago is, and the week of nodes waits',
+  async (hours) => {
+    const restarts = [{ atMs: ago(hours), reason: 'OOMKilled' as const }];
+    const killed = deployed('job-a1-x', [99, hours - 0.05], { limit: mi(500), usage: mi(400), restarts });
+    const { wire, at } = loopAt((await world([api, killed])).url);
+    wire.hangs = (id) => id === 'pod_requests';
+    const { snapshot } = await at(0);
+    expect(ratioOf(snapshot)).toBeUndefined();
+    expect(snapshot.recentEnds).toMatchObject([
+      { node: 'n1', workload: { kind: 'Deployment', name: 'job' } },
+    ]);
+    expect(snapshot.extras?.find(({ name }) => name === 'history')).toMatchObject({ ageSeconds: undefined });
+    expect(wire.asked).not.toContain('node_days');
+  },
+);
 
 test('without extras, ratios and ranks are the same, and only owners are read in addition', async () => {
   const { cores, ids } = await runDemo({}, off);

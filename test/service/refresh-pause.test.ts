@@ -1,5 +1,6 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { pauseOf } from '../../src/service/refresh-pause.ts';
+import { pauseAfterRefresh, pauseOf } from '../../src/service/refresh-pause.ts';
 
 test.each([
   ['a small cluster refreshes as soon as a first result is there', 58, 1, 58, 0],
@@ -12,4 +13,12 @@ test.each([
     usualMs: usual * 1000,
     shortestMs: shortest * 1000,
   });
+});
+
+test.each([
+  ['the first peaks', { peaks: Promise.resolve(), any: Promise.resolve() }, 'refresh'],
+  ['another first result', { any: Promise.resolve() }, 'pause'],
+])('in the largest cluster, what follows %s', async (_name, awaited, expected) => {
+  const pause = pauseAfterRefresh({ leftMs: 35_000, busyMs: 20_000 }, awaited);
+  expect(await Promise.race([pause.then(() => 'refresh'), delay(20, 'pause')])).toBe(expected);
 });

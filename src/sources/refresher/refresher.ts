@@ -31,6 +31,8 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'save'>;
   /** Resolves when a first result that the last refresh lacked is there. Undefined if it lacked none. */
   firstReading(): Promise<void> | undefined;
+  /** The same for the peaks of pods alone. */
+  firstPeaks(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
   refresh(nowMs: number, stages: StageTimes, runMore?: MoreExtras): Promise<Snapshot>;
   /** The highest peak among its pods in each hour of the window; NaN = no data. */
@@ -95,10 +97,13 @@ export function createRefresher(
     logger.error({ error: describeError(error) }, 'reading the history failed');
   /** The first reads of the peaks and of the whole history, until they end. */
   let firstReads: Set<Promise<void>> | undefined;
+  let peakRead: Promise<void> | undefined;
   let lacking: readonly Promise<void>[] = [];
+  const firstPeaks: Refresher['firstPeaks'] = () => lacking.find((read) => read === peakRead);
   const advance: LedgerReader['advance'] = async (refresh) => {
     const reading = ledger.advance(refresh).catch(report);
-    firstReads ??= whileUnderWay([ledger.peaksRead().catch(report), reading]);
+    peakRead ??= ledger.peaksRead().catch(report);
+    firstReads ??= whileUnderWay([peakRead, reading]);
     isInHurry = firstReads.size > 0 && firstReads.size < lacking.length;
     await Promise.race([reading, waitAtMost(historyWaitMs)]);
     lacking = [...firstReads];
@@ -134,6 +139,7 @@ export function createRefresher(
       const awaited = [...lacking, ...runner.firstRuns()];
       return awaited.length === 0 ? undefined : Promise.race(awaited);
     },
+    firstPeaks,
     pastParts,
     async refresh(nowMs, stages, runMore) {
       podSpecs = await readPodSpecs?.();
@@ -145,11 +151,12 @@ export function createRefresher(
       );
       hasLastData = true;
       const { evaluatedAtMs } = core.snapshot;
+      const isCoreReading = firstPeaks() !== undefined;
       const [snapshot] = isDisabled
         ? [core.snapshot]
         : await stages.measure('extras', () =>
             Promise.all([
-              addExtras(core, { extras, client: backend.client, podSpecs }),
+              addExtras(core, { extras, client: backend.client, podSpecs, isCoreReading }),
               runMore?.(extras, evaluatedAtMs),
             ]).catch((error: unknown) => [coreAlone(core.snapshot, error)] as const),
           );

@@ -28,6 +28,8 @@ export interface ExtraParts {
   readonly extras: Extras;
   readonly client: PrometheusClient;
   readonly podSpecs: PodSpecs | undefined;
+  /** True until the first read of the peaks has ended. No alert needs the week of nodes, so that waits. */
+  readonly isCoreReading: boolean;
 }
 
 export type SnapshotExtras = (core: Core, parts: ExtraParts) => Promise<Snapshot>;
@@ -52,7 +54,7 @@ export function createSnapshotExtras({ windowMs, teamLabel }: Config, ledger: Le
 
   return async (
     { snapshot: core, scope, findNode, initNeedBytes, witness },
-    { extras, client, podSpecs },
+    { extras, client, podSpecs, isCoreReading },
   ) => {
     const question = { client, scope, timeMs: core.evaluatedAtMs };
     const areWorkloadsKnown = (['owners', 'roles'] as const).every((name) =>
@@ -60,7 +62,11 @@ export function createSnapshotExtras({ windowMs, teamLabel }: Config, ledger: Le
     );
     const [nodes, sizes = noSizes, policies, cpu = restrictionScheduling, teams, optOuts] = await Promise.all(
       [
-        nodesWithOutlook(core, { client, scope, findNode, memory, extras }, nodeDays),
+        nodesWithOutlook(
+          core,
+          { client, scope, findNode, memory, extras },
+          isCoreReading ? undefined : nodeDays,
+        ),
         extras.run('sizing', question, () => size({ snapshot: core, initNeedBytes }, areWorkloadsKnown)),
         extras.run('policies', question, (own) => readPolicies(own, witness, clustersIn(core.nodes))),
         extras.run('cpu', question, (own) => readCpu(core, own)),

@@ -4,10 +4,11 @@ import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
 import { scrapedSeries } from '../../test/dashboards/exported-history.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';
 import type { SystemPart } from '../options.ts';
+import { spread } from '../percentile.ts';
 import { clusterText, endMs, makeSystemCluster, runningPods } from './cluster.ts';
 import { type CommandCost, measureCommands } from './commands.ts';
 import { type DashboardCost, measureDashboards } from './dashboards.ts';
-import { ask, cpuSecondsFor } from './prometheus-cpu.ts';
+import { ask, cpuSecondsFor, type Query } from './prometheus-cpu.ts';
 import { type LoggedQuery, type QueryLog, startQueryLog } from './query-log.ts';
 import { type ExportedTexts, measureService, type ServiceCost } from './refreshes.ts';
 import { measureRules } from './rules.ts';
@@ -25,7 +26,7 @@ type ScrapeCosts = Readonly<Record<'cluster' | keyof ExportedTexts, ScrapeCost>>
 export interface SystemFigures extends Written {
   readonly pods: number;
   readonly nodes: number;
-  /** The yardstick: one query for the peak of each pod in the week. */
+  /** The yardstick: one query for the peak of each pod in the week. The median of its runs. */
   plainQuery?: number;
   service?: ServiceCost;
   withoutExtras?: ServiceCost;
@@ -37,6 +38,11 @@ export interface SystemFigures extends Written {
   readonly slowest: SlowestQuery[];
   readonly failed: LoggedQuery[];
 }
+
+const plainQuery: Query = {
+  query: podUsageSources[1].peakQuery(plainScope, '7d'),
+  times: { time: endMs / 1000 },
+};
 
 export async function measureSystem(
   pods: number,
@@ -82,16 +88,21 @@ export async function measureSystem(
     void figures.failed.push({ part: String(error), parameters: {}, seconds: 0, isAnswered: false });
 
   const texts = await onStore([], async (log, url) => {
+    const plainSeconds: number[] = [];
+    /** Repeats of the yardstick differ by almost half. It is never first, so that reading the files doesn't lengthen it. */
+    async function withYardstick<Cost>(part: Promise<Cost>): Promise<Cost> {
+      const cost = await part;
+      report('the plain query');
+      plainSeconds.push(await cpuSecondsFor(url, () => ask(url, plainQuery)));
+      return cost;
+    }
     const service = has('service', 'dashboards', 'scrapes')
-      ? await measureService(log, cluster, true)
+      ? await withYardstick(measureService(log, cluster, true))
       : undefined;
     if (service !== undefined) figures.service = service.cost;
-    if (has('core')) figures.withoutExtras = (await measureService(log, cluster, false)).cost;
-    if (has('commands')) figures.commands = await measureCommands(log, cluster);
-    // Last, so that reading the files for the first time doesn't lengthen the yardstick.
-    report('the plain query');
-    const plain = { query: podUsageSources[1].peakQuery(plainScope, '7d'), times: { time: endMs / 1000 } };
-    figures.plainQuery = await cpuSecondsFor(url, () => ask(url, plain));
+    if (has('core')) figures.withoutExtras = (await withYardstick(measureService(log, cluster, false))).cost;
+    if (has('commands')) figures.commands = await withYardstick(measureCommands(log, cluster));
+    figures.plainQuery = spread(plainSeconds).p50;
     return service?.texts;
   });
   if (texts !== undefined && has('dashboards')) {

@@ -78,7 +78,6 @@ export const budgets: readonly Budget<Measured>[] = [
     name: 'until every pod has its ratio',
     unit: 'min',
     aim: 5,
-    // Ratios appear with a refresh, so this moves in steps of a minute.
     gate: 3.5,
     measured: ({ largest }) => largest && largest.ratioSeconds / 60,
   },

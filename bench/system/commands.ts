@@ -4,7 +4,7 @@ import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { priorityClassesFlag, program } from '../../demo/service.ts';
 import { type AnswerCheck, checkNames } from './answers.ts';
 import { endMs } from './cluster.ts';
-import { cpuSecondsFor } from './prometheus-cpu.ts';
+import { cpuSecondsFor, shortRuns } from './prometheus-cpu.ts';
 import type { QueryLog } from './query-log.ts';
 import { evictedPods, killCount, nameOf, podsWithRatio } from './truth.ts';
 
@@ -17,6 +17,8 @@ export interface CommandCost {
 interface CommandCase {
   readonly name: string;
   readonly more: readonly string[];
+  /** Takes minutes, so one run is enough. */
+  readonly isLong?: boolean;
   check(stdout: string, stderr: string): readonly AnswerCheck[];
 }
 
@@ -49,6 +51,7 @@ function casesOf(cluster: DemoCluster): readonly CommandCase[] {
     {
       name: 'review',
       more: json,
+      isLong: true,
       check: (out) => [
         checkNames(
           'Deployments with a peak',
@@ -74,6 +77,7 @@ function casesOf(cluster: DemoCluster): readonly CommandCase[] {
     {
       name: 'backtest --since=1d',
       more: [],
+      isLong: true,
       check: (out) => [
         {
           name: 'pods evicted for memory',
@@ -92,16 +96,19 @@ export async function measureCommands(log: QueryLog, cluster: DemoCluster): Prom
   const clock = `--import=data:text/javascript,Date.now=()=>${endMs}`;
   const flags = [`--prometheus.url=${log.url}`, priorityClassesFlag(cluster)];
   const costs: CommandCost[] = [];
-  for (const { name, more, check } of casesOf(cluster)) {
+  for (const { name, more, isLong, check } of casesOf(cluster)) {
     log.begin(name);
     let checks: readonly AnswerCheck[] = [];
-    const cpuSeconds = await cpuSecondsFor(log.url, async () => {
+    const run = async (): Promise<void> => {
       const args = [clock, program, ...name.split(' '), ...more, ...flags];
-      checks = await promisify(execFile)(process.execPath, args, { env: {}, maxBuffer: 2 ** 28 }).then(
+      const latest = await promisify(execFile)(process.execPath, args, { env: {}, maxBuffer: 2 ** 28 }).then(
         ({ stdout, stderr }) => check(stdout, stderr),
         (error: unknown) => [{ name: String(error), found: 0, expected: 1 }],
       );
-    });
+      // A later run must not hide a wrong answer.
+      if (checks.every(({ found, expected }) => found === expected)) checks = latest;
+    };
+    const cpuSeconds = await cpuSecondsFor(log.url, run, isLong ? 1 : shortRuns);
     costs.push({ name, cpuSeconds, checks: checks.map((one) => ({ ...one, name: `${name}: ${one.name}` })) });
   }
   return costs;

@@ -13,7 +13,7 @@ import {
 } from '../../test/dashboards/store.ts';
 import { endMs } from './cluster.ts';
 import { durationMs } from './duration.ts';
-import { ask, cpuSecondsFor, type Query } from './prometheus-cpu.ts';
+import { ask, cpuSecondsFor, type Query, shortRuns } from './prometheus-cpu.ts';
 import type { QueryLog } from './query-log.ts';
 import { podsWithRatio } from './truth.ts';
 
@@ -83,9 +83,6 @@ function choiceOf(board: Board, cluster: DemoCluster): Chosen {
   };
 }
 
-/** A single load of a default dashboard is shorter than a garbage collection. */
-const defaultLoads = 3;
-
 export async function measureDashboards(
   { url, begin }: QueryLog,
   cluster: DemoCluster,
@@ -108,7 +105,7 @@ export async function measureDashboards(
     };
     const isClassic = classic.includes(board);
     const details = await cpuSecondsFor(url, load(collapsed));
-    const first = await cpuSecondsFor(url, load(open), isClassic ? 1 : defaultLoads);
+    const first = await cpuSecondsFor(url, load(open), shortRuns);
     const hour = first * (refresh ? hourMs / durationMs(refresh) : 1);
     costs.push({ title, isClassic, allRows: first + details, hour, hasData: answered > open.length / 3 });
   }

@@ -17,6 +17,9 @@ export async function cpuSecondsFor(url: string, task: () => Promise<unknown>, t
   return ((await cpuSecondsOf(url)) - before) / times;
 }
 
+/** How often a part of a few seconds is measured. Its runs differ by up to half. */
+export const shortRuns = 3;
+
 export interface Query {
   readonly query: string;
   /** `time`, or `start`, `end` and `step`, in seconds. */

@@ -1,4 +1,4 @@
-import { ask, cpuSecondsFor } from './prometheus-cpu.ts';
+import { ask, cpuSecondsFor, shortRuns } from './prometheus-cpu.ts';
 import type { LoggedQuery } from './query-log.ts';
 
 export interface SlowestQuery {
@@ -22,7 +22,8 @@ export async function slowestOf(queries: readonly LoggedQuery[], url: string): P
   for (const { part, parameters, seconds } of shapes.reverse().slice(0, repeatedShapes)) {
     if (repeated.some(({ cpuSeconds }) => cpuSeconds >= seconds)) break;
     const { query = '', ...times } = parameters;
-    repeated.push({ part, query, cpuSeconds: await cpuSecondsFor(url, () => ask(url, { query, times })) });
+    const cpuSeconds = await cpuSecondsFor(url, () => ask(url, { query, times }), shortRuns);
+    repeated.push({ part, query, cpuSeconds });
   }
   return repeated;
 }

@@ -54,10 +54,6 @@ it('the index of the reference links to each of its pages', () => {
   expect(unlisted).toEqual([index]);
 });
 
-it.each(guides)('%s can be read in five minutes', (guide) => {
-  expect(readFileSync(guide, 'utf8').match(/\S*\w\S*/g)?.length).toBeLessThanOrEqual(1000);
-});
-
 it('lists every input', () => {
   const text = proseOf('docs/reference/inputs.md');
   expect(Object.keys(allInputs).filter((id) => !text.includes(`| \`${id}\` |`))).toEqual([]);

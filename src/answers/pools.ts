@@ -21,7 +21,7 @@ const capacity = z.object({
     .describe('At most 10. Null if nodes are added on demand, no pod can move, or taints are unread.'),
   plannedSpareNodes: z.int().nullable(),
   evictions: z.int().nullable().describe('Known evictions for memory in the window.'),
-  fillsFirst: z.enum(['memory', 'cpu', 'pods']).nullable(),
+  fillsFirst: z.enum(['memory', 'cpu', 'pods', 'devices']).nullable(),
   isAutoscaled: z.boolean().describe('True if nodes are known to be added on demand.'),
   verdict: z.enum(Object.keys(poolVerdicts) as PoolVerdict[]).nullable(),
 });

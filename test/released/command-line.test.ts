@@ -4,13 +4,14 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { environmentName } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
 import { startSession } from '../cli/session.ts';
+import { missingFields } from './fields.ts';
 import { missing, recorded, releases } from './releases.ts';
 
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and the newest recorded one is from December 29. */
-const laterSession = startSession({ nowMs: Date.parse('2026-12-30T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from December 31. */
+const laterSession = startSession({ nowMs: Date.parse('2027-01-01T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 /** The command as the program defines it, with the options that its help hides. */
@@ -20,27 +21,6 @@ async function commandNamed(name: string) {
   const program = parse.mock.contexts[0] as Command | undefined;
   parse.mockRestore();
   return program?.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
-}
-
-function* fieldsOf(value: unknown, path = ''): Generator<[path: string, isKnown: boolean]> {
-  yield [path, value !== null];
-  if (typeof value !== 'object' || value === null) return;
-  for (const [key, one] of Object.entries(value)) {
-    yield* fieldsOf(one, Array.isArray(value) ? `${path}[]` : `${path}.${key}`);
-  }
-}
-
-const isBelow = (path: string, parent: string) =>
-  path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
-
-/** null means unknown, so what it would contain is not missing. */
-function missingFields(fields: readonly string[], answer: unknown) {
-  const found = [...fieldsOf(answer)];
-  const paths = [...new Set(found.map(([path]) => path))];
-  const known = new Set(found.filter(([, isKnown]) => isKnown).map(([path]) => path));
-  return missing(fields, paths).filter(
-    (field) => !paths.some((one) => !known.has(one) && isBelow(field, one)),
-  );
 }
 
 /** The releases give these fields different shapes: see docs/upgrading.md. */
@@ -101,7 +81,9 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
   });
 });
 
-it.each(['a9cf021', '98e3c84', '053e9e0'])('compares a review with the one that %s wrote', async (commit) => {
+const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5'];
+
+it.each(withReviews)('compares a review with the one that %s wrote', async (commit) => {
   const review = JSON.parse(readFileSync(`${recorded}/${commit}/review.json`, 'utf8'));
   const args = ['review', '--snapshot', `${recorded}/${commit}/snapshot-peaks.json.gz`, '-o', 'json'];
   const { stdout } = await laterSession.run(...args, '--compare', `${recorded}/${commit}/review.json`);

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
@@ -5,6 +6,8 @@ import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { fieldsOf, missingFields } from './fields.ts';
+import { recorded } from './releases.ts';
 import { brokenTables, releasedTables, releasesWithTables } from './tables.ts';
 
 const nowMs = fixedMoment();
@@ -33,3 +36,11 @@ it.each(cases)(
     expect(brokenTables(tables, stdout)).toEqual([]);
   },
 );
+
+it('the preview of alerts keeps the fields of 9e11dd5', async () => {
+  const released = JSON.parse(readFileSync(`${recorded}/9e11dd5/preview.json`, 'utf8'));
+  const fields = new Set([...fieldsOf(released)].map(([path]) => path));
+  const args = ['alerts', '--preview', '--team-label=team', '--window.duration=1d', '-o', 'json'];
+  const { stdout } = await session.run(...args, `--prometheus.url=${prometheus.url}`);
+  expect(missingFields([...fields], JSON.parse(stdout))).toEqual([]);
+});

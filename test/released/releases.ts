@@ -29,7 +29,9 @@ interface Case {
   columns?: string[];
 }
 
-export const releases = ['d30709b', '6876542', '8a00240', 'a9cf021', '98e3c84', '053e9e0'].map((commit) => ({
+const commits = ['d30709b', '6876542', '8a00240', 'a9cf021', '98e3c84', '053e9e0', '9e11dd5'];
+
+export const releases = commits.map((commit) => ({
   commit,
   surface: read(`${commit}/surface.json`) as Surface,
   cases: read(`${commit}/cases.json`) as Case[],

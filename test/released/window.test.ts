@@ -88,6 +88,7 @@ function factsOf(file: string) {
 it.each([
   ['98e3c84', 'http://127.0.0.1:39090', 1115],
   ['053e9e0', 'http://127.0.0.1:19090', 1105],
+  ['9e11dd5', 'http://127.0.0.1:19090', 1110],
 ])(
   'opens the window of %s with every fact and peak, also after saving it again',
   async (release, url, rowCount) => {

@@ -19,7 +19,9 @@ const files = [
 
 for (const file of files) update(file, fillTables);
 // For `helm --values`.
-update('deploy/collectors/kube-prometheus-stack.values.yaml', () => collectors.kubePrometheusStack.settings);
+update('deploy/collectors/kube-prometheus-stack.values.yaml', () =>
+  collectors.kubePrometheusStack.settings(),
+);
 update(chartSettingsFile, chartSettings);
 for (const file of execFileSync('git', ['grep', '-lE', addressPattern], { encoding: 'utf8' })
   .trim()

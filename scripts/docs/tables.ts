@@ -43,7 +43,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
     Object.values<Collector>(collectors)
       // The page links to its values file instead.
       .filter((collector) => collector !== collectors.kubePrometheusStack)
-      .map(({ name, place, settings }) => `### ${name}\n\n${place}:\n\n\`\`\`\n${settings}\`\`\``)
+      .map(({ name, place, settings }) => `### ${name}\n\n${place}:\n\n\`\`\`\n${settings()}\`\`\``)
       .join('\n\n'),
   classic_parameters: () =>
     markdownTable(

@@ -1,3 +1,4 @@
+import { allowListFlag, type LabelSettings } from '../cluster/allow-list.ts';
 import { buildCluster, type JoinSettings } from '../cluster/build.ts';
 import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Node } from '../cluster/cluster.ts';
@@ -31,7 +32,7 @@ import { findHistoryLimits } from './history.ts';
 import { findNewerKubelets } from './kubelet-versions.ts';
 import { notChecked } from './not-checked.ts';
 import { countCovered, reportSources } from './sources.ts';
-import { findUnexportedLabels } from './workload-labels.ts';
+import { checkLabels, findUnexportedLabels } from './workload-labels.ts';
 
 export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
 export type InputReport = CheckReport['inputs'][number];
@@ -43,7 +44,7 @@ export type InputReport = CheckReport['inputs'][number];
  */
 export async function checkInputs(
   given: Probing,
-  settings: JoinSettings & Pick<RefreshParts, 'kubeletThresholds'>,
+  settings: JoinSettings & Pick<RefreshParts, 'kubeletThresholds'> & Pick<LabelSettings, 'teamLabel'>,
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
@@ -87,7 +88,7 @@ export async function checkInputs(
       remedy,
     };
   });
-  const [{ collector, unchecked }, missingJobs] = await Promise.all([
+  const [{ collector, unchecked }, missingJobs, labels] = await Promise.all([
     findCollector(probing).then(
       (found) => ({ collector: found, unchecked: [] }),
       (error: unknown) => ({
@@ -96,6 +97,7 @@ export async function checkInputs(
       }),
     ),
     findMissingJobs(probing, collected),
+    checkLabels(settings.teamLabel, probing),
   ]);
   // If one of these is found, the other findings are only consequences, except for a wrong clock and failed queries.
   const causes = [
@@ -130,6 +132,7 @@ export async function checkInputs(
     ...(causes.length > 0 ? [...independent.map(problemFinding), ...causes] : consequences),
     ...renamingProblems(collected, 'scheduler').map(problemFinding),
     ...unchecked,
+    ...labels.findings,
     ...lagFailures.flatMap(notChecked('store', 'the times of the newest samples')),
   ];
   const findings = found.map((finding) =>
@@ -150,8 +153,10 @@ export async function checkInputs(
     /** Settings for the collector that add missing metrics. */
     settings:
       collector !== undefined && found.some(canBring)
-        ? { place: collector.place, text: collector.settings }
+        ? { place: collector.place, text: collector.settings(labels.allowList) }
         : undefined,
+    /** The option with which kube-state-metrics exports the labels of pools, teams and opt-outs. */
+    labelAllowList: allowListFlag(labels.allowList),
   };
 }
 

@@ -42,8 +42,3 @@ export function isOptedOut({ optOuts }: OwnerLabels, workload: WorkloadKey): boo
 export function commonestValue(values: readonly string[]): string | undefined {
   return sortBy([...groupBy(values.toSorted(), String)], ([, same]) => -same.length)[0]?.[0];
 }
-
-/** The option with which kube-state-metrics exports these labels. */
-export function allowListOf(keys: readonly string[], onlyOfPods: readonly string[] = []): string {
-  return `--metric-labels-allowlist=pods=[${[...new Set([...onlyOfPods, ...keys])]}],namespaces=[${keys}]`;
-}

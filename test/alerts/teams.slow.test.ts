@@ -199,5 +199,7 @@ it('lists and patches the workloads of one team', async () => {
 it('check prints the allow list, and notes a label that is missing', async () => {
   const { stdout } = await session.run('check', '--team-label=owner', `--prometheus.url=${prometheus.url}`);
   expect(stdout).toContain('no pod or namespace with the label owner');
-  expect(stdout).toContain('=pods=[owner,evictrank/ratio-alerts],namespaces=[owner,evictrank/ratio-alerts]');
+  expect(stdout).toMatch(
+    /nodes=\[karpenter.+pods=\[owner,evictrank\/ratio-alerts.+namespaces=\[owner,evictrank\/ratio-alerts,team/s,
+  );
 });

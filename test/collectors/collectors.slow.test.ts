@@ -115,7 +115,7 @@ describe('with its defaults', () => {
         ...missing,
         ...(beyondSettings[id] ?? []),
       ]);
-      expect(report.settings?.text).toBe(missing.length === 0 ? undefined : collector.settings);
+      expect(report.settings?.text).toBe(missing.length === 0 ? undefined : collector.settings());
     },
   );
 

@@ -16,7 +16,7 @@ interface StackValues {
     readonly serviceMonitor: { readonly resource: { readonly metricRelabelings: readonly object[] } };
   };
 }
-const stackValues = parse(collectors.kubePrometheusStack.settings) as StackValues;
+const stackValues = parse(collectors.kubePrometheusStack.settings()) as StackValues;
 
 /** A file of `exposition/`, with the metrics of one kind of target. */
 export type Page =
@@ -257,15 +257,15 @@ export const withSettings = {
       rules: relabelConfigs(stackValues.kubeScheduler.serviceMonitor.resource.metricRelabelings),
     },
   ],
-  'grafana-with-settings': keepingAlso(collectors.grafana.settings, byDefault['grafana-k8s-monitoring']),
-  'azure-with-settings': keepingAlso(collectors.azure.settings, byDefault['azure-managed']),
+  'grafana-with-settings': keepingAlso(collectors.grafana.settings(), byDefault['grafana-k8s-monitoring']),
+  'azure-with-settings': keepingAlso(collectors.azure.settings(), byDefault['azure-managed']),
   'google-with-settings': [
     googleCadvisor(),
     {
       page: 'kube-state-metrics',
       labels: { job: 'kube-state-metrics', instance: 'kube-state-metrics-0:metrics', cluster: 'gke' },
       rules: relabelConfigs(
-        (parse(collectors.google.settings) as { metricRelabeling: object[] }).metricRelabeling,
+        (parse(collectors.google.settings()) as { metricRelabeling: object[] }).metricRelabeling,
       ),
     },
   ],

@@ -37,3 +37,11 @@ describe.each(['grafana-with-settings', 'azure-with-settings'] as const)('%s', (
     expect(needed.filter((metric) => !isStored(metric, withSettings[id]))).toEqual([]);
   });
 });
+
+it.each(['grafana-with-settings', 'azure-with-settings', 'google-with-settings'] as const)(
+  '%s stores the labels of pools and teams',
+  (id) => {
+    const metrics = ['kube_node_labels', 'kube_pod_labels', 'kube_namespace_labels'];
+    expect(metrics.filter((metric) => !isStored(metric, withSettings[id]))).toEqual([]);
+  },
+);

@@ -36,7 +36,7 @@ describe('the docs', () => {
 
   it('include the values for kube-prometheus-stack that check prints (npm run build:docs)', () => {
     const file = readFileSync('deploy/collectors/kube-prometheus-stack.values.yaml', 'utf8');
-    expect(file).toBe(collectors.kubePrometheusStack.settings);
+    expect(file).toBe(collectors.kubePrometheusStack.settings());
   });
 
   it('use the owner from package.json in every address (npm run build:docs)', () => {

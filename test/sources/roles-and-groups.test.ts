@@ -109,7 +109,7 @@ test('check names a label that is not exported', async () => {
   ).toMatchObject([
     {
       message: expect.stringContaining('the label runner'),
-      remedy: expect.stringContaining('pods=[dag_id,runner]'),
+      remedy: expect.stringContaining('the allow list below'),
     },
   ]);
 });

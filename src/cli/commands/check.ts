@@ -3,8 +3,6 @@ import { enumerate } from '../../advice/words/wording.ts';
 import { checkCluster } from '../../check/cluster.ts';
 import { isProblem } from '../../check/findings.ts';
 import { type CheckReport, checkInputs } from '../../check/report.ts';
-import type { OwnerLabelReport } from '../../check/workload-labels.ts';
-import { checkOwnerLabels } from '../../check/workload-labels.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { readPodSpecs } from '../../sources/pod-specs.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
@@ -78,10 +76,7 @@ function refuseFiles(given: CheckOptions): void {
   });
 }
 
-async function checkMetrics(
-  given: CheckOptions,
-  context: CommandContext,
-): Promise<CheckReport & Pick<OwnerLabelReport, 'labelAllowList'>> {
+async function checkMetrics(given: CheckOptions, context: CommandContext): Promise<CheckReport> {
   const { clock } = context;
   const source = prometheusSource(given, context);
   const podSpecs = await readPodSpecs(source, sourceContext(context));
@@ -90,16 +85,11 @@ async function checkMetrics(
   return withBackend(source, context, async (backend) => {
     const parts = await refreshParts({ ...source, config }, backend);
     const { priorityClasses, priorityClassFailure, kubeletThresholds } = parts;
-    const report = await checkInputs(
+    return checkInputs(
       { ...backend, evaluatedAtMs: clock() },
-      { priorityClasses, priorityClassFailure, kubeletThresholds, podSpecs },
+      { priorityClasses, priorityClassFailure, kubeletThresholds, podSpecs, teamLabel: config.teamLabel },
       source.config.kubeletMemoryThreshold,
       given.output === 'json' || given.output === 'yaml',
     );
-    const { labelAllowList, findings } = await checkOwnerLabels(config.teamLabel, {
-      ...backend,
-      evaluatedAtMs: clock(),
-    });
-    return { ...report, labelAllowList, findings: [...report.findings, ...findings] };
   });
 }

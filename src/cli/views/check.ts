@@ -86,9 +86,17 @@ export function reportText(
     ...section(yellow('Notes'), notes, layout),
     ...(settings === undefined ? [] : [...wrap(`${settings.place}:`, layout), '', settings.text]),
     ...(report.blindSpot === undefined ? [] : [...wrap(report.blindSpot, layout), '']),
-    ...(report.labelAllowList === undefined
+    // The collector's settings include the list.
+    ...(report.labelAllowList === undefined || settings !== undefined
       ? []
-      : [...wrap('For teams and opt-outs, kube-state-metrics needs:', layout), report.labelAllowList, '']),
+      : [
+          ...wrap(
+            'For pools, teams and opt-outs, kube-state-metrics needs this allow list. It replaces your current list, so keep any entries for other resources:',
+            layout,
+          ),
+          report.labelAllowList,
+          '',
+        ]),
     problems.length === 0
       ? green('All required inputs are available.')
       : red(`${count(problems.length, 'problem')} to fix.`),

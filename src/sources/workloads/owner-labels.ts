@@ -1,6 +1,7 @@
+import { allowListRemedy } from '../../cluster/allow-list.ts';
 import { clusterOf, joinKey, podKey } from '../../cluster/keys.ts';
 import type { LabelValues } from '../../cluster/teams.ts';
-import { allowListOf, commonestValue } from '../../cluster/teams.ts';
+import { commonestValue } from '../../cluster/teams.ts';
 import { ownerTextLookup } from '../../cluster/workload.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
@@ -43,7 +44,7 @@ export async function readTeams(key: string, snapshot: Snapshot, backend: Backen
   const teams = await readLabelValues(key, snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs });
   if (!isUnused(teams)) return teams;
   throw new NotFoundError(`Prometheus has no pods or namespaces with the label ${key}`, {
-    remedy: `start kube-state-metrics with ${allowListOf([key])}`,
+    remedy: allowListRemedy(`--team-label=${key}`),
   });
 }
 

@@ -3,8 +3,8 @@ import { type Collector, collectors } from '../../src/check/collectors.ts';
 import { commands } from '../../src/cli/program.ts';
 import { inputCatalogue } from '../../src/inputs/catalogue/catalogue.ts';
 import type { InputSpec } from '../../src/inputs/queries/source.ts';
-import { extraCatalogue } from '../../src/inputs/refresh/extras.ts';
 import { operations } from '../../src/service/operations.ts';
+import { allExtras } from '../../src/sources/refresher/extra-list.ts';
 import { unpublishedNote } from './address.ts';
 import { readChartValues } from './chart-values.ts';
 import { metricGroups } from './metric-groups.ts';
@@ -58,11 +58,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
   extras: () =>
     markdownTable(
       ['Extra', 'Minutes kept', 'Without it'],
-      Object.entries(extraCatalogue).map(([name, { keptMinutes, cost }]) => [
-        `\`${name}\``,
-        String(keptMinutes),
-        cost,
-      ]),
+      allExtras.map(({ name, keptMinutes, cost }) => [`\`${name}\``, String(keptMinutes), cost]),
     ),
   review_inputs: () => markdownTable(['Input', 'Series', 'Without it'], reviewInputRows()),
   values: () =>

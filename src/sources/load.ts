@@ -67,10 +67,11 @@ export function loadSnapshot(file: string, { withProgress }: SourceContext): Pro
   });
 }
 
-async function readNeededNodes(
+/** @throws SourceError, PrometheusError, UnusableInputsError */
+export async function readNeededNodes(
   source: PrometheusSource,
   context: SourceContext,
-  { needsWindow = false, isAbout, needsNodeDays = false, scope }: Needs,
+  { needsWindow = false, isAbout, needsNodeDays = false, extras, scope }: Needs,
 ): Promise<PrometheusReading> {
   const { clock, presentMs } = context;
   const podSpecs = await readPodSpecs(source, context);
@@ -82,6 +83,7 @@ async function readNeededNodes(
         needsWindow,
         isAbout,
         needsNodeDays,
+        extras,
         node,
         podSpecs,
       }),

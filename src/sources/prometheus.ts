@@ -5,13 +5,14 @@ import type { PodSpecs } from '../kubernetes/pod-specs.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { type History, noHistory } from '../sizing/history.ts';
 import type { SourceBackend } from './backend.ts';
+import { nodeDays } from './extras/node-outlook.ts';
+import type { SnapshotExtra } from './extras/snapshot-extra.ts';
+import { timeOver } from './extras/time-over.ts';
 import { createLedgerReader } from './ledger/reader.ts';
-import { createNodeDaysCache } from './outlook/node-days-cache.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
 import { type RefreshParts, refreshOnce } from './refresh.ts';
 import { type PrometheusSource, SourceError } from './source.ts';
-import { measureTimeOver } from './workloads/time-over.ts';
 
 export interface PrometheusQuestion {
   readonly atMs: number;
@@ -21,6 +22,8 @@ export interface PrometheusQuestion {
   /** The history is read only for the workloads of these pods, and for their nodes. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   readonly needsNodeDays?: boolean;
+  /** Replaces the extras that follow from the other fields. */
+  readonly extras?: readonly SnapshotExtra[] | undefined;
   readonly podSpecs?: PodSpecs | undefined;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
@@ -37,30 +40,24 @@ export interface PrometheusReading {
 export async function readPrometheus(
   source: PrometheusSource,
   backend: SourceBackend,
-  { atMs, presentMs, needsWindow, isAbout, needsNodeDays, node, podSpecs }: PrometheusQuestion,
+  { atMs, presentMs, needsWindow, isAbout, needsNodeDays, extras, node, podSpecs }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
-  const { windowMs } = source.config;
+  const { windowMs, teamLabel } = source.config;
   const subject = node === undefined ? (isAbout ?? 'all') : 'running';
-  let history = noHistory;
   const parts: RefreshParts = {
     ...(await refreshParts(source, backend)),
     ledger: needsWindow ? createLedgerReader({ ...backend, windowMs, subject }) : undefined,
     node,
     isAbout,
     podSpecs,
-    nodeDays: needsNodeDays ? createNodeDaysCache(windowMs) : undefined,
-    // Nothing advances this ledger again, so its history stays valid.
-    onHistory(read) {
-      history = read;
-    },
+    teamLabel,
+    extras: extras ?? [...(needsNodeDays ? [nodeDays] : []), ...(node === undefined ? [timeOver] : [])],
   };
   const snapshot =
     presentMs === undefined ? await refreshOnce(parts, atMs) : await pastSnapshot(parts, atMs, presentMs);
-  return {
-    snapshot: node === undefined ? await measureTimeOver(snapshot, history, backend) : snapshot,
-    history,
-    priorityClasses: parts.priorityClasses,
-  };
+  // Nothing advances this ledger again, so its history stays valid.
+  const history = (await parts.ledger?.read(snapshot.evaluatedAtMs, (read) => read)) ?? noHistory;
+  return { snapshot, history, priorityClasses: parts.priorityClasses };
 }
 
 /** Without a ledger. @throws SourceError */

@@ -1,7 +1,6 @@
 import { joinCluster } from '../cluster/build.ts';
 import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { extraProblems } from '../cluster/extra-problems.ts';
 import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { createKnownPods } from '../cluster/pod-series.ts';
@@ -30,7 +29,6 @@ import { renamedLabels } from '../inputs/queries/renamed-labels.ts';
 import type { QueryScope } from '../inputs/queries/scope.ts';
 import { podUsageSources } from '../inputs/queries/usage-sources.ts';
 import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/refresh/collect.ts';
-import { awaitedExtras } from '../inputs/refresh/extras.ts';
 import { withOwnUsage } from '../inputs/refresh/own-usage.ts';
 import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
@@ -40,12 +38,12 @@ import { isUnanswered, PrometheusError } from '../prometheus/failures.ts';
 import type { Witness } from '../prometheus/witness.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
-import { type Sizes, sizesOf, withSizes } from '../review/sized-snapshot.ts';
-import { type History, noHistory } from '../sizing/history.ts';
+import { noHistory } from '../sizing/history.ts';
+import { diskGrowth, fileGrowth, growth, limits, silences } from './extras/node-outlook.ts';
+import { sizing } from './extras/sizing.ts';
+import { applyExtrasOnce, type CoreFacts, type SnapshotExtra } from './extras/snapshot-extra.ts';
 import type { LedgerReader } from './ledger/reader.ts';
 import { witnessOf } from './ledger/witness.ts';
-import type { NodeDaysCache } from './outlook/node-days-cache.ts';
-import { nodesWithOutlook } from './outlook/node-outlook.ts';
 import { createStageTimes, type StageTimes } from './refresh-stages.ts';
 
 export interface RefreshParts extends Backend {
@@ -59,7 +57,7 @@ export interface RefreshParts extends Backend {
   /** Growth and limits are read only for the nodes of these pods; undefined = all. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Omitted if neither peaks nor recommended requests are needed. */
-  readonly ledger?: Pick<LedgerReader, 'advance' | 'read' | 'podHistory'> | undefined;
+  readonly ledger?: Pick<LedgerReader, 'advance' | 'read' | 'podHistory' | 'hasCaughtUp'> | undefined;
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the PriorityClasses of the cluster could not be read; undefined if there was no failure. */
   readonly priorityClassFailure?: string | undefined;
@@ -67,8 +65,9 @@ export interface RefreshParts extends Backend {
   readonly podSpecs?: PodSpecs | undefined;
   /** Reads thresholds from the kubelets; undefined = the settings are used. */
   readonly kubeletThresholds?: KubeletThresholdReader | undefined;
-  /** Undefined if the last days of nodes are not needed. */
-  readonly nodeDays?: NodeDaysCache | undefined;
+  /** What a command needs in addition to the basic extras. */
+  readonly extras?: readonly SnapshotExtra[];
+  readonly teamLabel?: string | undefined;
   /** True for a time in the past, of which the store has all samples. */
   readonly isPast?: boolean;
   /** True if the caller has an earlier snapshot, which is better than one that an outage has cut short. */
@@ -76,26 +75,33 @@ export interface RefreshParts extends Backend {
   readonly settings: SnapshotSettings;
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
-  /** Receives the history behind the snapshot, which holds only a summary of it. It is valid only during the call. */
-  onHistory?(history: History): void;
 }
 
+/** What every command adds to the core. */
+export const basicExtras: readonly SnapshotExtra[] = [
+  sizing,
+  limits,
+  silences,
+  growth,
+  diskGrowth,
+  fileGrowth,
+];
+
 /**
- * The one refresh of a command: the core, then workloads and the outlook of nodes.
+ * The one refresh of a command: the core, then its extras.
  * @throws PrometheusError naming the query that failed, or UnusableInputsError.
  */
 export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<Snapshot> {
-  const { client, ledger, isAbout, nodeDays } = parts;
+  const { client, ledger = withoutLedger, isAbout, podSpecs, teamLabel, extras = [] } = parts;
   const { snapshot, initNeedBytes, scope, findNode } = await refreshCore(parts, nowMs);
-  const size = (history: History): Promise<Sizes> => {
-    parts.onHistory?.(history);
-    return finishInTurns(sizesOf(snapshot, { history, initNeedBytes }));
-  };
-  const sized = withSizes(snapshot, await (ledger?.read(snapshot.evaluatedAtMs, size) ?? size(noHistory)));
-  const extras = awaitedExtras();
-  const nodes = await nodesWithOutlook(sized, { client, scope, findNode, isAbout, extras }, nodeDays);
-  return Object.freeze({ ...sized, nodes, problems: [...sized.problems, ...extraProblems(extras.states())] });
+  const facts = { snapshot, initNeedBytes, findNode, ledger, isAbout, podSpecs, teamLabel };
+  return (await applyExtrasOnce([...basicExtras, ...extras], { client, scope }, facts)).snapshot;
 }
+
+const withoutLedger: CoreFacts['ledger'] = {
+  read: async (_timeMs, use) => use(noHistory),
+  hasCaughtUp: () => true,
+};
 
 /** Each pod's ratio, class, group and rank, and what the extras need in addition. */
 export interface Core extends Pick<Joined, 'findNode' | 'scope'>, Pick<Cluster, 'initNeedBytes'> {

@@ -9,6 +9,7 @@ import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';
 import type { NamespaceObjects } from '../kubernetes/namespace-policies.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import type { SnapshotExtra } from './extras/snapshot-extra.ts';
 import type { LedgerHistory } from './ledger/history-at.ts';
 
 export interface PrometheusSource {
@@ -77,6 +78,8 @@ export interface Needs {
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Whether to read how close each node came to its threshold on the days of the window. */
   readonly needsNodeDays?: boolean;
+  /** From `refresher/extra-list.ts`, for a Prometheus. */
+  readonly extras?: readonly SnapshotExtra[];
   readonly scope?: LiveScope;
 }
 

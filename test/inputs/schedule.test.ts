@@ -15,7 +15,7 @@ function runs(name: TaskName, minutes: readonly number[], ending: 'succeeded' | 
 const every = (step: number, length: number) => Array.from({ length }, (_, i) => i * step);
 
 test('a task is due at its interval, and after a step back of the clock', () => {
-  expect(runs('cpu', [0, 30, 60, 61, 62, 61])).toEqual([0, 60, 61]);
+  expect(runs('diskCycles', [0, 30, 60, 61, 62, 61])).toEqual([0, 60, 61]);
 });
 
 test('short refresh intervals shorten the resync', () => {
@@ -28,7 +28,7 @@ test('a costly task backs off to ten minutes, and one that alerts need does not'
 });
 
 test('a trigger makes a task due, but not while it backs off', () => {
-  const timer = createTimer('cpu');
+  const timer = createTimer('diskCycles');
   timer.succeeded(0);
   expect([timer.isDue(minuteMs), timer.isDue(minuteMs, true)]).toEqual([false, true]);
   for (const minute of [1, 2]) timer.failed(minute * minuteMs);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
+import { createEvictionWatch } from '../../src/sources/history/eviction-watch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

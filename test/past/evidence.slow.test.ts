@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { createEvictionWatch } from '../../src/service/eviction-watch.ts';
+import { createEvictionWatch } from '../../src/sources/history/eviction-watch.ts';
 import { findEndHistory } from '../../src/sources/history/series-ends.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';

@@ -5,13 +5,12 @@ import { withAlertState } from '../../src/dangers/alert-state.ts';
 import { gzipWithTail } from '../../src/service/metrics/packed-text.ts';
 import { packSnapshot } from '../../src/service/metrics/render.ts';
 import { packRefresh } from '../../src/service/pack-refresh.ts';
-import { withPlan } from '../../src/sources/refresher/plan-cache.ts';
+import { plan } from '../../src/sources/extras/plan.ts';
 import { deployed, world } from '../ledger/world.ts';
 import { parseGauges } from '../simulation/views.ts';
 import { loopAt, named } from './loop-at.ts';
 
 vi.mock('../../src/dangers/alert-state.ts', { spy: true });
-vi.mock('../../src/sources/refresher/plan-cache.ts', { spy: true });
 
 test('a bug in putting the extras together or rendering them leaves ratios and ranks, and is reported', async () => {
   const { url } = await world([deployed('api-a1-x', [99], { request: mi(100), usage: mi(200) })]);
@@ -25,14 +24,16 @@ test('a bug in putting the extras together or rendering them leaves ratios and r
       labels: expect.objectContaining({ basis: 'peak' }),
     }),
   );
-  for (const [i, part] of [withPlan, withAlertState].entries()) {
-    vi.mocked(part).mockImplementationOnce(() => {
+  const parts = { plan: vi.spyOn(plan, 'apply'), extras: vi.mocked(withAlertState) };
+  for (const [i, [subject, part]] of Object.entries(parts).entries()) {
+    part.mockImplementationOnce(() => {
       throw new TypeError('a bug');
     });
     const failed = await at(5 - i);
     expect(coreOf(failed)).toEqual(healthy);
-    expect(failed.snapshot.problems).toContainEqual(expect.objectContaining({ subject: 'extras' }));
-    expect(named(failed.gauges, 'workload_advised_request_bytes')).toEqual([]);
+    expect(failed.snapshot.problems).toContainEqual(expect.objectContaining({ subject }));
+    expect(failed.snapshot.plan).toBeUndefined();
+    expect(named(failed.gauges, 'workload_advised_request_bytes').length > 0).toBe(subject === 'plan');
   }
   const recovered = (await at(0)).snapshot;
   expect(recovered.plan?.size).toBeGreaterThan(0);

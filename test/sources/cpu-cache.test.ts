@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { withScheduling } from '../../src/ranking/kept-scheduling.ts';
+import { createExtraRunner } from '../../src/inputs/refresh/extra-runner.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { createCpuReader, withCpu } from '../../src/sources/refresher/cpu-cache.ts';
+import { cpu } from '../../src/sources/extras/cpu.ts';
+import { applyExtras, applyExtrasOnce } from '../../src/sources/extras/snapshot-extra.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
@@ -48,9 +49,9 @@ beforeAll(async () => {
 afterAll(() => prometheus.stop());
 
 test('spare nodes are limited by CPU, also on a node that was just added', async () => {
-  const read = createCpuReader();
-  const withCpu = async (one: Snapshot) =>
-    withScheduling(one, await read(one, { client: clientFor(prometheus.url), scope }));
+  const runner = createExtraRunner();
+  const withCpu = (snapshot: Snapshot) =>
+    applyExtras([cpu], { client: clientFor(prometheus.url), scope }, { snapshot, runner });
   const first = clusterOf(['a', 'b'], startMs);
   expect(countSpareNodes(first.nodes)).toBe(1);
   expect(countSpareNodes((await withCpu(first)).nodes)).toBe(0);
@@ -59,6 +60,6 @@ test('spare nodes are limited by CPU, also on a node that was just added', async
 
 test('a failed query is reported, and the refresh continues', async () => {
   const backend = { client: clientFor(`${prometheus.url}/missing`), scope };
-  const { problems } = await withCpu(clusterOf(['a', 'b'], startMs), backend);
-  expect(problems).toMatchObject([{ kind: 'input_failed', subject: 'cpu' }]);
+  const { snapshot } = await applyExtrasOnce([cpu], backend, { snapshot: clusterOf(['a', 'b'], startMs) });
+  expect(snapshot.problems).toMatchObject([{ kind: 'input_failed', subject: 'cpu' }]);
 });

@@ -1,27 +1,114 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import { createExtraRunner } from '../../src/sources/refresher/extra-runner.ts';
-import { clientFor } from '../prometheus/settings.ts';
+import { owners } from '../../src/inputs/refresh/extra-inputs.ts';
+import { createExtraRunner, type Deadline } from '../../src/inputs/refresh/extra-runner.ts';
+import type { Extra, ExtraInfo } from '../../src/inputs/refresh/extras.ts';
+import { orphans } from '../../src/inputs/refresh/pod-list.ts';
+import { every } from '../../src/inputs/refresh/schedule.ts';
+import { growth, waits } from '../../src/sources/extras/node-outlook.ts';
+import { sizing } from '../../src/sources/extras/sizing.ts';
+import { allExtras } from '../../src/sources/refresher/extra-list.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 
+const client = { instant: () => expect.unreachable(), range: () => expect.unreachable() };
+
+function service(deadline: Deadline = () => new Promise(() => undefined), pods = 0) {
+  const settings = { isDisabled: false, refreshIntervalMs: 60_000, logger: silentLogger, deadline };
+  const runner = createExtraRunner({ ...settings, createClient: () => client });
+  function at(minute: number) {
+    runner.begin(minute * 60_000, pods);
+    return <Result, Context>(extra: Extra<Result, Context>, context: Context) =>
+      runner.run(extra, { client, scope, timeMs: minute * 60_000 }, context);
+  }
+  return { runner, at };
+}
+
+/** With the timing of an extra, and its context as its work. */
+const timedLike = ({ name, keptMinutes, interval, answersOnce, restMsPerPod }: Partial<ExtraInfo>) =>
+  ({ name, keptMinutes, interval, answersOnce, restMsPerPod, run: async (_, work) => work() }) as Extra<
+    unknown,
+    () => unknown
+  >;
+
+const hourly = timedLike({ name: 'hourly', keptMinutes: 5, interval: every(60, '') });
+const fail = () => {
+  throw new Error('broken');
+};
+
 test.each([
-  ['waits', 'late'],
-  ['orphans', 'late'],
-  ['growth', 'new'],
-] as const)('after a late answer of %s, the next refresh gets the %s one', async (name, expected) => {
-  const client = clientFor('http://127.0.0.1');
-  const runner = createExtraRunner({
-    isDisabled: false,
-    refreshIntervalMs: 60_000,
-    logger: silentLogger,
-    deadline: () => nextTurn(),
-    createClient: () => client,
-  });
-  const run = (minute: number, answer: string | Promise<string>) =>
-    runner.at(minute * 60_000).run(name, { client, scope }, async () => answer);
-  const late = nextTurn().then(() => nextTurn('late'));
-  expect(await run(0, late)).toBeUndefined();
+  [waits.name, 'late', waits],
+  [orphans.name, 'late', orphans],
+  [growth.name, 'new', growth],
+] as const)('after a late answer of %s, the next refresh gets the %s one', async (_name, expected, real) => {
+  const [{ runner, at }, extra] = [service(() => nextTurn()), timedLike(real)];
+  expect(await at(0)(extra, () => nextTurn().then(() => nextTurn('late')))).toBeUndefined();
   await Promise.all(runner.firstRuns());
-  expect([await run(1, 'new'), await run(2, 'new')]).toEqual([expected, 'new']);
+  expect([await at(1)(extra, () => 'new'), await at(2)(extra, () => 'new')]).toEqual([expected, 'new']);
+});
+
+test('between two runs, an extra keeps the duration of its real run, and its result ages', async () => {
+  const { runner, at } = service();
+  await at(0)(hourly, () => delay(20, 'read'));
+  const durationSeconds = runner.states()[0]?.durationSeconds;
+  expect(durationSeconds).toBeGreaterThan(0.01);
+  expect(await at(30)(hourly, fail)).toBe('read');
+  expect(runner.states()).toMatchObject([{ durationSeconds, ageSeconds: 1800, error: undefined }]);
+});
+
+test('a result outlasts failures for its lifetime, which begins when it is due', async () => {
+  const { runner, at } = service();
+  await at(0)(hourly, () => 'read');
+  for (let minute = 59; minute <= 64; minute++) expect(await at(minute)(hourly, fail)).toBe('read');
+  expect(await at(65)(hourly, fail)).toBeUndefined();
+  expect(runner.states()[0]?.error).toContain('broken');
+  expect(await at(80)(hourly, () => 'again')).toBe('again');
+});
+
+test.each(['isReady', 'createMemory', 'run'])(
+  'a bug in %s fails only that extra, but fails a command',
+  async (hook) => {
+    const [{ runner, at }, extra] = [service(), { ...hourly, [hook]: fail }];
+    expect(await at(0)(extra, () => 'read')).toBeUndefined();
+    expect(runner.states()[0]?.error).toContain('broken');
+    await expect(createExtraRunner().run(extra, { client, scope, timeMs: 0 }, () => 'read')).rejects.toThrow(
+      'broken',
+    );
+  },
+);
+
+/** The minutes at which the sizes are computed, of five refreshes. */
+async function sizedAt(pods: number, { caughtUpFrom = 0, ownersUntil = Infinity } = {}) {
+  const { runner, at } = service(undefined, pods);
+  const need = timedLike(owners);
+  const extra = { ...sizing, needs: [need] };
+  const minutes: number[] = [];
+  for (let minute = 0; minute < 5; minute++) {
+    const run = at(minute);
+    if (minute <= ownersUntil) await run(need, () => 'read');
+    const ledger = { hasCaughtUp: () => minute >= caughtUpFrom, read: async () => minutes.push(minute) };
+    await run(extra, { ledger, runner } as never);
+  }
+  return minutes;
+}
+
+test('sizes 60,000 pods at every refresh, and 150,000 at every third', async () => {
+  expect(await sizedAt(60_000)).toEqual([0, 1, 2, 3, 4]);
+  expect(await sizedAt(150_000)).toEqual([0, 3]);
+});
+
+test('sizes at once when the history has been read, or the owners are lost', async () => {
+  expect(await sizedAt(150_000, { caughtUpFrom: 1 })).toEqual([0, 1, 4]);
+  expect(await sizedAt(150_000, { ownersUntil: 1 })).toEqual([0, 2]);
+});
+
+test('the list has each released name once, and each extra after its needs', () => {
+  const names = allExtras.map(({ name }) => name);
+  const released = `owners roles orphans details kills history growth disk_growth file_growth limits node_days silences waits
+    sizing time_over teams opt_outs policies plan cpu pool_names pool_week pool_evictions pools evictions evicted_ranks shortages
+    earlier_alerts`;
+  expect(names).toEqual(expect.arrayContaining(released.split(/\s+/)));
+  expect(new Set(names).size).toBe(names.length);
+  for (const [index, { needs = [] }] of allExtras.entries())
+    for (const need of needs) expect(allExtras.slice(0, index)).toContain(need);
 });

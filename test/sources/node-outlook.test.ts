@@ -6,6 +6,7 @@ import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { InstantQuery } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { nodeDays } from '../../src/sources/extras/node-outlook.ts';
 import { createNodeDaysCache } from '../../src/sources/outlook/node-days-cache.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
@@ -211,7 +212,8 @@ it('reads only the last minutes in a steady refresh, and keeps the days across m
     return real.instant(query);
   };
   const pipeline = createPipeline(config, { client: { ...real, instant }, scope: queryScope(config) });
-  const parts = { ...(await pipeline.nextParts()), nodeDays: createNodeDaysCache(config.windowMs) };
+  const cache = createNodeDaysCache(config.windowMs);
+  const parts = { ...(await pipeline.nextParts()), extras: [{ ...nodeDays, createMemory: () => cache }] };
   const refresh = (ago: number) => {
     ranges.clear();
     return refreshOnce(parts, nowMs - ago * minuteMs);

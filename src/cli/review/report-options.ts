@@ -8,7 +8,6 @@ import { teamLabelKey } from '../../config/workload-labels.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
 import { compareText } from '../../foundation/text.ts';
-import { awaitedExtras } from '../../inputs/refresh/extras.ts';
 import { type NodePool, nodePools } from '../../placement/node-pools.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
@@ -17,8 +16,8 @@ import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
 import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
 import { planEntries, planOf } from '../../review/plan.ts';
-import { readTraits } from '../../sources/pools/node-traits.ts';
-import { withCpu } from '../../sources/refresher/cpu-cache.ts';
+import { applyExtrasOnce } from '../../sources/extras/snapshot-extra.ts';
+import { poolNames } from '../../sources/pools/pool-extras.ts';
 import { readReportFacts } from '../../sources/review/report-facts.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
 import { readTeams } from '../../sources/workloads/owner-labels.ts';
@@ -102,11 +101,8 @@ export async function loadReport(
   const facts =
     source.kind === 'snapshot'
       ? undefined
-      : await withBackend(source, context, async (backend) =>
-          readReportFacts(
-            await withCpu({ ...snapshot, plan: planEntries(planOf(review)) }, backend),
-            backend,
-          ),
+      : await withBackend(source, context, (backend) =>
+          readReportFacts({ ...snapshot, plan: planEntries(planOf(review)) }, backend),
         );
   return {
     ...review,
@@ -122,10 +118,10 @@ export async function loadReport(
 /** Empty if they are unknown. A snapshot has no labels of nodes. */
 export async function loadPools({ snapshot, source, context }: ReviewedSource): Promise<readonly NodePool[]> {
   if (source.kind === 'snapshot') return [];
-  const extras = awaitedExtras();
-  const read = await withBackend(source, context, (backend) =>
-    extras.run('pool_names', { ...backend, timeMs: snapshot.evaluatedAtMs }, (own) => readTraits(own)),
+  const { runner } = await withBackend(source, context, (backend) =>
+    applyExtrasOnce([poolNames], backend, { snapshot }),
   );
-  for (const { message } of extraProblems(extras.states())) context.note(message);
+  const read = runner.resultOf(poolNames);
+  for (const { message } of extraProblems(runner.states())) context.note(message);
   return read ? nodePools(snapshot.nodes, read.traits) : [];
 }

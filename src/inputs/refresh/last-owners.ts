@@ -1,15 +1,13 @@
 /** Keeps the owners of pods while their queries fail or are late, because another workload label starts other series. */
 import { extraInputIds, type InputId } from '../catalogue/catalogue.ts';
 import type { CollectedInput, CollectedInputs } from './collect.ts';
-import { extraOf } from './extras.ts';
 
 type Rows = Partial<CollectedInputs['rows']>;
 
 /** @param readAtMs when the rows were read; before `nowMs` if their extra is late. */
 export type OwnerKeeper = (rows: Rows, readAtMs: number, nowMs: number) => Rows;
 
-export function createOwnerKeeper(): OwnerKeeper {
-  const keptMs = extraOf('owners').keptMinutes * 60_000;
+export function createOwnerKeeper(keptMs: number): OwnerKeeper {
   const answers = new Map<InputId, Pick<CollectedInput, 'samples'> & { readonly atMs: number }>();
   return (rows, readAtMs, nowMs) => {
     const kept = { ...rows };

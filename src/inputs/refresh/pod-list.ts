@@ -8,7 +8,8 @@ import { shareNames } from '../../prometheus/shared-names.ts';
 import { askSamples, mostByName, type Question } from '../queries/ask-in-parts.ts';
 import { series } from '../queries/scope.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from './collect.ts';
-import type { Extras } from './extras.ts';
+import type { ExtraRunner } from './extra-runner.ts';
+import type { Extra } from './extras.ts';
 import { createTimer } from './schedule.ts';
 
 /** Inputs with a row for every pod: its node, owner, priority class and QoS class. */
@@ -28,7 +29,7 @@ export interface PodList {
 export type PodListReader = (phases: CollectedInput, question: Question) => Promise<PodList>;
 
 /** Queries only new pods, and all once an hour, which halves the responses in large clusters. */
-export function createPodListReader(names: SharedNames, extrasOf: () => Extras): PodListReader {
+export function createPodListReader(names: SharedNames, runner: ExtraRunner): PodListReader {
   /** The cached pod list; undefined = the next call queries all pods. */
   let known: Lasting | undefined;
   /** For each pod in `known`, the number of the last call in which it had a phase. */
@@ -67,9 +68,7 @@ export function createPodListReader(names: SharedNames, extrasOf: () => Extras):
     }
     // A controller replaces a pod that it no longer owns, so only look for orphans when there are new pods.
     const mayHaveOrphans = known !== undefined && newUids.length > 0;
-    const bare = await extrasOf().run('orphans', question, async (own) =>
-      mayHaveOrphans ? askBarePods(own) : [],
-    );
+    const bare = await runner.run(orphans, question, mayHaveOrphans);
     if (
       known?.pods.keys.node !== question.scope.labels.ksm.node ||
       timer.isDue(question.timeMs, lacksClasses) ||
@@ -97,6 +96,15 @@ export function createPodListReader(names: SharedNames, extrasOf: () => Extras):
     return { rows: known, added: pods.samples.concat(back), isWhole: false };
   };
 }
+
+export const orphans: Extra<readonly Sample[], boolean> = {
+  name: 'orphans',
+  what: 'pods that lost their controller',
+  cost: 'An orphaned pod keeps its workload for up to an hour.',
+  keptMinutes: 3,
+  answersOnce: true,
+  run: async (question, mayHaveOrphans) => (mayHaveOrphans ? askBarePods(question) : []),
+};
 
 /** If there is no owner, kube-state-metrics exports '', or `<none>` in older versions. */
 const noOwner = ['', '<none>'];

@@ -1,7 +1,4 @@
-/**
- * When the service reads what. Every part that keeps an answer between refreshes takes its timer from this table, and the
- * reference prints it.
- */
+/** When the service reads the core, the ledger and the slow parts of extras. The reference prints it with the extras' intervals. */
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
@@ -75,11 +72,6 @@ export const schedule = {
     trigger: 'there are 0.5% more pods',
     retry: 'next_refresh',
   },
-  waits: {
-    reads: 'The last hour of tight nodes, for the wait of their warnings; only after a pause of this length',
-    intervalMs: 3 * minuteMs,
-    retry: 'next_refresh',
-  },
   diskCycles: {
     reads: 'The week of disks that are filling up',
     intervalMs: hourMs,
@@ -131,38 +123,12 @@ export const schedule = {
     retry: 'back_off',
   },
   revisions: { reads: 'Revisions from before the window', intervalMs: Infinity, retry: 'back_off' },
-  ownerLabels: {
-    reads: 'Labels for teams and opt-outs',
-    intervalMs: 15 * minuteMs,
-    trigger: 'a workload is new',
-    retry: 'back_off',
-  },
-  timeOver: {
-    reads: 'Usage of workloads in new hours with a peak over their request',
-    intervalMs: hourMs,
-    trigger: 'another workload exceeds its request',
-    retry: 'back_off',
-  },
-  plan: {
-    reads: 'Quotas, LimitRanges, owners of Deployments and vertical autoscalers',
-    intervalMs: 30 * minuteMs,
-    retry: 'back_off',
-  },
-  poolNames: {
-    reads: 'Pools of nodes',
-    intervalMs: 15 * minuteMs,
-    trigger: 'a node is added',
-    retry: 'back_off',
-  },
-  poolWeek: { reads: 'New usage of pools', intervalMs: 15 * minuteMs, retry: 'back_off' },
-  poolEvictions: { reads: 'New evictions in pools', intervalMs: hourMs, retry: 'back_off' },
-  cpu: {
-    reads: 'CPU requests, and the CPU of nodes',
-    intervalMs: hourMs,
-    trigger: 'a node is added',
-    retry: 'back_off',
-  },
 } as const satisfies Record<string, ScheduledTask>;
+
+/** The interval of an extra. */
+export function every(minutes: number, reads: string, trigger = ''): ScheduledTask {
+  return { reads, intervalMs: minutes * minuteMs, trigger, retry: 'back_off' };
+}
 
 export type TaskName = keyof typeof schedule;
 
@@ -176,8 +142,9 @@ export interface Timer {
 
 const longestBackOffMs = 10 * minuteMs;
 
-export function createTimer(name: TaskName): Timer {
-  const { intervalMs, mostRefreshes = Infinity, retry }: ScheduledTask = schedule[name];
+export const createTimer = (name: TaskName): Timer => timerFor(schedule[name]);
+
+export function timerFor({ intervalMs, mostRefreshes = Infinity, retry }: ScheduledTask): Timer {
   let ranAtMs: number | undefined;
   let askedAtMs: number | undefined;
   let refreshes = 0;
@@ -223,20 +190,4 @@ export function runTimed<Result>(timer: Timer, timeMs: number, task: () => Promi
       throw error;
     },
   );
-}
-
-/** Runs the task if it is due. Otherwise it repeats the last outcome, which may be an error. */
-export type KeptRead<Result> = (
-  timeMs: number,
-  isTriggered: boolean,
-  task: () => Promise<Result>,
-) => Promise<Result>;
-
-export function keptUntilDue<Result>(name: TaskName): KeptRead<Result> {
-  const timer = createTimer(name);
-  let last: Promise<Result> | undefined;
-  return (timeMs, isTriggered, task) => {
-    if (timer.isDue(timeMs, isTriggered) || last === undefined) last = runTimed(timer, timeMs, task);
-    return last;
-  };
 }

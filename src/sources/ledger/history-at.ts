@@ -7,7 +7,7 @@ import { workloadText } from '../../cluster/workload.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
-import type { ExtraState } from '../../inputs/refresh/extras.ts';
+import type { ExtraInfo, ExtraState } from '../../inputs/refresh/extras.ts';
 import type { TaskName } from '../../inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { type Cursor, type Ledger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
@@ -117,25 +117,33 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
 
 const killTasks: readonly TaskName[] = ['kills', 'olderKills', 'killCauses'];
 
-/** The two extras that the ledger reads. Their deadline for one step is `slackMs`. */
+const ofLedger = { cost: 'No request or limit is lowered.', keptMinutes: 5, subject: 'workloads' };
+
+export const ledgerExtras: readonly ExtraInfo[] = [
+  { name: 'kills', what: 'OOM kills', ...ofLedger },
+  { name: 'history', what: 'the history of workloads', ...ofLedger },
+];
+
+/** The states of the extras that the ledger reads. Their deadline for one step is `slackMs`. */
 export function extraStatesAt(
   { ledger }: LedgerReading,
   { timeMs, slackMs, extras }: ReaderState,
 ): ExtraState[] {
   const { failures, seconds, step } = extras;
-  return (['kills', 'history'] as const).map((name) => {
+  return ledgerExtras.map((extra) => {
+    const { name } = extra;
     const isOwn = (task: TaskName): boolean => killTasks.includes(task) === (name === 'kills');
     const cursor = name === 'kills' ? 'kills' : 'usage';
     const { untilMs } = ledger.cursors[cursor];
     const durationSeconds = seconds.get(cursor);
     const failure = [...failures.values()].find((one) => isOwn(one.name));
     if (failure !== undefined)
-      return { name, error: failure.error.message, isReported: true, durationSeconds };
+      return { ...extra, error: failure.error.message, isReported: true, durationSeconds };
     // They take turns, so a step that hangs stops both.
     if (step !== undefined && timeMs - step.atMs > slackMs)
-      return { name, error: 'no answer yet', isReported: !isOwn(step.name), durationSeconds };
+      return { ...extra, error: 'no answer yet', isReported: !isOwn(step.name), durationSeconds };
     return {
-      name,
+      ...extra,
       error: undefined,
       durationSeconds,
       ageSeconds: untilMs === 0 ? undefined : (timeMs - untilMs) / 1000,

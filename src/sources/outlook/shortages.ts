@@ -28,17 +28,17 @@ const mostAtOnce = 10;
 export type KnownSilences = Map<string, LastShortage | undefined>;
 
 /** Whether a node has stopped reporting. One that is ready and has no pressure doesn't count: only its scrape has failed. */
-function isSilent({ notReady, conditions, hasUsageData }: Omit<Node, 'pods'>): boolean {
+export function isSilent({ notReady, conditions, hasUsageData }: Omit<Node, 'pods'>): boolean {
   if (notReady === 'Unknown') return true;
   return !hasUsageData && (notReady !== undefined || conditions?.includes('MemoryPressure') === true);
 }
 
-/** Adds the nodes that have fallen silent to `known`, and removes those that are back. @throws PrometheusError */
+/** The last shortage of each silent node. `known` keeps it until the node is back. @throws PrometheusError */
 export async function readSilences(
   nodes: readonly RankedNode[],
   question: Question,
   known: KnownSilences,
-): Promise<void> {
+): Promise<ReadonlyMap<RankedNode, LastShortage | undefined>> {
   const silent = new Map(
     nodes.filter(({ node }) => isSilent(node)).map((ranked) => [keyOfNode(ranked), ranked]),
   );
@@ -47,6 +47,7 @@ export async function readSilences(
   await Promise.all(
     unread.map(async ([key, ranked]) => known.set(key, await readLastShortage(ranked, question))),
   );
+  return new Map([...silent].map(([key, ranked]) => [ranked, known.get(key)]));
 }
 
 async function readLastShortage(ranked: RankedNode, question: Question): Promise<LastShortage | undefined> {

@@ -6,12 +6,9 @@ import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
 import { type TraitKind, traitsQuery } from '../../inputs/pools/pool-queries.ts';
 import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import { exportedName } from '../../inputs/workloads/pod-labels.ts';
 import type { KnownTraits } from '../../placement/node-pools.ts';
 import type { Labels, Sample } from '../../prometheus/client.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
-import { keyOfNode } from '../outlook/node-usage.ts';
 
 export interface TraitReading {
   readonly traits: KnownTraits;
@@ -44,21 +41,4 @@ export async function readTraits(question: Question, range = '15m'): Promise<Tra
     });
   }
   return { traits, info: samples.filter(({ labels }) => labels.trait === 'info') };
-}
-
-/** Don't call it concurrently. @throws PrometheusError */
-export type TraitReader = (snapshot: Snapshot, question: Question) => Promise<KnownTraits>;
-
-export function createTraitReader(): TraitReader {
-  const read = keptUntilDue<KnownTraits>('poolNames');
-  let known: ReadonlySet<string> = new Set();
-  return ({ nodes }, question) =>
-    read(
-      question.timeMs,
-      nodes.some((one) => !known.has(keyOfNode(one))),
-      async () => {
-        known = new Set(nodes.map(keyOfNode));
-        return (await readTraits(question)).traits;
-      },
-    );
 }

@@ -2,7 +2,6 @@
 import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
 import { momentOf } from '../../history/pod-end.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import type { NodeEvictions } from '../../placement/capacity.ts';
 import { findEndHistory } from '../history/series-ends.ts';
 import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
@@ -31,24 +30,22 @@ export type EvictionReader = (
 ) => Promise<readonly NodeEvictions[] | undefined>;
 
 export function createEvictionReader(): EvictionReader {
-  const read = keptUntilDue<readonly NodeEvictions[] | undefined>('poolEvictions');
   let known: readonly NodeEvictions[] | undefined;
   let readUntilMs = 0;
-  return (extent, backend) =>
-    read(extent.evaluatedAtMs, false, async () => {
-      for (const { sinceMs, untilMs } of unreadSlices(extent, readUntilMs)) {
-        // The signs of one eviction can be on both sides of a slice's end.
-        const period = {
-          sinceMs: sinceMs - overlapMs / 2,
-          nowMs: Math.min(extent.evaluatedAtMs, untilMs + overlapMs / 2),
-        };
-        const found = nodeEvictions(await findEndHistory(backend, period));
-        known = (known ?? found) && [
-          ...(known ?? []).filter(({ atMs }) => atMs > windowStartMs(extent) && atMs <= sinceMs),
-          ...(found ?? []).filter(({ atMs }) => atMs > sinceMs && atMs <= untilMs),
-        ];
-        readUntilMs = untilMs;
-      }
-      return known;
-    });
+  return async (extent, backend) => {
+    for (const { sinceMs, untilMs } of unreadSlices(extent, readUntilMs)) {
+      // The signs of one eviction can be on both sides of a slice's end.
+      const period = {
+        sinceMs: sinceMs - overlapMs / 2,
+        nowMs: Math.min(extent.evaluatedAtMs, untilMs + overlapMs / 2),
+      };
+      const found = nodeEvictions(await findEndHistory(backend, period));
+      known = (known ?? found) && [
+        ...(known ?? []).filter(({ atMs }) => atMs > windowStartMs(extent) && atMs <= sinceMs),
+        ...(found ?? []).filter(({ atMs }) => atMs > sinceMs && atMs <= untilMs),
+      ];
+      readUntilMs = untilMs;
+    }
+    return known;
+  };
 }

@@ -7,7 +7,6 @@ import { nodeInputs } from '../../inputs/catalogue/node-inputs.ts';
 import { hostsQuery, nodeUsageSources } from '../../inputs/pools/pool-queries.ts';
 import { askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { hourMs } from '../../inputs/queries/hours.ts';
-import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import type { PoolWeek } from '../../placement/capacity.ts';
 import type { KnownTraits } from '../../placement/node-pools.ts';
 import type { PoolMoment, PoolMoments } from '../../placement/pool-peak.ts';
@@ -30,21 +29,19 @@ interface Kept {
 const manyNodes = 1_000;
 
 export function createWeekReader(): WeekReader {
-  const read = keptUntilDue<PoolWeek>('poolWeek');
   let kept: Kept | undefined;
-  return (extent, traits, backend) =>
-    read(extent.evaluatedAtMs, false, async () => {
-      if (kept === undefined || kept.readUntilMs > extent.evaluatedAtMs + hourMs || isRenamed(kept, traits)) {
-        const stepMs = (extent.nodes > manyNodes ? 30 : 5) * 60_000;
-        kept = { stepMs, moments: new Map(), nodes: new Map(), readUntilMs: 0 };
-      }
-      for (const slice of unreadSlices(extent, kept.readUntilMs)) {
-        await readSlice(kept, traits, { ...backend, ...slice, stepMs: kept.stepMs });
-        kept.readUntilMs = slice.untilMs;
-      }
-      forgetUntil(kept, windowStartMs(extent));
-      return weekOf(kept);
-    });
+  return async (extent, traits, backend) => {
+    if (kept === undefined || kept.readUntilMs > extent.evaluatedAtMs + hourMs || isRenamed(kept, traits)) {
+      const stepMs = (extent.nodes > manyNodes ? 30 : 5) * 60_000;
+      kept = { stepMs, moments: new Map(), nodes: new Map(), readUntilMs: 0 };
+    }
+    for (const slice of unreadSlices(extent, kept.readUntilMs)) {
+      await readSlice(kept, traits, { ...backend, ...slice, stepMs: kept.stepMs });
+      kept.readUntilMs = slice.untilMs;
+    }
+    forgetUntil(kept, windowStartMs(extent));
+    return weekOf(kept);
+  };
 }
 
 /** Whether a known node is in a new pool, as when labels are exported for the first time. */

@@ -8,47 +8,43 @@ import type { Logger } from '../../foundation/logger.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { withEvidence } from '../../inputs/audit/evidence.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import type { Extras } from '../../inputs/refresh/extras.ts';
+import { createExtraRunner, type Deadline, type ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
 import { createInputCollector } from '../../inputs/refresh/refresh-inputs.ts';
-import { askOperatorContainers } from '../../inputs/workloads/role-inputs.ts';
 import { serviceAccountConnection } from '../../kubernetes/api.ts';
 import { createPodSpecWatch } from '../../kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
+import { roles } from '../extras/sizing.ts';
+import { applyExtras } from '../extras/snapshot-extra.ts';
 import { createLedgerReader, type LedgerReader } from '../ledger/reader.ts';
 import { ledgerFileOf } from '../ledger/saved-ledger.ts';
+import { followStart } from '../ledger/start.ts';
 import { createPipeline, type Pipeline } from '../pipeline.ts';
 import { type RefreshParts, refreshCore } from '../refresh.ts';
 import type { StageTimes } from '../refresh-stages.ts';
 import { copyHistory, type SnapshotHistory } from '../review/review.ts';
-import { coreAlone } from './core-alone.ts';
-import { createExtraRunner, type Deadline, leastWaitMs } from './extra-runner.ts';
-import { createSnapshotExtras } from './snapshot-extras.ts';
+import { serviceExtras, snapshotExtras } from './extra-list.ts';
+import type { AlertFacts } from './recent-ends.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'save'>;
+  readonly runner: ExtraRunner;
   /** Resolves when a first result that the last refresh lacked is there. Undefined if it lacked none. */
   firstReading(): Promise<void> | undefined;
   /** The same for the peaks of pods alone. */
   firstPeaks(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
-  refresh(nowMs: number, stages: StageTimes, runMore?: MoreExtras): Promise<Snapshot>;
+  refresh(nowMs: number, stages: StageTimes, alertFacts?: AlertFacts): Promise<Snapshot>;
   /** The highest peak among its pods in each hour of the window; NaN = no data. */
   workloadHours(snapshot: Snapshot, workload: WorkloadKey): Promise<readonly number[] | undefined>;
   /** Copies the history behind a snapshot, for a review. */
   historyOf(snapshot: Snapshot): Promise<SnapshotHistory>;
 }
 
-/** Runs the caller's own extras next to those of the snapshot. */
-export type MoreExtras = (extras: Extras, evaluatedAtMs: number) => Promise<void>;
-
 /** How far reading may be behind before no request is lowered. */
 const leastSlackMs = 5 * 60_000;
-
-/** Enough for the latest kills and peaks of most clusters. A slower query counts for the next refresh. */
-const historyWaitMs = 1_000;
 
 /** A page of pods is much larger than the other answers of the Kubernetes API. */
 const podPageMs = 30_000;
@@ -67,7 +63,7 @@ export function createRefresher(
   logger: Logger,
   background?: BackgroundReading,
 ): Refresher {
-  const { windowMs, refreshIntervalMs, extrasDisable: isDisabled } = config;
+  const { windowMs, teamLabel, refreshIntervalMs, extrasDisable: isDisabled } = config;
   const { createClient = () => backend.client, deadline = () => new Promise<void>(() => undefined) } =
     background ?? {};
   const ledger = createLedgerReader({
@@ -83,46 +79,28 @@ export function createRefresher(
     file: ledgerFileOf(config, logger),
     logger,
   });
-  /** True in the refresh that brings the first peaks ahead of the history. The history will start another one. */
-  let isInHurry = false;
-  const waitAtMost: Deadline = (waitMs) => deadline(isInHurry ? leastWaitMs : waitMs);
+  const start = followStart(ledger, deadline, (error) =>
+    logger.error({ error: describeError(error) }, 'reading the history failed'),
+  );
   const runner = createExtraRunner({
     isDisabled,
     refreshIntervalMs,
     logger,
-    deadline: waitAtMost,
+    deadline: start.deadline,
     createClient: () => createClient('extra'),
   });
-  const report = (error: unknown): void =>
-    logger.error({ error: describeError(error) }, 'reading the history failed');
-  /** The first reads of the peaks and of the whole history, until they end. */
-  let firstReads: Set<Promise<void>> | undefined;
-  let peakRead: Promise<void> | undefined;
-  let lacking: readonly Promise<void>[] = [];
-  const firstPeaks: Refresher['firstPeaks'] = () => lacking.find((read) => read === peakRead);
-  const advance: LedgerReader['advance'] = async (refresh) => {
-    const reading = ledger.advance(refresh).catch(report);
-    peakRead ??= ledger.peaksRead().catch(report);
-    firstReads ??= whileUnderWay([peakRead, reading]);
-    isInHurry = firstReads.size > 0 && firstReads.size < lacking.length;
-    await Promise.race([reading, waitAtMost(historyWaitMs)]);
-    lacking = [...firstReads];
-    isInHurry &&= lacking.length > 0;
-  };
   const { nextParts, pastParts } = createPipeline(config, backend);
   const readPodSpecs = config.kubernetesPodSpecs
     ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
     : undefined;
-  const addExtras = createSnapshotExtras(config, ledger);
-  let extras: Extras;
-  let hasLastData = false;
+  /** In the last snapshot; undefined before the first. */
+  let podCount: number | undefined;
   let podSpecs: RefreshParts['podSpecs'];
   const kept = {
-    collect: withEvidence(createInputCollector(() => extras)),
-    askRoles: async (question, pods) =>
-      (await extras.run('roles', question, (own) => askOperatorContainers(own, pods))) ?? [],
+    collect: withEvidence(createInputCollector(runner)),
+    askRoles: async (question, pods) => (await runner.run(roles, question, pods)) ?? [],
     knownPods: createKnownPods(),
-    ledger: { ...ledger, advance },
+    ledger: { ...ledger, advance: start.advance },
   } satisfies Partial<RefreshParts>;
   return {
     workloadHours({ nodes, evaluatedAtMs }, workload) {
@@ -135,32 +113,33 @@ export function createRefresher(
     historyOf: (snapshot) =>
       ledger.read(snapshot.evaluatedAtMs, (history) => ({ ...copyHistory(history, snapshot), podSpecs })),
     ledger,
+    runner,
     firstReading() {
-      const awaited = [...lacking, ...runner.firstRuns()];
+      const awaited = [start.endOfPhase() ?? [], runner.firstRuns()].flat();
       return awaited.length === 0 ? undefined : Promise.race(awaited);
     },
-    firstPeaks,
+    firstPeaks: () => (start.phase() === 'peaks' ? start.endOfPhase() : undefined),
     pastParts,
-    async refresh(nowMs, stages, runMore) {
+    async refresh(nowMs, stages, alertFacts) {
       podSpecs = await readPodSpecs?.();
-      isInHurry = false;
-      extras = runner.at(nowMs);
+      runner.begin(nowMs, podCount ?? 0);
+      const hasLastData = podCount !== undefined;
       const core = await refreshCore(
         { ...(await nextParts()), ...kept, podSpecs, stages, hasLastData },
         nowMs,
       );
-      hasLastData = true;
-      const { evaluatedAtMs } = core.snapshot;
-      const isCoreReading = firstPeaks() !== undefined;
-      const [snapshot] = isDisabled
-        ? [core.snapshot]
-        : await stages.measure('extras', () =>
-            Promise.all([
-              addExtras(core, { extras, client: backend.client, podSpecs, isCoreReading }),
-              runMore?.(extras, evaluatedAtMs),
-            ]).catch((error: unknown) => [coreAlone(core.snapshot, error)] as const),
-          );
-      const states = sortBy([...extras.states(), ...ledger.extraStates(evaluatedAtMs)], ({ name }) => name);
+      podCount = core.snapshot.nodes.reduce((sum, { pods }) => sum + pods.length, 0);
+      const store = { client: backend.client, scope: core.scope };
+      const context = { ...core, runner, ledger, podSpecs, teamLabel, phase: start.phase() };
+      const addExtras = (): Promise<Snapshot> =>
+        alertFacts
+          ? applyExtras(serviceExtras, store, { ...context, ...alertFacts })
+          : applyExtras(snapshotExtras, store, context);
+      const snapshot = isDisabled ? core.snapshot : await stages.measure('extras', addExtras);
+      const states = sortBy(
+        [...runner.states(), ...ledger.extraStates(snapshot.evaluatedAtMs)],
+        ({ name }) => name,
+      );
       return Object.freeze({
         ...snapshot,
         extras: states,
@@ -168,11 +147,4 @@ export function createRefresher(
       });
     },
   };
-}
-
-/** Each leaves the set when it ends. */
-function whileUnderWay(reads: readonly Promise<void>[]): Set<Promise<void>> {
-  const underWay = new Set(reads);
-  for (const read of reads) void read.then(() => underWay.delete(read));
-  return underWay;
 }

@@ -9,6 +9,7 @@ import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
+import { buildFacts } from '../../review/facts.ts';
 import { noFacts, type ReviewFacts } from '../../review/workload-sizing.ts';
 import { type History, noWorkloadHistory, type WorkloadHistory } from '../../sizing/history.ts';
 import { withPrometheus } from '../backend.ts';
@@ -109,13 +110,15 @@ export async function readReviewFacts(
   const collected = await collectReviewInputs({ ...backend, timeMs: snapshot.evaluatedAtMs });
   const joined = joinWorkloadFacts(collected, pods);
   const clusters = clustersIn(snapshot.nodes);
-  return {
-    ...joined,
-    specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? joined.specOf(pod),
-    source: 'prometheus',
-    restingWorkloads: withoutPods.filter((one) => clusters.includes(one.cluster) && joined.stillExists(one)),
-    historyOf: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
-  };
+  const restingWorkloads = withoutPods.filter(
+    (key) => clusters.includes(key.cluster) && joined.stillExists(key),
+  );
+  return buildFacts({
+    snapshot,
+    podSpecs,
+    ofWorkload: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
+    queried: { ...joined, source: 'prometheus', restingWorkloads },
+  });
 }
 
 /** A running cluster and files have containers, but no history and not the CPU of nodes. */

@@ -6,7 +6,6 @@ import { ownerTextLookup } from '../../cluster/workload.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
 import { mostByName } from '../../inputs/queries/ask-in-parts.ts';
-import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import type { LabelQuestion } from '../../inputs/workloads/pod-labels.ts';
 import { collectLabelValues, exportedName } from '../../inputs/workloads/pod-labels.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
@@ -41,43 +40,66 @@ const isUnused = ({ workloads, namespaces }: LabelValues): boolean => workloads.
 
 /** For a command. @throws NotFoundError if nothing has the label, PrometheusError */
 export async function readTeams(key: string, snapshot: Snapshot, backend: Backend): Promise<LabelValues> {
-  const teams = await readLabelValues(key, snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs });
+  return requireTeams(
+    key,
+    await readLabelValues(key, snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs }),
+  );
+}
+
+/** @throws NotFoundError if nothing has the label */
+export function requireTeams(key: string, teams: LabelValues): LabelValues {
   if (!isUnused(teams)) return teams;
   throw new NotFoundError(`Prometheus has no pods or namespaces with the label ${key}`, {
     remedy: allowListRemedy(`--team-label=${key}`),
   });
 }
 
-/** Don't call it concurrently. @throws PrometheusError */
-export type LabelReader = (snapshot: Snapshot, question: Question) => Promise<LabelValues>;
+export interface LabelReader {
+  isBehind(snapshot: Snapshot): boolean;
+  /** Don't call it concurrently. @throws PrometheusError */
+  read(snapshot: Snapshot, question: Question): Promise<LabelValues>;
+}
 
+/** Between two reads of all pods. */
+export const labelMinutes = 15;
 /** A label that vanishes still counts for this long, because its series may only have a gap. */
 const vanishingMinutes = 60;
 
 /** Reads a label of all pods at its interval, and in between only for new workloads. */
 export function createLabelReader(key: string): LabelReader {
-  const readAll = keptUntilDue<void>('ownerLabels');
   const [keepWorkloads, keepNamespaces] = [createMemory(), createMemory()];
   let values: LabelValues | undefined;
   let known: ReadonlySet<string> = new Set();
-  return async (snapshot, question) => {
+  let wholeAtMs = -Infinity;
+  const isOld = (timeMs: number): boolean =>
+    timeMs < wholeAtMs || timeMs - wholeAtMs >= labelMinutes * 60_000;
+  function newPodNames({ nodes }: Snapshot): string[] {
+    if (values === undefined || isUnused(values)) return [];
     const keyOf = ownerTextLookup();
-    async function read(options: Partial<LabelQuestion>): Promise<void> {
-      const found = await readLabelValues(key, snapshot, { ...question, ...options });
-      values = {
-        workloads: keepWorkloads(found.workloads, question.timeMs),
-        namespaces: keepNamespaces(found.namespaces, question.timeMs),
-      };
+    return nodes
+      .flatMap(({ pods }) => pods.filter(({ pod }) => !known.has(keyOf(pod))))
+      .map(({ pod }) => pod.name);
+  }
+  return {
+    isBehind: (snapshot) => isOld(snapshot.evaluatedAtMs) || newPodNames(snapshot).length > 0,
+    async read(snapshot, question) {
+      const { timeMs } = question;
+      const podNames = isOld(timeMs) ? [] : newPodNames(snapshot);
+      const isWhole = podNames.length === 0 || podNames.length > mostByName;
+      const found = await readLabelValues(key, snapshot, {
+        ...question,
+        ...(values === undefined && { lookBack: `${vanishingMinutes}m` }),
+        ...(!isWhole && { podNames }),
+      });
+      if (isWhole) wholeAtMs = timeMs;
+      const keyOf = ownerTextLookup();
       known = new Set(snapshot.nodes.flatMap(({ pods }) => pods.map(({ pod }) => keyOf(pod))));
-    }
-    await readAll(question.timeMs, false, () => read(values ? {} : { lookBack: `${vanishingMinutes}m` }));
-    const added =
-      values && !isUnused(values)
-        ? snapshot.nodes.flatMap(({ pods }) => pods.filter(({ pod }) => !known.has(keyOf(pod))))
-        : [];
-    if (added.length > 0)
-      await read(added.length > mostByName ? {} : { podNames: added.map(({ pod }) => pod.name) });
-    return values as LabelValues;
+      values = {
+        workloads: keepWorkloads(found.workloads, timeMs),
+        namespaces: keepNamespaces(found.namespaces, timeMs),
+      };
+      return values;
+    },
   };
 }
 

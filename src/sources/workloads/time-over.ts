@@ -1,18 +1,15 @@
 /** Measures the time that workloads spend over their requests. Each hour is read once, and only if its peak was over. */
 
-import { extraProblems } from '../../cluster/extra-problems.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { prefixLookup } from '../../cluster/pod-prefixes.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { extend } from '../../foundation/objects.ts';
 import type { Steps } from '../../foundation/steps.ts';
-import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
+import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
 import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
-import { awaitedExtras } from '../../inputs/refresh/extras.ts';
-import { keptUntilDue } from '../../inputs/refresh/schedule.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
@@ -33,8 +30,11 @@ import {
 /** By workload and request. */
 export type TimeShares = ReadonlyMap<string, number | undefined>;
 
-/** Don't call it concurrently. @throws PrometheusError */
-export type TimeOverReader = (snapshot: Snapshot, question: Question) => Promise<TimeShares>;
+export interface TimeOverReader {
+  isBehind(snapshot: Snapshot): boolean;
+  /** Don't call it concurrently. @throws PrometheusError */
+  read(snapshot: Snapshot, question: Question): Promise<TimeShares>;
+}
 
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 100;
@@ -53,7 +53,6 @@ interface Known {
 }
 
 export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOverReader {
-  const read = keptUntilDue<TimeShares>('timeOver');
   const known = new Map<string, Known>();
 
   /** Takes minutes in a large cluster, so it gets nothing that holds a snapshot. */
@@ -72,11 +71,17 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     return new Map([...known].map(([key, { share }]) => [key, share]));
   }
 
-  return (snapshot, question) => {
-    const over = new Map(snapshot.workloads.filter(needsShare).map((one) => [keyOf(one), one]));
-    const lastHour = lastCompleteHour(question.timeMs);
-    const due = [...over].flatMap(([key, one]) => (known.get(key)?.lastHour === lastHour ? [] : one));
-    return read(question.timeMs, due.length > 0, () => {
+  const dueIn = ({ workloads, evaluatedAtMs }: Snapshot): WorkloadSummary[] =>
+    workloads.filter(
+      (summary) =>
+        needsShare(summary) && known.get(keyOf(summary))?.lastHour !== lastCompleteHour(evaluatedAtMs),
+    );
+
+  return {
+    isBehind: (snapshot) => dueIn(snapshot).length > 0,
+    read(snapshot, question) {
+      const over = new Set(snapshot.workloads.filter(needsShare).map(keyOf));
+      const [due, lastHour] = [dueIn(snapshot), lastCompleteHour(question.timeMs)];
       // A workload may be without pods for a while.
       for (const [key, one] of known)
         if (!over.has(key) && lastHour - one.lastHour > retriedHours) known.delete(key);
@@ -87,7 +92,7 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
         finishInBackground(subjectsOf(due, snapshot, history, known)),
       );
       return readShares(subjects, due.map(keyOf), { ...question, usage });
-    });
+    },
   };
 }
 
@@ -129,22 +134,4 @@ export function withTimeOver(snapshot: Snapshot, shares: TimeShares | undefined)
       : one;
   });
   return { ...snapshot, workloads: Object.freeze(workloads) };
-}
-
-/** For a command. If a query fails, a problem is reported. */
-export async function measureTimeOver(
-  snapshot: Snapshot,
-  history: History,
-  backend: Backend,
-): Promise<Snapshot> {
-  if (!snapshot.workloads.some(needsShare)) return snapshot;
-  const extras = awaitedExtras();
-  const read = createTimeOverReader({ read: async (_timeMs, use) => use(history) });
-  const shares = await extras.run('time_over', { ...backend, timeMs: snapshot.evaluatedAtMs }, (own) =>
-    read(snapshot, own),
-  );
-  return withTimeOver(
-    { ...snapshot, problems: [...snapshot.problems, ...extraProblems(extras.states())] },
-    shares,
-  );
 }

@@ -5,12 +5,12 @@ import {
   counterQuery,
   endedByKubelet,
   reasonMetric,
-} from '../inputs/history/eviction-series.ts';
-import { askSamples, type Backend } from '../inputs/queries/ask-in-parts.ts';
-import { labelNames, series } from '../inputs/queries/scope.ts';
-import { ofPod } from '../inputs/queries/source.ts';
-import type { Sample } from '../prometheus/client.ts';
-import { maxBy } from '../prometheus/promql.ts';
+} from '../../inputs/history/eviction-series.ts';
+import { askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { labelNames, series } from '../../inputs/queries/scope.ts';
+import { ofPod } from '../../inputs/queries/source.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { maxBy } from '../../prometheus/promql.ts';
 
 /**
  * Resolves to the pods that a kubelet ended, which have the label `reason`, and to values that change with each counted eviction.

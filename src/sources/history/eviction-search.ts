@@ -1,9 +1,9 @@
-import { recentMs } from '../dangers/danger.ts';
-import type { EvictionHistory } from '../history/evictions.ts';
-import type { Backend } from '../inputs/queries/ask-in-parts.ts';
-import { createTimer, runTimed } from '../inputs/refresh/schedule.ts';
-import { findEndHistory } from '../sources/history/series-ends.ts';
+import { recentMs } from '../../dangers/danger.ts';
+import type { EvictionHistory } from '../../history/evictions.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { createTimer, runTimed } from '../../inputs/refresh/schedule.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
+import { findEndHistory } from './series-ends.ts';
 
 /**
  * How long to keep searching after a sign of an eviction. The pod, its signal and its replacement can show up in later scrapes.

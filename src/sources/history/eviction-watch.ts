@@ -1,16 +1,16 @@
-import { generationKey, joinKey } from '../cluster/keys.ts';
-import type { Pod } from '../cluster/pod.ts';
-import { groupBy } from '../foundation/maps.ts';
-import { hasSignal } from '../history/evictions.ts';
-import { rankWithout } from '../history/past-eviction.ts';
-import type { ScrapedEviction } from '../history/pod-end.ts';
-import { mayBeSamePod } from '../history/pod-end.ts';
-import type { Backend } from '../inputs/queries/ask-in-parts.ts';
-import { evictedReason } from '../kubelet/eviction-evidence.ts';
-import { PrometheusError } from '../prometheus/failures.ts';
-import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { generationKey, joinKey } from '../../cluster/keys.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { hasSignal } from '../../history/evictions.ts';
+import { rankWithout } from '../../history/past-eviction.ts';
+import type { ScrapedEviction } from '../../history/pod-end.ts';
+import { mayBeSamePod } from '../../history/pod-end.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { evictedReason } from '../../kubelet/eviction-evidence.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { createEvictionSearch, type EvictionSearch } from './eviction-search.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
-import { createEvictionSearch, type EvictionSearch } from './recent-ends.ts';
 
 /** Higher ranks count as `later`. */
 const lastRank = 3;

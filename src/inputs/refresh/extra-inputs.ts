@@ -1,0 +1,92 @@
+/** The extras whose rows are joined into pods and nodes together with those of the core. */
+import { extraInputIds, type InputId, inputCatalogue } from '../catalogue/catalogue.ts';
+import type { Question } from '../queries/ask-in-parts.ts';
+import { type CollectedInput, type CollectedInputs, type Collection, collectInputs } from './collect.ts';
+import type { ExtraRunner } from './extra-runner.ts';
+import type { Extra } from './extras.ts';
+import { type Changes, having, updateKept } from './kept-inputs.ts';
+import { createOwnerKeeper } from './last-owners.ts';
+
+type Rows = Partial<CollectedInputs['rows']>;
+
+interface InputContext {
+  readonly changes: Changes;
+  readonly collection: Collection;
+  /** Counts the refreshes. */
+  readonly refresh: number;
+}
+
+interface ReadRows extends Pick<InputContext, 'refresh'> {
+  readonly current: Rows;
+  readonly kept: Rows;
+  readonly atMs: number;
+}
+
+interface InputExtra extends Extra<ReadRows, InputContext> {
+  readonly name: keyof typeof extraInputIds;
+}
+
+function inputExtra(info: Omit<InputExtra, 'run'>): InputExtra {
+  const ids: readonly InputId[] = extraInputIds[info.name];
+  return {
+    ...info,
+    async run({ client, timeMs }, { changes, collection, refresh }, { last, reportGap }) {
+      const own = { ...collection, client };
+      // After a refresh that it missed, it can't know what has changed.
+      const earlier = last?.refresh === refresh - 1 ? last.kept : {};
+      const [{ rows: current }, kept] = await Promise.all([
+        collectInputs(having(ids, 'refresh', 'stored'), own),
+        updateKept(ids, earlier, changes, { ...own, changedId: `changed_${info.name}` }),
+      ]);
+      for (const { error } of Object.values({ ...current, ...kept }))
+        if (error !== undefined) reportGap(error);
+      return { current, kept, refresh, atMs: timeMs };
+    },
+  };
+}
+
+export const owners = inputExtra({
+  name: 'owners',
+  what: 'owners of pods',
+  cost: 'Pods belong to their direct controllers.',
+  keptMinutes: 60,
+  isAlwaysOn: true,
+});
+
+export const details = inputExtra({
+  name: 'details',
+  what: 'disks, kinds of memory and taints',
+  cost: 'Disks and spare nodes are unknown, and distances are rougher.',
+  keptMinutes: 5,
+});
+
+export type ExtraInputReader = (changes: Changes, collection: Collection) => Promise<Rows>;
+
+export function createExtraInputReader(runner: ExtraRunner): ExtraInputReader {
+  const keepOwners = createOwnerKeeper(owners.keptMinutes * 60_000);
+  let refresh = 0;
+  return async (changes, collection) => {
+    refresh++;
+    const reads = [owners, details].map(async (extra): Promise<Rows> => {
+      const read = await runner.run(extra, collection, { changes, collection, refresh });
+      if (read !== undefined)
+        return keepOwners({ ...read.current, ...read.kept }, read.atMs, collection.timeMs);
+      return Object.fromEntries(extraInputIds[extra.name].map((id) => [id, unreadInput(id, collection)]));
+    });
+    return Object.assign({}, ...(await Promise.all(reads)));
+  };
+}
+
+function unreadInput(id: InputId, { scope }: Question): CollectedInput {
+  const keys = scope.labels[inputCatalogue[id].sources[0].exporter];
+  return {
+    id,
+    outcome: 'empty',
+    isUnread: true,
+    source: undefined,
+    samples: [],
+    keys,
+    notices: [],
+    error: undefined,
+  };
+}

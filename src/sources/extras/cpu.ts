@@ -1,0 +1,80 @@
+/** Adds CPU to a snapshot, for the count of spare nodes. */
+
+import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
+import { nodesWithCpu, schedulingWithCpu } from '../../cluster/scheduling-series.ts';
+import { ownerText, ownerTextLookup } from '../../cluster/workload.ts';
+import { finishInBackground } from '../../foundation/background.ts';
+import { valueAt } from '../../foundation/maps.ts';
+import type { Steps } from '../../foundation/steps.ts';
+import { collectCpu, collectNodeCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
+import { every } from '../../inputs/refresh/schedule.ts';
+import { withScheduling } from '../../ranking/kept-scheduling.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import { keyOfNode } from '../outlook/node-usage.ts';
+import type { SnapshotExtra } from './snapshot-extra.ts';
+
+/** By `workloadText`. */
+type WorkloadCpu = ReadonlyMap<string, PodScheduling>;
+
+interface KnownCpu {
+  readonly workloads: WorkloadCpu;
+  /** When `workloads` was read. */
+  readonly atMs: number;
+  readonly ofNode: SchedulingFacts['ofNode'];
+  /** The nodes that existed when `ofNode` was read. */
+  readonly nodes: ReadonlySet<string>;
+}
+
+const podsAtOnce = 5_000;
+
+const interval = every(60, 'CPU requests, and the CPU of nodes', 'a node is added');
+const isOld = ({ atMs }: KnownCpu, timeMs: number): boolean => Math.abs(timeMs - atMs) >= interval.intervalMs;
+
+/** Reads the requests of pods at its interval, and the CPU of nodes also when a node is added. */
+export const cpu: SnapshotExtra<KnownCpu, object> = {
+  name: 'cpu',
+  what: 'CPU',
+  cost: 'Spare nodes are counted without CPU.',
+  keptMinutes: 60,
+  interval,
+  isTriggered: ({ snapshot: { nodes, evaluatedAtMs } }, last) =>
+    isOld(last, evaluatedAtMs) ||
+    (last.workloads.size > 0 && nodes.some((ranked) => !last.nodes.has(keyOfNode(ranked)))),
+  async run(question, { snapshot }, { last }) {
+    const nodes = new Set(snapshot.nodes.map(keyOfNode));
+    if (last !== undefined && !isOld(last, question.timeMs)) {
+      const allocatable = await collectNodeCpu(question);
+      return { ...last, nodes, ofNode: nodesWithCpu({ keys: question.scope.labels.ksm, allocatable }) };
+    }
+    const facts = schedulingWithCpu(await collectCpu(question));
+    const workloads = await finishInBackground(largestRequests(snapshot, facts));
+    return { workloads, atMs: question.timeMs, ofNode: facts.ofNode, nodes };
+  },
+  apply: (snapshot, { workloads, ofNode }) =>
+    workloads.size === 0 ? snapshot : withScheduling(snapshot, { ofNode, ofPod: podLookup(workloads) }),
+};
+
+/**
+ * The largest CPU request of each workload, which then also serves for pods that start later. Equal requests share one object.
+ */
+function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<WorkloadCpu> {
+  const cpuOf = (known: PodScheduling | undefined): number => known?.requests?.get('cpu') ?? -1;
+  const byAmount = new Map<number, PodScheduling>();
+  const workloads = new Map<string, PodScheduling>();
+  for (const [index, { pod }] of nodes.flatMap(({ pods }) => pods).entries()) {
+    if (index % podsAtOnce === 0) yield;
+    const key = ownerText(pod);
+    const known = facts.ofPod(pod);
+    if (cpuOf(known) > cpuOf(workloads.get(key)))
+      workloads.set(
+        key,
+        valueAt(byAmount, cpuOf(known), () => known),
+      );
+  }
+  return workloads;
+}
+
+function podLookup(workloads: WorkloadCpu): SchedulingFacts['ofPod'] {
+  const keyOf = ownerTextLookup();
+  return (pod) => workloads.get(keyOf(pod)) ?? restrictionScheduling.ofPod(pod);
+}

@@ -1,0 +1,30 @@
+/** The labels of workloads and namespaces that decide who gets an alert. */
+import { type LabelValues, optOutLabel } from '../../cluster/teams.ts';
+import { every } from '../../inputs/refresh/schedule.ts';
+import { createLabelReader, type LabelReader, labelMinutes } from '../workloads/owner-labels.ts';
+import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
+
+export const teams: SnapshotExtra<LabelValues, CoreFacts, LabelReader> = {
+  name: 'teams',
+  what: 'the teams of workloads',
+  cost: 'Alerts have no team.',
+  keptMinutes: 1440,
+  interval: every(labelMinutes, 'Labels for teams', 'a workload is new'),
+  createMemory: (_client, { teamLabel = '' }) => createLabelReader(teamLabel),
+  isReady: ({ teamLabel }) => teamLabel !== undefined,
+  isTriggered: ({ snapshot, runner }) => runner.memoryOf(teams).isBehind(snapshot),
+  run: (question, { snapshot }, { memory }) => memory.read(snapshot, question),
+  apply: (snapshot, values) => ({ ...snapshot, teams: values }),
+};
+
+export const optOuts: SnapshotExtra<LabelValues, CoreFacts, LabelReader> = {
+  name: 'opt_outs',
+  what: 'opt-out labels',
+  cost: 'No workload is opted out of alerts.',
+  keptMinutes: 1440,
+  interval: every(labelMinutes, 'Labels for opt-outs', 'a workload is new'),
+  createMemory: () => createLabelReader(optOutLabel.key),
+  isTriggered: ({ snapshot, runner }) => runner.memoryOf(optOuts).isBehind(snapshot),
+  run: teams.run,
+  apply: (snapshot, values) => ({ ...snapshot, optOuts: values }),
+};

@@ -1,0 +1,48 @@
+/** What decides whether a patch would be admitted and kept: quotas, LimitRanges, operators and vertical autoscalers. */
+
+import { settersFromSeries } from '../../cluster/amount-setters.ts';
+import { boundsFromSeries } from '../../cluster/namespace-bounds.ts';
+import { planInputIds } from '../../inputs/catalogue/catalogue.ts';
+import { collectInputs } from '../../inputs/refresh/collect.ts';
+import { every } from '../../inputs/refresh/schedule.ts';
+import type { PrometheusClient } from '../../prometheus/client.ts';
+import { withWitness } from '../../prometheus/witness.ts';
+import { clustersIn } from '../../ranking/snapshot.ts';
+import type { ReviewFacts } from '../../review/workload-sizing.ts';
+import type { SnapshotExtra } from './snapshot-extra.ts';
+
+export interface Policies extends Pick<ReviewFacts, 'boundsOf' | 'setterOf'> {
+  /** The clusters that existed when they were read. */
+  readonly clusters: readonly (string | undefined)[];
+}
+
+/** Policies that vanished in the last 20 minutes still count, because their shard of kube-state-metrics may be down. */
+function withVanished(client: PrometheusClient): PrometheusClient {
+  return {
+    range: (asked) => client.range(asked),
+    instant: (asked) =>
+      client.instant({ ...asked, query: `(${asked.query}) or last_over_time((${asked.query})[20m:1m])` }),
+  };
+}
+
+export const policies: SnapshotExtra<Policies> = {
+  name: 'policies',
+  subject: 'plan',
+  what: 'quotas, LimitRanges and autoscalers',
+  cost: 'There is no plan.',
+  keptMinutes: 60,
+  interval: every(30, 'Quotas, LimitRanges, owners of Deployments and vertical autoscalers'),
+  isTriggered: ({ snapshot }, last) =>
+    clustersIn(snapshot.nodes).some((name) => !last.clusters.includes(name)),
+  async run(question, { snapshot, witness }) {
+    const client = withVanished(witness ? withWitness(question.client, witness) : question.client);
+    const { rows } = await collectInputs(planInputIds, { ...question, client, isOptional: true });
+    const [error] = planInputIds.flatMap((id) => rows[id].error ?? []);
+    if (error !== undefined) throw error;
+    return {
+      boundsOf: boundsFromSeries(rows),
+      setterOf: settersFromSeries(rows),
+      clusters: clustersIn(snapshot.nodes),
+    };
+  },
+};

@@ -1,0 +1,42 @@
+import { finishInBackground } from '../../foundation/background.ts';
+import { owners } from '../../inputs/refresh/extra-inputs.ts';
+import type { Extra } from '../../inputs/refresh/extras.ts';
+import { askOperatorContainers } from '../../inputs/workloads/role-inputs.ts';
+import type { Sample } from '../../prometheus/client.ts';
+import { noSizes, type Sizes, sizesOf, withSizes } from '../../review/sized-snapshot.ts';
+import type { KnownWeeks } from '../../review/workload-summary.ts';
+import { noHistory } from '../../sizing/history.ts';
+import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
+
+/** Its context is the list of pods. */
+export const roles: Extra<readonly Sample[], readonly Sample[]> = {
+  name: 'roles',
+  what: "roles of operators' pods",
+  cost: 'No request is recommended.',
+  keptMinutes: 60,
+  isAlwaysOn: true,
+  run: (question, pods) => askOperatorContainers(question, pods),
+};
+
+export const sizing: SnapshotExtra<Sizes, CoreFacts, KnownWeeks> = {
+  name: 'sizing',
+  what: 'the sizes of workloads',
+  cost: 'No workload is listed.',
+  keptMinutes: 5,
+  needs: [owners, roles],
+  // Up to 60,000 pods, that is less than the default refresh interval.
+  restMsPerPod: 1,
+  createMemory: () => new Map(),
+  isProvisional: ({ ledger }) => !ledger.hasCaughtUp(),
+  run({ timeMs }, { snapshot, ledger, initNeedBytes, runner, phase }, { memory: weeks }) {
+    // Otherwise the past of pods would be added to the wrong workloads. A command reads owners with its other inputs.
+    const areWorkloadsKnown = phase === undefined || (runner.resultOf(owners) && runner.resultOf(roles));
+    return ledger.read(timeMs, (history) =>
+      finishInBackground(
+        sizesOf(snapshot, { history: areWorkloadsKnown ? history : noHistory, initNeedBytes, weeks }),
+      ),
+    );
+  },
+  apply: withSizes,
+  applyMissing: (snapshot) => withSizes(snapshot, noSizes),
+};

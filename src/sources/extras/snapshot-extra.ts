@@ -1,0 +1,76 @@
+/** Extras that add their results to a snapshot. The service and the commands run them in the same way. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import { extraProblems } from '../../cluster/extra-problems.ts';
+import type { FindNode } from '../../cluster/nodes.ts';
+import type { Pod } from '../../cluster/pod.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { createExtraRunner, type ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
+import type { Extra } from '../../inputs/refresh/extras.ts';
+import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
+import type { Witness } from '../../prometheus/witness.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import type { LedgerReader } from '../ledger/reader.ts';
+import type { StartPhase } from '../ledger/start.ts';
+
+export interface ExtraContext {
+  /** With the results of the extra's needs. */
+  readonly snapshot: Snapshot;
+  readonly runner: ExtraRunner;
+}
+
+/** What a refresh knows in addition to its snapshot. */
+export interface CoreFacts extends Pick<Cluster, 'initNeedBytes'> {
+  readonly findNode: FindNode;
+  readonly ledger: Pick<LedgerReader, 'read' | 'hasCaughtUp'>;
+  readonly podSpecs?: PodSpecs | undefined;
+  readonly teamLabel?: string | undefined;
+  /** Only the nodes of these pods are of interest; undefined = all. */
+  readonly isAbout?: ((pod: Pod) => boolean) | undefined;
+  /** Only the service has these two. */
+  readonly witness?: Witness | undefined;
+  readonly phase?: StartPhase;
+}
+
+export interface SnapshotExtra<Result = unknown, Facts = CoreFacts, Memory = unknown>
+  extends Extra<Result, Facts & ExtraContext, Memory> {
+  /** The result may have been read for an earlier snapshot. Omitted if only other code reads the result. */
+  apply?(snapshot: Snapshot, result: Result): Snapshot;
+  /** Replaces `apply` if there is no result. */
+  applyMissing?(snapshot: Snapshot): Snapshot;
+}
+
+/** Extras that don't need each other run at the same time. Their results are applied in the order of the list. */
+export async function applyExtras<Facts>(
+  wanted: readonly SnapshotExtra<unknown, Facts>[],
+  { client, scope }: Backend,
+  context: Facts & ExtraContext,
+): Promise<Snapshot> {
+  if (wanted.length === 0) return context.snapshot;
+  let { snapshot, runner } = context;
+  const question = { client, scope, timeMs: snapshot.evaluatedAtMs };
+  const later = wanted.filter(({ needs }) => wanted.some((other) => needs?.includes(other)));
+  const next = wanted.filter((extra) => !later.includes(extra));
+  await Promise.all(next.map((extra) => runner.run(extra, question, context)));
+  for (const extra of next) {
+    const result = runner.resultOf(extra);
+    try {
+      snapshot =
+        (result === undefined ? extra.applyMissing?.(snapshot) : extra.apply?.(snapshot, result)) ?? snapshot;
+    } catch (error) {
+      runner.discard(extra, error);
+    }
+  }
+  return applyExtras(later, question, { ...context, snapshot });
+}
+
+/** For a command. A failed query becomes a problem of the snapshot. */
+export async function applyExtrasOnce<Facts>(
+  wanted: readonly SnapshotExtra<unknown, Facts>[],
+  backend: Backend,
+  facts: Facts & Pick<ExtraContext, 'snapshot'>,
+): Promise<ExtraContext> {
+  const runner = createExtraRunner();
+  const added = await applyExtras(wanted, backend, { ...facts, runner });
+  const problems = [...added.problems, ...extraProblems(runner.states())];
+  return { runner, snapshot: Object.freeze({ ...added, problems }) };
+}

@@ -1,0 +1,28 @@
+import { every } from '../../inputs/refresh/schedule.ts';
+import { isHistoryKnown } from '../../ranking/snapshot.ts';
+import {
+  createTimeOverReader,
+  type TimeOverReader,
+  type TimeShares,
+  withTimeOver,
+} from '../workloads/time-over.ts';
+import { sizing } from './sizing.ts';
+import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
+
+export const timeOver: SnapshotExtra<TimeShares, CoreFacts, TimeOverReader> = {
+  name: 'time_over',
+  what: 'the time over requests',
+  cost: 'Hours with a peak count instead.',
+  keptMinutes: 360,
+  needs: [sizing],
+  interval: every(
+    60,
+    'Usage of workloads in new hours with a peak over their request',
+    'another workload exceeds its request',
+  ),
+  createMemory: (_client, { ledger }) => createTimeOverReader(ledger),
+  isReady: ({ snapshot }) => isHistoryKnown(snapshot),
+  isTriggered: ({ snapshot, runner }) => runner.memoryOf(timeOver).isBehind(snapshot),
+  run: (question, { snapshot }, { memory }) => memory.read(snapshot, question),
+  apply: withTimeOver,
+};

@@ -1,0 +1,56 @@
+/** All extras. The service runs them all, and a command those that it needs. The reference prints this list. */
+import { details, owners } from '../../inputs/refresh/extra-inputs.ts';
+import type { ExtraInfo } from '../../inputs/refresh/extras.ts';
+import { orphans } from '../../inputs/refresh/pod-list.ts';
+import { cpu } from '../extras/cpu.ts';
+import { optOuts, teams } from '../extras/labels.ts';
+import { nodeDays, waits } from '../extras/node-outlook.ts';
+import { plan } from '../extras/plan.ts';
+import { policies } from '../extras/policies.ts';
+import { roles } from '../extras/sizing.ts';
+import type { CoreFacts, SnapshotExtra } from '../extras/snapshot-extra.ts';
+import { timeOver } from '../extras/time-over.ts';
+import { ledgerExtras } from '../ledger/history-at.ts';
+import { poolEvictions, poolNames, pools, poolWeek } from '../pools/pool-extras.ts';
+import { basicExtras } from '../refresh.ts';
+import { earlierAlerts } from './earlier-alerts.ts';
+import { type AlertFacts, evictedRanks, evictions, shortages } from './recent-ends.ts';
+
+/** What the ratio alerts depend on, in addition to the basic extras. */
+export const ratioAlertExtras: readonly SnapshotExtra[] = [
+  nodeDays,
+  timeOver,
+  teams,
+  optOuts,
+  policies,
+  cpu,
+  plan,
+];
+
+export const snapshotExtras: readonly SnapshotExtra[] = [
+  ...basicExtras,
+  ...ratioAlertExtras,
+  waits,
+  poolNames,
+  poolWeek,
+  poolEvictions,
+  pools,
+];
+
+export const serviceExtras: readonly SnapshotExtra<unknown, CoreFacts & AlertFacts>[] = [
+  ...snapshotExtras,
+  evictions,
+  evictedRanks,
+  shortages,
+  earlierAlerts,
+];
+
+/** The first four run while the inputs are collected, because they are joined into pods. The ledger's lane runs its own. */
+export const allExtras: readonly ExtraInfo[] = [
+  owners,
+  roles,
+  orphans,
+  details,
+  ...ledgerExtras,
+  ...serviceExtras,
+];

@@ -16,6 +16,13 @@ export const podHistory = z.object({
 });
 export type PodHistory = z.infer<typeof podHistory>;
 
+export const shortHistoryField = z
+  .int()
+  .nullable()
+  .describe(
+    'The hours of data behind its peak, if they cover less than 90% of the window, as for a young pod.',
+  );
+
 export function podHistoryOf({ peak, timeOverRequestRatio }: RankedPod): Unwritten<PodHistory> {
   return {
     peakBytes: peak.usageBytes,

@@ -9,6 +9,7 @@ import { podOrders } from '../answers/pods.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Basis, FoundPod, RankedPod } from '../ranking/snapshot.ts';
+import type { AddedColumn } from './views/ratio-table.ts';
 
 export interface PodOrder {
   readonly ofMemory: (ranked: RankedPod, basis: Basis) => number | string | undefined;
@@ -18,24 +19,26 @@ export interface PodOrder {
   readonly needsPeaks?: boolean;
   /** Only `-o wide` has the column. */
   readonly isWide?: boolean;
+  /** What a terminal adds to its table, to show the sorted values. */
+  readonly column?: AddedColumn;
 }
 
 const amount = { isDescending: true, isWide: true } as const;
 
 const orders = {
-  distance: { ofMemory: podOrders.distance, ofPlace: (row) => row.distance },
+  distance: { column: 'distance', ofMemory: podOrders.distance, ofPlace: (row) => row.distance },
   name: { ofMemory: podOrders.pod, ofPlace: (row) => `${row.namespace}/${row.pod}` },
-  node: { ofMemory: podOrders.node, ofPlace: (row) => row.node },
-  priority: { ofMemory: podOrders.priority, ofPlace: (row) => row.priority },
+  node: { column: 'node', ofMemory: podOrders.node, ofPlace: (row) => row.node },
+  priority: { column: 'priority', ofMemory: podOrders.priority, ofPlace: (row) => row.priority },
   rank: { ofMemory: podOrders.rank, ofPlace: (row) => row.rank },
-  used: { ofMemory: podOrders.usage, ofPlace: (row) => row.usage, ...amount },
-  request: { ofMemory: podOrders.request, ofPlace: (row) => row.request, ...amount },
+  used: { column: 'used', ofMemory: podOrders.usage, ofPlace: (row) => row.usage, ...amount },
+  request: { column: 'request', ofMemory: podOrders.request, ofPlace: (row) => row.request, ...amount },
   qos: { ofMemory: podOrders.qos_class, isWide: true },
   group: { ofMemory: podOrders.group, isWide: true },
-  peak: { ofMemory: podOrders.peak, ...amount, needsPeaks: true },
+  peak: { column: 'peak', ofMemory: podOrders.peak, ...amount, needsPeaks: true },
   ratio: { ofMemory: podOrders.peak_request_ratio, ...amount, needsPeaks: true },
-  'time-over': { ofMemory: podOrders.time_over_request, ...amount, needsPeaks: true },
-  'peak-rank': { ofMemory: podOrders.peak_rank, isWide: true, needsPeaks: true },
+  'time-over': { column: 'hoursOver', ofMemory: podOrders.time_over_request, ...amount, needsPeaks: true },
+  'peak-rank': { column: 'peakRank', ofMemory: podOrders.peak_rank, isWide: true, needsPeaks: true },
 } satisfies Readonly<Record<string, PodOrder>>;
 
 /** Column titles, and what users of kubectl type. */
@@ -44,7 +47,7 @@ const spellings = new Map<string, PodOrder>([
   ['pod', orders.name],
   ['usage', orders.used],
   ['peak/request', orders.ratio],
-  ['memory', { ofMemory: podOrders.usage, ...amount }],
+  ['memory', { column: 'used', ofMemory: podOrders.usage, ...amount }],
   ['metadata.name', { ofMemory: ({ pod }) => pod.name, ofPlace: (row) => row.pod }],
   ['metadata.namespace', orders.name],
   ['spec.nodeName', orders.node],

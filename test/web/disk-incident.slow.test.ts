@@ -293,7 +293,9 @@ describe('the nearest danger', () => {
       expect(folded).not.toMatch(/Eviction for memory|: memory,/);
       expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
     }
-    expect((await run(['pods'], terminal)).stdout).toMatch(/report-scratch .* 1 +0 +(disk|imagefs)/);
+    expect((await run(['pods'], terminal)).stdout).toMatch(
+      /sooner for disk, starting with batch\/report-scratch/,
+    );
     expect((await run(['nodes'], terminal)).stdout).toMatch(/report-scratch +(disk|imagefs)/);
   });
 });

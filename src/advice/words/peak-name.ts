@@ -2,7 +2,7 @@ import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { count, windowName } from './wording.ts';
 
 /** With data for this share of the window, a peak is named after the window. */
-const wholeRatio = 0.9;
+export const wholeRatio = 0.9;
 
 /** `7-day peak`, unless even the longest history of these workloads is much shorter. */
 export function peakName(

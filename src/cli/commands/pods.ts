@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { namesWorkload, requireWorkload } from '../../advice/names/named-workload.ts';
 import { nearestLimitDanger, soonestFirst } from '../../advice/threats/near-limit.ts';
 import { type LimitUse, nearLimits } from '../../advice/threats/own-limits.ts';
+import { shortHistoryHours } from '../../advice/words/ratio-wording.ts';
 import { enumerate } from '../../advice/words/wording.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
@@ -14,7 +15,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { kernelRankLookup } from '../../ranking/kernel-order.ts';
-import { arePeaksKnown, type FoundPod, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
+import { arePeaksKnown, type FoundPod, type RankedNode } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { objectLabels } from '../../sources/pods/object-labels.ts';
 import type { Loaded, Source } from '../../sources/source.ts';
@@ -31,6 +32,7 @@ import { type Answer, addTableOptions, dataFormats, print, type TableOptions } f
 import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
+import { type RatioScreenOptions, ratioScreen } from '../views/ratio-table.ts';
 import type { Selection } from '../views/selection.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
 import { placeFormats } from '../views/signal-pods.ts';
@@ -59,11 +61,15 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
+PEAK/REQUEST is the pod's highest working set in the window, 7 days by default, divided by its memory request. \
+GROUP says whether the pod is over or within its request now. RANK is its place in the order in which its node evicts \
+for memory; = marks a tie.
 ${distanceHelp}
-${limitHelp}
-If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and DISTANCE refer to it.
-PEAK is the highest usage in the window, 7 days by default. TIME-OVER is the share of its hours in which the pod \
-exceeded its request. PEAK-RANK is the rank if every pod is at its peak. They need a Prometheus.`,
+HOURS OVER (in a pipe, TIME-OVER) is the share of its hours with a peak above the request. PEAK-RANK is the rank if \
+every pod is at its peak. Peaks need a Prometheus.
+
+A pipe and -o wide get other columns. ${limitHelp}
+If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and DISTANCE refer to it.`,
   );
   addExamples(command, [
     'evictrank pods -n prod',
@@ -82,13 +88,18 @@ async function listPods(
   const { namespace } = given;
   const workload = chosenWorkload(named, given.workload);
   const labels = readSelector(given.selector);
-  const peaks = peakDemand(given);
+  const isScreen =
+    context.terminal.isOutputTerminal &&
+    given.output === 'table' &&
+    given.headers &&
+    diskOrPidName(given) === undefined;
+  const peaks = peakDemand(given, isScreen);
   const source = chooseSource(given, context, { needsHistory: peaks === 'required' });
   const needs = { scope: { pod: namespace && `${namespace}/` }, needsWindow: peaks !== 'none' };
   for await (const loaded of loadRounds(source, context, needs, given)) {
     if (named !== undefined && namespace === undefined && !namesWorkload(loaded.snapshot, named))
       return explainPod(named, given, context);
-    await printPods(loaded, { given, source, workload, labels, peaks }, context);
+    await printPods(loaded, { given, source, workload, labels, peaks, isScreen }, context);
   }
 }
 
@@ -98,6 +109,8 @@ interface PodQuestion {
   readonly workload: string | undefined;
   readonly labels: ReturnType<typeof readSelector>;
   readonly peaks: PeakDemand;
+  /** A person reads the table, so it has ratio, class, group and rank instead of the released columns. */
+  readonly isScreen: boolean;
 }
 
 /** In these formats, the released fields are about memory, and so is the order of the pods. */
@@ -105,7 +118,7 @@ const programFormats: readonly string[] = ['json', 'yaml', 'csv'];
 
 async function printPods(
   loaded: Loaded,
-  { given, source, workload, labels, peaks }: PodQuestion,
+  { given, source, workload, labels, peaks, isScreen }: PodQuestion,
   context: CommandContext,
 ): Promise<void> {
   const { snapshot } = loaded;
@@ -113,10 +126,17 @@ async function printPods(
   const signalName = diskOrPidName(given);
   const signalOn = signalName && signalChoice(signalName);
   // The sorted column is always shown.
-  const output = given.output === 'table' && order?.isWide ? 'wide' : given.output;
+  const output = given.output === 'table' && order?.isWide && !isScreen ? 'wide' : given.output;
   await suggestNamespace(namespace, workloadsIn(snapshot), source, context);
   if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
-  const withHistory = showsHistory(peaks, snapshot, context);
+  const withHistory = peaks !== 'none' && arePeaksKnown(snapshot);
+  if (peaks === 'required') requireHistory(snapshot);
+  if (!withHistory && isScreen)
+    context.note(`the ratio is that of current usage; ${peakRemedy(source, given)}`);
+  else if (!withHistory && peaks === 'optional')
+    context.note(
+      'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
+    );
 
   const hasLabels = await labelFilter(labels, { source, context, labelsOf: objectLabels(loaded) });
   const isNamed = podFilter({ namespace, minPriority, workload });
@@ -130,8 +150,15 @@ async function printPods(
 
   if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
-  const showsDanger = given.signal === undefined && !programFormats.includes(output);
-  const options = { withHistory, showsDanger, isNearestFirst: order === undefined, isPast: snapshot.isPast };
+  const showsDanger = !isScreen && given.signal === undefined && !programFormats.includes(output);
+  const screen: RatioScreenOptions = {
+    windowSeconds: withHistory ? snapshot.windowSeconds : undefined,
+    required: [...(given.peaks ? (['peak'] as const) : []), ...(order?.column ? [order.column] : [])],
+    optional: [...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []), 'node', 'distance'],
+    isNearestFirst: order === undefined,
+    neverEvicted: selected.length - evictable.length,
+  };
+  const options = { withHistory, showsDanger, screen, isPast: snapshot.isPast };
   const formats =
     placeRows === undefined
       ? listFormats((showsDanger ? sortByDanger : sortPods)(evictable, order), limits, options)
@@ -146,25 +173,23 @@ async function printPods(
 
 type PeakDemand = 'required' | 'optional' | 'none';
 
-/** The history is read only on demand, because it costs Prometheus far more than the present. @throws UsageError */
-function peakDemand(given: PodsOptions): PeakDemand {
+/**
+ * Programs and `--watch` get the history only on demand, because it costs Prometheus far more than the present.
+ * @throws UsageError
+ */
+function peakDemand(given: PodsOptions, isScreen: boolean): PeakDemand {
   const isMemory = diskOrPidName(given) === undefined;
   if (!given.peaks && !given.sortBy?.needsPeaks)
-    return isMemory && given.output === 'wide' ? 'optional' : 'none';
+    return (isMemory && given.output === 'wide') || (isScreen && !given.watch) ? 'optional' : 'none';
   if (!isMemory) throw new UsageError('only memory has peaks', { remedy: 'omit --signal' });
   return 'required';
 }
 
-/** @throws CommandError if required peaks are unknown. */
-function showsHistory(demand: PeakDemand, snapshot: Snapshot, { note }: CommandContext): boolean {
-  if (demand === 'none') return false;
-  if (demand === 'required') requireHistory(snapshot);
-  const isKnown = arePeaksKnown(snapshot);
-  if (!isKnown)
-    note(
-      'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
-    );
-  return isKnown;
+function peakRemedy({ kind }: Source, { watch }: PodsOptions): string {
+  if (kind === 'files' || kind === 'snapshot') return 'peaks need a Prometheus (--prometheus.url)';
+  return kind === 'live' || watch
+    ? 'add --peaks to read the peaks from Prometheus'
+    : 'the history could not be read (see evictrank check)';
 }
 
 function noteEmptyList(
@@ -183,7 +208,7 @@ const mostLimits = 3;
 function listFormats(
   found: readonly FoundPod[],
   limits: readonly LimitUse[],
-  options: PodTableOptions & { readonly isPast: boolean | undefined },
+  options: PodTableOptions & { readonly isPast: boolean | undefined; readonly screen: RatioScreenOptions },
 ): Answer {
   const kernelRankOf = kernelRankLookup();
   const pods = found.map(({ node, ranked }) => {
@@ -202,7 +227,15 @@ function listFormats(
     table(layout) {
       const most = layout.isFolded ? mostLimits : undefined;
       const lines = [...limitDangerLines(dangers, layout, most), ...nearLimitLines(limits, layout, most), ''];
-      return `${formats.table?.(layout)}${lines.join('\n')}`;
+      if (!layout.isFolded) return `${formats.table?.(layout)}${lines.join('\n')}`;
+      const rows = pods.map((row, i) => ({
+        ...row,
+        shortHistoryHours: shortHistoryHours(
+          found[i]?.ranked.observedHours,
+          options.screen.windowSeconds ?? 0,
+        ),
+      }));
+      return [...ratioScreen(rows, options.screen, layout), ...lines].join('\n');
     },
     ...dataFormats({ pods, nearLimits: limits, nearMemoryLimits: dangers }),
   };

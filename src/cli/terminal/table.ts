@@ -9,6 +9,10 @@ export interface Column<Row> {
   readonly title: string;
   /** Replaces a released title on a terminal. */
   readonly plainTitle?: string;
+  /** Replaces the title if the table is too wide even without the columns that can be omitted. */
+  readonly shortTitle?: string;
+  /** If the table is still too wide then, a long cell ends its line, and its row continues on the next, as in `df`. */
+  readonly overflows?: true;
   readonly text: (row: Row) => string;
   /** Replaces `text` on a narrow terminal, before any column is omitted. */
   readonly shortText?: (row: Row) => string;
@@ -70,21 +74,32 @@ export function table<Row>(
     return { ...column, title, cells, width };
   };
   let shown = columns.filter(({ isWide }) => showsAll || isWide !== true).map((column) => measure(column));
-  const isTooWide = (): boolean =>
-    shown.reduce((sum, { width }) => sum + width + gap.length, -gap.length) > limit;
+  const excessWidth = (): number =>
+    shown.reduce((sum, { width }) => sum + width + gap.length, -gap.length) - limit;
+  const isTooWide = (): boolean => excessWidth() > 0;
   if (isTooWide())
     shown = shown.map((column) => (column.shortText ? measure(column, column.shortText) : column));
   const dropOrder = columns.flatMap((column) => column.dropOrder ?? []).toSorted((a, b) => a - b);
   for (const next of dropOrder) {
     if (isTooWide()) shown = shown.filter((column) => column.dropOrder !== next);
   }
+  if (isTooWide())
+    shown = shown.map((column) =>
+      column.shortTitle ? measure({ ...column, title: column.shortTitle }) : column,
+    );
+  const overflowing = shown.find(({ overflows }) => overflows);
+  if (overflowing && isFolded && isTooWide())
+    overflowing.width = Math.max(overflowing.title.length, overflowing.width - excessWidth());
+  const endOf = (index: number): number =>
+    shown.slice(0, index + 1).reduce((sum, { width }) => sum + width + gap.length, -gap.length);
   const line = (textOf: (column: (typeof shown)[number]) => string, row?: Row): string =>
     shown
-      .map((column) => {
+      .map((column, index) => {
         const pad = column.align === 'right' ? 'padStart' : 'padEnd';
         const color = row && column.color?.(row);
         const cell = textOf(column)[pad](column.width);
-        return color === undefined ? cell : colors[color](cell);
+        const lineBreak = cell.length > column.width ? `\n${' '.repeat(endOf(index))}` : '';
+        return (color === undefined ? cell : colors[color](cell)) + lineBreak;
       })
       .join(gap)
       .trimEnd();

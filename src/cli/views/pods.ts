@@ -11,7 +11,7 @@ import { formatBounds } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { type Column, foldedLines, plainSize, sizeCell, table } from '../terminal/table.ts';
+import { type Column, plainSize, sizeCell, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { limitColumn, nodeColumn, plainLimit } from './nodes.ts';
 import type { Selection } from './selection.ts';
@@ -127,33 +127,33 @@ const wideColumns: readonly Column<PodRow>[] = [
   },
 ];
 
-const historyColumns: readonly Column<PodRow>[] = [
-  { title: 'PEAK', align: 'right', text: ({ peakBytes }) => sizeCell(peakBytes) },
-  {
+export const historyColumns = {
+  peak: { title: 'PEAK', align: 'right', plain: plainSize, text: ({ peakBytes }) => sizeCell(peakBytes) },
+  ratio: {
     title: 'PEAK/REQUEST',
     align: 'right',
     text: ({ requestBytes, peakRequestRatio }) =>
       requestBytes === 0 ? 'no-request' : percent(peakRequestRatio),
   },
-  { title: 'TIME-OVER', align: 'right', text: ({ timeOverRequestRatio }) => percent(timeOverRequestRatio) },
-  {
+  hoursOver: {
+    title: 'TIME-OVER',
+    plainTitle: 'HOURS OVER',
+    align: 'right',
+    text: ({ timeOverRequestRatio }) => percent(timeOverRequestRatio),
+  },
+  peakRank: {
     title: 'PEAK-RANK',
     dropOrder: 8,
     align: 'right',
     text: ({ peakRank = null, peakTied = false }) => rankText(peakRank, peakTied),
   },
-];
+} as const satisfies Record<string, Column<OrderedPod & Partial<PodHistory>>>;
 
 export interface PodTableOptions {
   readonly withHistory?: boolean;
   /** Rank, distance and limit are those of each pod's nearest danger. */
   readonly showsDanger?: boolean;
-  /** The nearest come first, so a folded table can leave out the end. */
-  readonly isNearestFirst?: boolean;
 }
-
-/** Rows of a folded table, unless more pods can be evicted now. */
-const mostPods = 20;
 
 function podTable(pods: readonly PodRow[], options: PodTableOptions, layout: Layout): string[] {
   const hasOthers = options.showsDanger === true && pods.some(otherDanger);
@@ -164,16 +164,10 @@ function podTable(pods: readonly PodRow[], options: PodTableOptions, layout: Lay
         ...[name, priority, { ...nodeColumn, dropOrder: 6 }],
         ...place.map((column) => ({ ...column, dropOrder: 7 })),
         ...wideColumns,
-        ...historyColumns,
+        ...Object.values(historyColumns),
       ]
     : [name, priority, nodeColumn, ...place, ...wideColumns];
-  const most = Math.max(mostPods, pods.filter(({ danger }) => danger?.distance === 0).length);
-  if (!(layout.isFolded && options.isNearestFirst) || pods.length <= 2 * most)
-    return table(columns, pods, layout);
-  return [
-    ...table(columns, pods.slice(0, most), layout),
-    ...foldedLines(`${pods.length - most} more pods follow. To list them, add -o wide.`, layout),
-  ];
+  return table(columns, pods, layout);
 }
 
 /** A cell holds one value, so the danger has three columns. */

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { hoursText } from '../../advice/words/ratio-wording.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import type { PodList } from '../../answers/pods.ts';
 import { percentText } from '../../foundation/percent-text.ts';
@@ -11,11 +12,11 @@ import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
 type PodRow = Omit<
   PodList['pods'][number],
-  'priorityClass' | 'cluster' | 'kernelRank' | 'danger' | keyof PodHistory
+  'priorityClass' | 'cluster' | 'kernelRank' | 'danger' | 'shortHistoryHours' | keyof PodHistory
 > &
   Scope;
 
-type ListedPod = PodRow & PodHistory & Pick<PodList['pods'][number], 'danger'>;
+type ListedPod = PodRow & PodHistory & Pick<PodList['pods'][number], 'danger' | 'shortHistoryHours'>;
 
 const columns = {
   rank: {
@@ -85,10 +86,9 @@ const allListColumns: readonly Column<ListedPod>[] = [
   {
     label: 'Peak / request',
     kind: 'number',
-    width: '84px',
+    width: '100px',
     order: 'peak_request_ratio',
-    cell: ({ requestBytes, peakRequestRatio }) =>
-      requestBytes === 0 ? <span class={overClass}>no request</span> : percentCell(peakRequestRatio, 1),
+    cell: (row) => <PeakRatio {...row} />,
   },
   {
     label: 'Hours over request',
@@ -119,6 +119,25 @@ export const replicaColumns: readonly Column<ListedPod>[] = allListColumns
   .map((column) => (column.order === 'pod' ? column : { ...column, width: '130px' }));
 
 const overClass = 'toned tone-exceeds_request';
+
+function PeakRatio({
+  requestBytes,
+  peakRequestRatio,
+  shortHistoryHours: hours,
+}: ListedPod): ComponentChildren {
+  if (requestBytes === 0) return <span class={overClass}>no request</span>;
+  return (
+    <>
+      {percentCell(peakRequestRatio, 1)}
+      {hours && peakRequestRatio !== null && (
+        <span class="minor" title="The pod has only this much history">
+          {' '}
+          ({hoursText(hours)})
+        </span>
+      )}
+    </>
+  );
+}
 
 function percentCell(ratio: number | null, overAbove: number): ComponentChildren {
   if (ratio === null) return <Unknown />;

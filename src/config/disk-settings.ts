@@ -58,7 +58,7 @@ export const diskOptions = {
     flag: 'kubelet.disk-threshold',
     value: '[NODE=]SIGNAL=VALUE',
     schema: diskThresholds,
-    help: 'Hard eviction threshold of a disk signal, such as nodefs.available=5% or imagefs.available=off. Can be repeated. NODE is a regular expression for node names. As in evictionHard, signals that are left out are off. If none is set for a node, the defaults of its platform are assumed.',
+    help: 'Hard eviction threshold of a disk signal, such as nodefs.available=5% or imagefs.available=off. Can be repeated. If node pools differ, start with a regular expression for node names: big-.*=nodefs.available=5%. As in evictionHard, signals that are left out are off. If none is set for a node, the defaults of its platform are assumed.',
     isList: true,
   }),
   kubeletNodefsPath: option({

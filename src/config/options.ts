@@ -75,7 +75,7 @@ export const options = {
     flag: 'priority-classes',
     value: 'NAME=VALUE,…',
     schema: schema.priorityClasses,
-    help: 'Values of PriorityClasses, from kubectl get priorityclasses. No exporter has them. Can be repeated. The system-… classes are built in.',
+    help: 'Values of PriorityClasses, from kubectl get priorityclasses. Prometheus has only their names. Can be repeated. The system-… classes are built in.',
     isList: true,
   }),
   kubernetesPriorityClasses: flagOption({

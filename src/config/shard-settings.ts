@@ -25,7 +25,7 @@ export const shardOptions = {
     flag: 'web.shards',
     value: 'NAME=SELECTOR',
     schema: shards,
-    help: 'The shards of a fleet behind one address, this one first. Its page is then at /shards/NAME/. Can be repeated.',
+    help: 'Names of all shards of a fleet that share one address, starting with this shard. This shard then serves its web UI at /shards/NAME/. Can be repeated.',
     isList: true,
   }),
 };

@@ -30,7 +30,7 @@ export const workloadLabelOptions = {
     value: 'LABEL',
     default: '',
     schema: teamLabelKey.transform((key) => key || undefined),
-    help: "Label of pods, or else of their namespace, that names a workload's team. kube-state-metrics must export it.",
+    help: "Kubernetes label that names a workload's team. It is read from the pods, or else from their namespace. kube-state-metrics must export it.",
   }),
   poolLabel: option({
     flag: 'labels.node-pool',
@@ -43,7 +43,7 @@ export const workloadLabelOptions = {
         'must be the key of a label, such as example.com/pool',
       )
       .transform((key) => key || undefined),
-    help: "Node label that names its pool, if it is not the provider's. kube-state-metrics must export it.",
+    help: "Node label that names the node's pool. The labels of Karpenter, EKS, GKE, AKS and kOps are known without it. kube-state-metrics must export it.",
   }),
   podGroupLabels: option({
     flag: 'labels.pod-group',

@@ -1,11 +1,11 @@
 # The comment above each value is its row in README.md (`npm run build:docs` writes the table).
 
 prometheus:
-  # Base URL of Prometheus or a compatible query API. Empty = the Prometheus of the Prometheus operator, which `helm template` and Argo CD can't look up.
+  # Base URL of Prometheus or a compatible query API. If it is empty, the chart looks up the Prometheus that the Prometheus operator runs. `helm template` and Argo CD can't do that, so they need the URL.
   url: ""
 
 image:
-  # Image to run. Required while the default is a placeholder.
+  # Image to run. Set it to the image that you built, unless this chart is from a published release.
   repository: ghcr.io/OWNER/evictrank
   # Tag of the image; empty = the appVersion of the chart.
   tag: ""
@@ -16,13 +16,13 @@ image:
   # Secrets to pull the image with, as in a pod: `- name: NAME`.
   pullSecrets: []
 
-# Label of pods, or else of their namespace, that gives alerts and dashboards a `team`. kube-state-metrics must export it.
+# Name of the Kubernetes label that holds a workload's team, for alerts and dashboards. It is read from the pods, or else from their namespace. kube-state-metrics must export it.
 teamLabel: ""
 
-# Other settings, named as on the command line: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. Unknown names are refused. See docs/reference/settings.md.
+# Settings of the service, named like its flags without the dashes: `kubelet.memory-threshold: 500Mi`. Use a list for options that can be repeated. Unknown names are refused. See docs/reference/settings.md.
 config: {}
 
-# Secrets with settings as environment variables, such as `EVICTRANK_PROMETHEUS_HEADER`.
+# Names of Secrets that hold settings as environment variables, such as `EVICTRANK_PROMETHEUS_HEADER`.
 envFromSecrets: []
 
 priorityClasses:
@@ -50,10 +50,10 @@ window:
     # Size of the claim.
     size: 1Gi
 
-# With `labels.cluster` in `config`, a Deployment for each entry: `- {name: edge, selector: 'cluster=~"edge-.*"'}`. Each can have its own `config` and `resources`.
+# Splits the clusters in one Prometheus among several Deployments, one for each entry: `- {name: edge, selector: 'cluster=~"edge-.*"'}`. An entry can have its own `config` and `resources`. Needs `labels.cluster` in `config`. See docs/reference/backends.md.
 shards: []
 
-# Replicas of the Deployment. One is enough. The alert rules handle the duplicate series of several.
+# Replicas of the Deployment. One is enough. With several, each exports every series, and the alert rules merge the duplicates.
 replicas: 1
 
 # Requests and limits of the container. For memory by cluster size, see docs/evidence.md.
@@ -85,28 +85,28 @@ serviceAccount:
   name: ""
   # Annotations of the service account, such as those of a workload identity. See docs/reference/backends.md.
   annotations: {}
-  # Always mount its token, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
+  # Always mount the token of the service account, for a Prometheus that requires it (`config.prometheus.bearer-token-file`).
   mountToken: false
 
-# Address of the page, which alerts and dashboards link to. By default, the host of `ingress` or `httpRoute`, or else the address of `kubectl port-forward`.
+# Address of the web UI, which alerts and dashboards link to. By default, the host of `ingress` or `httpRoute`, or else the address of `kubectl port-forward`.
 externalUrl: "http://127.0.0.1:9896"
 
 ingress:
-  # Create an Ingress for the page and the API, and link alerts and dashboards to it. They have no password unless you set one: see docs/reference/security.md.
+  # Create an Ingress for the web UI and the API, and link alerts and dashboards to it. They have no password unless you set one: see docs/reference/security.md.
   enabled: false
-  # Host name of the page. Required.
+  # Host name of the web UI. Required.
   host: ""
   # IngressClass; empty = the default of the cluster.
   className: ""
   # Secret with the certificate of the host. With it, links use `https`. If TLS ends elsewhere, set `externalUrl`.
   tlsSecretName: ""
-  # Annotations of the Ingress, such as those of cert-manager or a login.
+  # Annotations of the Ingress, such as those of cert-manager or for authentication.
   annotations: {}
 
 httpRoute:
   # Like `ingress.enabled`, but create an HTTPRoute of the Gateway API.
   enabled: false
-  # Host name of the page. Required.
+  # Host name of the web UI. Required.
   host: ""
   # Gateways of the route, such as `- {name: public, namespace: gateways}`. Required.
   parentRefs: []
@@ -121,7 +121,7 @@ managedPrometheus: ""
 serviceMonitor:
   # Create a ServiceMonitor: `true`, `false`, or `auto` = if the cluster has the Prometheus operator.
   enabled: auto
-  # Labels required by the `serviceMonitorSelector` of Prometheus, such as `release: kube-prometheus-stack`. Empty = detected, or those of `prometheusRule.labels`.
+  # Labels required by the `serviceMonitorSelector` of Prometheus, such as `release: kube-prometheus-stack`. If it is empty, the chart looks them up in the cluster, or uses `prometheusRule.labels`.
   labels: {}
   # Scrape interval; empty = the default of Prometheus.
   interval: ""
@@ -135,7 +135,7 @@ serviceMonitor:
 prometheusRule:
   # Create a PrometheusRule with the alerts and recording rules: `true`, `false`, or `auto` = if the cluster has the Prometheus operator.
   enabled: auto
-  # Labels required by the `ruleSelector` of Prometheus. Empty = detected, or those of `serviceMonitor.labels`.
+  # Labels required by the `ruleSelector` of Prometheus. If it is empty, the chart looks them up in the cluster, or uses `serviceMonitor.labels`.
   labels: {}
   # Limit alerts to the pods in these namespaces and their nodes. Empty = the whole cluster.
   namespaces: []
@@ -147,13 +147,13 @@ prometheusRule:
   teams: {}
   # Fixed labels for every alert.
   alertLabels: {}
-  # Address of Grafana. Alerts then link to its dashboards instead of the page.
+  # Address of Grafana. Alerts then link to its dashboards instead of the web UI.
   grafanaUrl: ""
   # Address of your copy of the runbook. Alerts link to its sections. Empty = the runbook at `externalUrl`. With `classic`, set it to a copy of alerts/classic/RUNBOOK.md.
   runbookUrl: ""
   # Text of your own PrometheusRule, which replaces the chart's rules, so `namespaces` and `classic` don't apply: `--set-file prometheusRule.manifest=FILE`.
   manifest: ""
-  # Install the alerts of alerts/classic/ instead of the default ones, if routes or silences use their names. Can't be combined with `namespaces`.
+  # Install the legacy per-pod alerts of alerts/classic/ instead of the default ones. Use this only if your routes or silences match their names. Can't be combined with `namespaces`.
   classic: false
 
 dashboards:
@@ -168,7 +168,7 @@ dashboards:
   annotations: {}
   # Show the cluster picker in the classic dashboards. The others always have it.
   severalClusters: false
-  # Also install the dashboards of dashboards/classic/.
+  # Also install the legacy dashboards of dashboards/classic/, so that existing links to them keep working.
   classic: true
 
 networkPolicy:
@@ -194,7 +194,7 @@ fullnameOverride: ""
 # Labels on every object.
 commonLabels: {}
 
-# Labels on the pods, including that of `helm test`.
+# Labels on the pods, including the pod of `helm test`.
 podLabels: {}
 
 # Annotations on the pods.
@@ -224,13 +224,13 @@ topologySpreadConstraints: []
 # Extra volumes of the pods, for certificates and passwords.
 extraVolumes: []
 
-# Mounts of these volumes.
+# Mounts of `extraVolumes` in evictrank's container.
 extraVolumeMounts: []
 
 # Extra environment variables of evictrank, as in a container.
 extraEnv: []
 
-# Extra containers of the pods, such as a proxy that logs in to Prometheus. Before Kubernetes 1.29, the chart then has no `helm test`.
+# Extra containers of the pods, such as a proxy that authenticates to Prometheus. Before Kubernetes 1.29, the chart then has no `helm test`.
 extraContainers: []
 
 # Extra objects of the release, such as a RoleBinding or a NetworkPolicy. They may contain Helm templates.

@@ -28,7 +28,7 @@ export const waitGauges = {
   nodeWarningDue: watched({
     name: 'evictrank_node_warning_due',
     labels: ['signal'],
-    help: `1 if the signal has been near an eviction for ${waitMinutes} minutes, falls too fast to wait that long, or is near again soon after a warning, else 0. Only for signals near an eviction.`,
+    help: `1 if the warning about this signal should fire, else 0. It fires after ${waitMinutes} minutes near an eviction, or at once if the threshold is reached sooner or the node had a recent warning. Only for signals near an eviction.`,
     samples({ waits }, add) {
       for (const signal of warnedSignals) {
         const wait = waits[signal];
@@ -51,7 +51,7 @@ export const countdownGauges = {
     'container',
   )({
     name: 'evictrank_container_paused_time_left_seconds',
-    help: `Continues the time left of a container whose growth has paused, for up to ${countdownMinutes.pause} minutes. It ends with a kill.`,
+    help: `Time left until an OOM kill, for a container whose growth has paused. It keeps the alert firing through a pause of up to ${countdownMinutes.pause} minutes, and disappears when the container is killed.`,
     samples: ({ pausedSecondsLeft }, add) => add(pausedSecondsLeft),
   }),
 } as const;
@@ -80,7 +80,7 @@ export const killGauges = {
   workloadRecentKills: killed({
     name: 'evictrank_workload_recent_oom_kills',
     labels: ['pod', 'container', 'cause', 'step', 'fix'],
-    help: `OOM kills of the workload in the last ${reportedMinutes} minutes, if there were any; just after a first start or an outage, in up to an hour. The labels describe the last one, and what would end them.`,
+    help: `OOM kills of the workload in the last ${reportedMinutes} minutes, if there were any. Just after a first start or an outage, it covers up to an hour. The labels describe the last kill, and the fix.`,
     samples({ danger: { ends, cause }, step, fix }, add) {
       add(ends.length, ends[0]?.name ?? '', ends[0]?.container ?? '', cause.name, step?.command ?? '', fix);
     },
@@ -91,7 +91,7 @@ export const progressGauges = {
   endsKnown: gaugesOf<Pick<AlertState, 'known'> & { readonly cluster: string | undefined }>()({
     name: 'evictrank_ends_known_timestamp_seconds',
     labels: ['kind'],
-    help: 'Until when this instance knows the kills, and the evictions. Read back after a restart, so that no alert is repeated or skipped.',
+    help: 'Time up to which this instance has read OOM kills or evictions. It reads this series back after a restart, so that no alert is repeated or skipped.',
     samples({ known, cluster = '' }, add) {
       for (const kind of endKinds) {
         const untilMs = known[kind].get(cluster)?.at(-1)?.untilMs;
@@ -105,7 +105,7 @@ export const killCounters = {
   oomKillsLastHour: counted({
     name: 'evictrank_oom_kills_last_hour',
     labels: ['container', 'cause'],
-    help: 'OOM kills in the last hour, if any are known. The same for every replica, also after a restart.',
+    help: 'OOM kills in the last hour, if any are known. Every replica of evictrank reports the same count, also after a restart.',
     samples({ container, lastHour }, add) {
       for (const cause of killCauses)
         if (lastHour[cause] > 0) add(lastHour[cause], container, killCauseNames[cause]);

@@ -31,13 +31,13 @@ export const capacityGauges = {
   }),
   clusterPeak: cluster({
     name: 'evictrank_cluster_memory_peak_ratio',
-    help: 'Highest usage at one time in the window / allocatable then, without reserved pools.',
+    help: "Highest share of the cluster's allocatable memory that pods used at one time in the window. Pools with the verdict reserved are left out.",
     samples: ({ peakRatio }, add) => add(shortened(peakRatio)),
   }),
   poolInfo: cluster({
     name: 'evictrank_pool_info',
     labels: ['pool', 'verdict', 'fills_first', 'autoscaled'],
-    help: 'Always 1. An unknown label is empty.',
+    help: 'Always 1. The labels have the verdict on the node pool, the resource that runs out first, and whether nodes are added on demand. A label is empty if its value is unknown.',
     samples({ pools }, add) {
       for (const { pool, verdict = '', fillsFirst = '', isAutoscaled } of pools)
         add(1, pool, verdict, fillsFirst, String(isAutoscaled));
@@ -49,37 +49,39 @@ export const capacityGauges = {
     'Allocatable memory of the pool.',
     (one) => one.allocatableBytes,
   ),
-  poolRequests: ofPools('evictrank_pool_memory_requests_bytes', 'Known requests in the pool.', (one) =>
-    one.unknownRequests > 0 ? one.requestedBytes || undefined : one.requestedBytes,
+  poolRequests: ofPools(
+    'evictrank_pool_memory_requests_bytes',
+    'Sum of the known memory requests of the pods in the pool.',
+    (one) => (one.unknownRequests > 0 ? one.requestedBytes || undefined : one.requestedBytes),
   ),
   poolPlannedRequests: ofPools(
     'evictrank_pool_plan_requests_bytes',
-    'Known requests in the pool after the plan.',
+    "Sum of the known memory requests in the pool, if the review's patches were applied.",
     (one) => one.plannedBytes,
   ),
   poolUsage: ofPools(
     'evictrank_pool_memory_usage_bytes',
-    'Known working sets of the pods in the pool.',
+    'Sum of the known working sets of the pods in the pool.',
     (one) => one.usageBytes,
   ),
   poolPeak: ofPools(
     'evictrank_pool_memory_peak_ratio',
-    'Highest known usage at one time in the window / allocatable then.',
+    "Highest known share of the pool's allocatable memory that pods used at one time in the window.",
     (one) => shortened(one.peakRatio),
   ),
   poolSpareNodes: ofPools(
     'evictrank_pool_spare_nodes',
-    'Spare nodes, if only nodes of this pool are lost.',
+    'Nodes of this pool that can be lost at once, the fullest first, before a pod is evicted or fits on no node.',
     (one) => one.spareNodes,
   ),
   poolPlannedSpareNodes: ofPools(
     'evictrank_pool_plan_spare_nodes',
-    'Spare nodes of the pool after the plan.',
+    "Spare nodes of the pool, if the review's patches were applied.",
     (one) => one.plannedSpareNodes,
   ),
   poolEvictions: ofPools(
     'evictrank_pool_evictions',
-    'Known evictions for memory in the window, read hourly.',
+    'Pods known to have been evicted for memory from nodes of the pool in the window. Updated hourly.',
     (one) => one.evictions,
   ),
 } as const;

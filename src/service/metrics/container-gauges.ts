@@ -11,7 +11,7 @@ export const containerGauges = {
   }),
   containerLimitRatio: container({
     name: 'evictrank_container_limit_usage_ratio',
-    help: 'Anonymous and known shared memory divided by the memory limit, for the same containers.',
+    help: 'Anonymous and known shared memory divided by the memory limit. Only for containers above 90% of their limit, or growing into it.',
     samples: (near, add) => add(shortened(heldOf(near) / near.limitBytes)),
   }),
   containerLimitTimeLeft: container({

@@ -67,7 +67,7 @@ export const dangerListGauges = {
   }),
   dangerCauseRank: entry({
     name: 'evictrank_danger_cause_rank',
-    help: 'Eviction rank, for that resource, of the pod that endangers the node.',
+    help: 'Rank of the pod that causes the danger, in the eviction order for the resource that the node is short of.',
     samples: ({ danger }, add) => add(danger.cause.rank),
   }),
   dangerLastEnd: entry({

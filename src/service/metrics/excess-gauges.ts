@@ -11,7 +11,7 @@ const workload = gaugesOf<JudgedWorkload>('namespace', 'workload_kind', 'workloa
 export const excessGauges = {
   workloadAdjustedPeakRatio: workload({
     name: 'evictrank_workload_adjusted_peak_ratio',
-    help: "Replaces the workload's peak / request where that misstates the risk: peak / today's request after the request was raised, or 0 if the pods are never evicted or the settings ignore them. Only if the peak is above today's request.",
+    help: "Ratio that alerts use in place of evictrank_workload_memory_peak_request_ratio. After a request was raised, it is the peak divided by today's request. It is 0 if the pods are never evicted, or the settings ignore them. Only if the peak is above today's request.",
     samples({ summary, pods }, add) {
       const { peakBytes = 0, requestBytes, exception } = summary;
       if (!requestBytes || peakBytes <= requestBytes) return;
@@ -22,7 +22,7 @@ export const excessGauges = {
   }),
   workloadLeakKills: workload({
     name: 'evictrank_workload_leak_oom_kills',
-    help: 'OOM kills in the window, if the workload leaks and they are not fixed.',
+    help: 'OOM kills in the window of a workload that leaks memory. Absent once their cause is fixed.',
     samples({ summary: { leak, oomKills, areKillsFixed } }, add) {
       if (leak !== undefined && oomKills && !areKillsFixed) add(oomKills);
     },
@@ -45,19 +45,19 @@ export const excessGauges = {
   }),
   workloadExposed: workload({
     name: 'evictrank_workload_exposed',
-    help: 'Present if the workload peaked over its request, and is among the first three on a node that was tight in the window, or whose past is unknown.',
+    help: '1 if the workload peaked over its request, and one of its pods has rank 1 to 3 on a node that came close to an eviction in the window. A node with unknown history counts as close.',
     samples: ({ isExposed }, add) => add(isExposed ? 1 : undefined),
   }),
   workloadNodeHeadroom: workload({
     name: 'evictrank_workload_node_headroom_bytes',
     labels: ['place'],
-    help: 'Least headroom of a node on which the workload is first, second or third in line. Only if it peaked over its request.',
+    help: 'Lowest memory headroom among the nodes on which a pod of the workload has rank 1 to 3. The label place is first, second or third. Only if the workload peaked over its request.',
     samples: ({ place }, add) => place && add(place.headroomBytes, firstPlaces[place.rank - 1] ?? ''),
   }),
   workloadExempt: workload({
     name: 'evictrank_workload_exempt',
     labels: ['reason'],
-    help: 'Present if the workload gets no ratio alerts. The reason is label, provider or sibling.',
+    help: '1 if the workload gets no ratio alerts. The reason is label (its owner opted out), provider (the platform manages it) or sibling (a workload whose name differs only in a generated suffix alerts for both).',
     samples: ({ exemption }, add) => exemption && add(1, exemption),
   }),
 } as const;

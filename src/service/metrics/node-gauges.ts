@@ -57,7 +57,7 @@ export const nodeGauges = {
   nodeDays: node({
     name: 'evictrank_node_window_dates',
     labels: ['threshold'],
-    help: 'Calendar days (UTC) of the window, by whether the memory threshold was reached, not_reached or unknown.',
+    help: 'Number of calendar days (UTC) in the window. The label threshold says whether the node hit its memory threshold on those days: reached, not_reached or unknown.',
     samples({ days }, add) {
       if (days === undefined) return;
       add(days.daysAtThreshold, 'reached');
@@ -138,7 +138,7 @@ export const nodeGauges = {
   }),
   nodeHung: node({
     name: 'evictrank_node_hung',
-    help: 'Present if the node fell silent while it was short of memory.',
+    help: '1 if the node stopped reporting while it was short of memory.',
     samples: ({ node: { lastShortage } }, add) => add(lastShortage && 1),
   }),
   nodePressure: node({

@@ -125,7 +125,7 @@ export const overviewGauges = {
   }),
   planAvailable: overview({
     name: 'evictrank_plan_available',
-    help: 'Present if there is a plan of changes, in which a workload without a status gets no change. Absent in the minutes after a start.',
+    help: '1 once the recommended changes have been computed, some minutes after a start. From then on, a workload without evictrank_workload_plan_status gets no change.',
     samples: ({ hasPlan }, add) => add(hasPlan ? 1 : undefined),
   }),
   lastHourEnds: overview({

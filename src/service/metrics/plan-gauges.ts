@@ -38,29 +38,29 @@ export const planGauges = {
   workloadPlanStatus: workload({
     name: 'evictrank_workload_plan_status',
     labels: ['status', 'note'],
-    help: 'Present if the workload needs a change. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. Unless it is ready, the note says why in words, which can change while the status stays.',
+    help: '1 if the review recommends a change for the workload. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
     samples: ({ entry }, add) =>
       entry && add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
   }),
   workloadPlanPending: workload({
     name: 'evictrank_workload_plan_pending',
-    help: 'Present if the workload changed after the last plan.',
+    help: '1 if the workload changed after the recommended changes were last computed, so that it has no status yet.',
     samples: ({ isPending }, add) => add(isPending ? 1 : undefined),
   }),
   workloadPlanRequest: workload({
     name: 'evictrank_workload_plan_request_bytes',
-    help: 'Request per pod after the patch, if it differs from the recommended one.',
+    help: "Request per pod that the review's patch sets. Only if that differs from the recommended request, for example because the limit is lower.",
     samples: ({ entry, summary }, add) =>
       add(entry?.requestBytes === summary.recommendedRequestBytes ? undefined : entry?.requestBytes),
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',
-    help: 'What the patch adds to the requests of all pods; negative if it frees memory. Absent without a patch. The sums are the totals of the review.',
+    help: "Memory that the review's patch adds to the requests of all pods of the workload; negative if it frees memory. Absent without a patch. The sums equal the totals of the review.",
     samples: ({ entry }, add) => add(entry?.requestBytes === undefined ? undefined : entry.changeBytes),
   }),
   workloadAdvisedRequest: workload({
     name: 'evictrank_workload_advised_request_bytes',
-    help: 'The new request per pod that alerts advise: that of the plan, if its status is ready or needs_decision. While there is no plan, the recommended request if it is a raise and the workload does not leak.',
+    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
     samples(one, add) {
       const bytes = advisedRequest(one);
       if (bytes !== one.summary.requestBytes) add(bytes);

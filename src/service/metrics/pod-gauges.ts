@@ -8,7 +8,7 @@ export const podGauges = {
   podEvictionRiskRank: pod({
     name: 'evictrank_pod_eviction_risk_rank',
     labels: ['basis'],
-    help: 'Rank in the eviction order of the node, 1 first. Tied pods share a rank. Pods that are never evicted have none.',
+    help: 'Place of the pod in the order in which its node evicts for memory; 1 is evicted first. Tied pods share a rank. Absent for pods that are never evicted.',
     samples({ now, peak }, add) {
       add(now.rank, 'now');
       add(peak.rank, 'peak');
@@ -17,7 +17,7 @@ export const podGauges = {
   podComparatorGroup: pod({
     name: 'evictrank_pod_comparator_group',
     labels: ['basis', 'group'],
-    help: 'Always 1. The label group is no_stats, exceeds_request, within_request or protected.',
+    help: 'Always 1. The label group says how the kubelet sees the pod: no_stats (not measured, evicted first), exceeds_request, within_request or protected (never evicted).',
     samples({ now, peak }, add) {
       if (now.group !== undefined) add(1, 'now', now.group);
       if (peak.group !== undefined) add(1, 'peak', peak.group);
@@ -57,7 +57,7 @@ export const podGauges = {
   podMemoryUsageRequestRatio: pod({
     name: 'evictrank_pod_memory_usage_request_ratio',
     labels: ['basis'],
-    help: 'Working set or peak divided by the request of that time. Absent if the request is 0.',
+    help: 'Working set (basis="now") or highest working set in the window (basis="peak"), divided by the memory request that the pod had at that time. Absent if the request is 0.',
     samples({ now, peak }, add) {
       add(shortened(now.usageRequestRatio), 'now');
       add(shortened(peak.usageRequestRatio), 'peak');
@@ -77,7 +77,7 @@ export const podGauges = {
   podInfo: pod({
     name: 'evictrank_pod_info',
     labels: ['qos_class', 'priority_class', 'workload_kind', 'workload', 'uid', 'priority'],
-    help: 'Always 1. The labels describe the pod.',
+    help: 'Always 1. The labels have the QoS class, priority and workload of the pod.',
     samples: ({ pod: { qosClass = '', priorityClass = '', workload, uid = '', priority } }, add) =>
       add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority)),
     withoutClassic: { ownLabels: ['qos_class', 'priority_class', 'workload_kind', 'workload'] },

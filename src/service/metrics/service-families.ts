@@ -26,7 +26,7 @@ export const servedClusterGauges = {
   }),
   clusterInputProblems: servedCluster({
     name: 'evictrank_cluster_input_problems',
-    help: 'For each cluster in the data served: the missing inputs and settings that may concern it.',
+    help: 'Number of missing inputs and settings that may affect the cluster. /api/v1/status describes them.',
     samples({ name, state }, add) {
       const own = currentProblems(state).filter((problem) => (problem.cluster || name) === name);
       add(own.filter(({ kind }) => !quietKinds.includes(kind)).length);
@@ -52,13 +52,13 @@ export const serviceGauges = {
   }),
   peakCoverage: service({
     name: 'evictrank_peak_coverage_ratio',
-    help: "Share of the window read for the peaks of pods. Each pod's ratio appears at 0.9.",
+    help: 'Share of the window for which the peaks of pods have been read. Peak ratios are exported once it reaches 0.9.',
     samples: ({ state: { snapshot } }, add) => add(snapshot && peakCoverageOf(snapshot)),
   }),
   extraSuccess: service({
     name: 'evictrank_extra_success',
     labels: ['extra'],
-    help: '1 if the extra works, and 0 if it failed or is late.',
+    help: '1 if this extra (an optional feature, such as reading OOM kills) works, and 0 if it failed or missed its deadline.',
     samples({ state }, add) {
       for (const { name, error } of state.snapshot?.extras ?? []) add(Number(error === undefined), name);
     },
@@ -73,7 +73,7 @@ export const serviceGauges = {
   }),
   storeLag: service({
     name: 'evictrank_store_lag_seconds',
-    help: "Age of the store's newest samples at the last refresh. Up to a scrape interval is normal.",
+    help: 'Age of the newest samples in Prometheus at the last refresh. Up to a scrape interval is normal.',
     samples: ({ state: { snapshot } }, add) => add(snapshot?.storeLagSeconds),
   }),
   inputProblems: service({
@@ -92,7 +92,7 @@ export const serviceGauges = {
   buildInfo: service({
     name: 'evictrank_build_info',
     labels: ['version', 'node_version'],
-    help: 'Always 1. The labels have the versions.',
+    help: 'Always 1. The labels have the versions of evictrank and Node.js.',
     samples: ({ version }, add) => add(1, version, process.version),
   }),
 } as const;
@@ -106,7 +106,7 @@ export const serviceEvents = {
     name: 'evictrank_evictions_total',
     type: 'counter',
     labels: ['rank'],
-    help: 'Evicted pods by their rank at the refresh before, in the order of the signal that caused the eviction: 1, 2, 3, later or unknown.',
+    help: 'Evicted pods, by the rank that they had at the last refresh before: 1, 2, 3, later or unknown. The rank is for the signal that caused the eviction.',
   },
   refreshDuration: {
     name: 'evictrank_refresh_duration_seconds',

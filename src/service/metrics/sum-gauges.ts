@@ -67,7 +67,7 @@ export const clusterSumGauges = {
   podsByPeak: cluster({
     name: 'evictrank_pods_by_peak_request_ratio',
     labels: ['up_to'],
-    help: 'Pods that can be evicted, by peak / request: above the previous value of up_to, and at most this one. Pods without a request have up_to="no_request".',
+    help: 'Number of evictable pods in each range of peak divided by request. The label up_to is the upper end of the range; ranges are not cumulative. Pods without a request have up_to="no_request".',
     samples(nodes, add) {
       const counts = peakRangeEnds.map(() => 0);
       let withoutRequest = 0;

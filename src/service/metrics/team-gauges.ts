@@ -48,7 +48,7 @@ export const workloadTeamGauges = {
   )({
     name: 'evictrank_workload_team_info',
     labels: ['team'],
-    help: 'Always 1. Only with --team-label, and if the workload has a team.',
+    help: 'Always 1. Names the team of the workload. Only with --team-label, and if the workload has a team.',
     samples: ({ team }, add) => team && add(1, team),
   }),
 } as const;

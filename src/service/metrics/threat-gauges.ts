@@ -58,13 +58,13 @@ export const nodeDangerGauges = {
   nodeDangerDistance: node({
     name: 'evictrank_node_danger_distance_bytes',
     labels: ['cause'],
-    help: 'What is left until that threshold or limit; negative below a threshold. Absent for inodes and process IDs.',
+    help: 'Memory or disk space left until the threshold or limit in the label cause; negative below a threshold. Absent for inodes and process IDs.',
     samples: ({ danger: { cause, distance } }, add) => add(bytesOf(cause, distance), cause),
   }),
   nodeDangerDistanceRatio: node({
     name: 'evictrank_node_danger_distance_ratio',
     labels: ['cause'],
-    help: 'What is left until that threshold, as a share of the capacity. Absent for limits.',
+    help: "What is left until the threshold of the signal in the label cause, as a share of the node's capacity. Absent if the cause is a limit.",
     samples({ ranked, danger: { cause, distance } }, add) {
       const size = isLimit(cause) ? undefined : rowOf(ranked, cause).size;
       if (distance !== undefined && size) add(shortened(distance / size), cause);
@@ -73,7 +73,7 @@ export const nodeDangerGauges = {
   nodeDangerPod: node({
     name: 'evictrank_node_danger_pod_info',
     labels: ['namespace', 'pod'],
-    help: 'Always 1. The pod that the nearest danger ends first. Only for nodes that are evicting or tight.',
+    help: 'Always 1. Names the pod that is evicted or killed first on a node that is evicting or tight.',
     samples({ danger: { state, pod } }, add) {
       if (pod !== undefined && isDanger(state)) add(1, pod.namespace, pod.name);
     },
@@ -84,19 +84,19 @@ export const podDangerGauges = {
   podDanger: pod({
     name: 'evictrank_pod_danger_info',
     labels: ['cause', 'state'],
-    help: `Always 1. The nearest danger of a pod that is near a limit, or whose node has a signal in danger. For at most ${mostPodsInDanger} pods, those of evicting nodes first.`,
+    help: `Always 1. The labels name what would end the pod first. Only for pods near a limit, or on a node that is evicting or tight: at most ${mostPodsInDanger} pods, those of evicting nodes first.`,
     samples: ({ danger: { cause, state } }, add) => add(1, cause, state),
   }),
   podDangerRank: pod({
     name: 'evictrank_pod_danger_rank',
     labels: ['cause'],
-    help: 'Rank in the eviction order of that signal, for the same pods. Absent for limits.',
+    help: 'Rank of the pod in the eviction order for the signal in the label cause. Only for pods that have evictrank_pod_danger_info, and absent if the cause is a limit.',
     samples: ({ danger: { cause, rank } }, add) => add(rank, cause),
   }),
   podDangerDistance: pod({
     name: 'evictrank_pod_danger_distance_bytes',
     labels: ['cause'],
-    help: 'How much more memory or disk space can be used, at least, before the pod is evicted or reaches its limit, for the same pods. 0 means now.',
+    help: 'How much more memory or disk space can be used, at least, before the pod is evicted or reaches its limit. 0 means now. Only for pods that have evictrank_pod_danger_info.',
     samples: ({ danger: { cause, distance } }, add) => add(bytesOf(cause, distance), cause),
   }),
 } as const;

@@ -46,7 +46,7 @@ export const workloadGauges = {
   workloadMemoryUnused: workload({
     name: 'evictrank_workload_memory_unused_bytes',
     labels: ['confidence'],
-    help: `What the recommended request frees over all pods of the workload, if that is at least ${leastUnusedMib} MiB. The confidence of the recommendation is high, medium or low.`,
+    help: `Requested memory that the recommended request would free, summed over the pods of the workload. Absent below ${leastUnusedMib} MiB. The confidence of the recommendation is high, medium or low.`,
     samples({ requestBytes, recommendedRequestBytes, replicas, confidence = '' }, add) {
       if (requestBytes === undefined || recommendedRequestBytes === undefined) return;
       const bytes = (requestBytes - recommendedRequestBytes) * replicas;
@@ -55,7 +55,7 @@ export const workloadGauges = {
   }),
   workloadMemoryLimitToRaise: workload({
     name: 'evictrank_workload_memory_limit_to_raise_bytes',
-    help: 'Memory limit per pod. Only if the recommended request is known to be above it.',
+    help: 'Current memory limit per pod, if it must be raised because the recommended request is above it.',
     samples: (summary, add) => add(limitToRaise(summary)),
   }),
   workloadMemoryLeak: workload({

@@ -1,3 +1,10 @@
+kube-state-metrics:
+  # The labels that name pools and teams, and that turn off ratio alerts.
+  # This replaces any list that you have set, so add its entries here.
+  metricLabelsAllowlist:
+    - nodes=[karpenter.sh/nodepool,eks.amazonaws.com/nodegroup,alpha.eksctl.io/nodegroup-name,cloud.google.com/gke-nodepool,kubernetes.azure.com/agentpool,agentpool,kops.k8s.io/instancegroup]
+    - pods=[team,evictrank/ratio-alerts]
+    - namespaces=[team,evictrank/ratio-alerts]
 kubelet:
   serviceMonitor:
     # Memory usage of nodes and pods, as the kubelet measures it.

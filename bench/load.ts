@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import autocannon from 'autocannon';
 import { checkLimits } from './limit-checks.ts';
-import { type MeasuredService, startMeasuredService } from './measured-service.ts';
 import { readLoadOptions } from './options.ts';
 import { describeMachine, table } from './report.ts';
+import { type MeasuredService, startMeasuredService } from './service/measured-service.ts';
 import { startSlowReaders } from './slow-readers.ts';
 import { startWireServer } from './start-wire-server.ts';
 
@@ -32,7 +32,7 @@ export async function run(args: string[]): Promise<void> {
   const { seconds, json } = readLoadOptions(args);
   const backend = await startWireServer(size);
   try {
-    const service = await startMeasuredService(backend, { refreshIntervalSeconds: 5 });
+    const service = await startMeasuredService(backend, { flags: ['--refresh.interval=5s'] });
     try {
       const report = await measure(service, seconds);
       if (json !== undefined) await writeFile(json, `${JSON.stringify(report, null, 2)}\n`);
@@ -70,7 +70,7 @@ async function measure(service: MeasuredService, seconds: number): Promise<objec
   const connected = slow.connected();
   slow.stop();
   const limits = await checkLimits(service.url, maxConnections);
-  const { maxRssBytes } = await service.probe();
+  const { maxRssBytes } = await service.usage();
 
   const machine = describeMachine();
   const all = [...alone, ...withSlow];

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { wholeNumber } from '../demo/options.ts';
-import { findCommit } from './side-by-side/build-commit.ts';
+import { findCommit } from './service/build-commit.ts';
 
 /** The command of a benchmark. `--help` and usage errors end the process with exit codes 0 and 2. */
 function benchmark(name: string, description: string): Command {
@@ -16,8 +16,21 @@ export const systemPods = { least: 1_000, usual: 3_000, most: 10_000 } as const;
 export const systemParts = ['store', 'service', 'core', 'commands', 'dashboards', 'scrapes'] as const;
 export type SystemPart = (typeof systemParts)[number];
 
-/** Large enough that the work for each pod decides, and small enough for three services at once. */
-export const comparedPods = 50_000;
+const usualParts = ['service', 'heap', 'commands', 'window', 'system'] as const;
+const partNames = [...usualParts, 'release'] as const;
+export type PartName = (typeof partNames)[number];
+
+const needsPrometheus = (part: PartName): boolean => part === 'window' || part === 'system';
+
+/** The parts that use each option. */
+const usersOfOption: Readonly<Record<string, readonly PartName[]>> = {
+  nodes: ['service', 'heap', 'window', 'release'],
+  refreshes: ['service'],
+  against: ['service', 'release'],
+  heap: ['heap', 'release'],
+  runs: ['heap'],
+  parts: ['system'],
+};
 
 export interface SuiteOptions {
   readonly json?: string;
@@ -25,7 +38,9 @@ export interface SuiteOptions {
   readonly nodes?: number;
   readonly refreshes: number;
   readonly withoutPrometheus: boolean;
-  readonly only?: 'service' | 'commands' | 'system';
+  readonly heap?: number;
+  readonly runs: number;
+  readonly only: readonly PartName[];
   readonly parts?: readonly SystemPart[];
   readonly against?: string;
 }
@@ -33,49 +48,53 @@ export interface SuiteOptions {
 export function readSuiteOptions(args: readonly string[]): SuiteOptions {
   const command = benchmark(
     'bench',
-    'Measures the window, the refresh, the commands and the load on Prometheus, and compares them with their aims and gates. Exit code 1 if a gate is exceeded.',
+    'Measures the service, the commands and the load on Prometheus. Exit code 1 if a gate is exceeded. See bench/README.md.',
   )
+    .addOption(
+      new Option('--only <PART...>', 'only these parts')
+        .choices(partNames)
+        .default(usualParts, 'all but release'),
+    )
     .option(
       '--pods <N>',
-      `only the service, with one cluster of that size (default: 10000, then 150000); with --only system, its size (default: ${systemPods.usual})`,
+      'size of the cluster; without --only, only the service is measured',
       wholeNumber(1, 150_000),
     )
     .option('--nodes <N>', 'nodes of the cluster of --pods (default: one for 30 pods)', wholeNumber(1, 5_000))
+    .option('--refreshes <N>', 'minutes of the service to measure', wholeNumber(1, 1_000), 15)
     .option(
-      '--refreshes <N>',
-      'refreshes to measure without requests, and again with them',
-      wholeNumber(1, 1_000),
-      3,
+      '--heap <MIB>',
+      'heap of the parts heap and release (default: by size, and 1024)',
+      wholeNumber(64, 16_384),
     )
+    .option('--runs <N>', 'how often the part heap runs', wholeNumber(1, 100), 1)
     .option('--without-prometheus', 'leave out the parts that need a real Prometheus', false)
-    .addOption(new Option('--only <PART>', 'only this part').choices(['service', 'commands', 'system']))
     .addOption(new Option('--parts <PART...>', 'only these parts of the system').choices(systemParts))
-    .addOption(
-      new Option(
-        '--against <COMMIT>',
-        `only compare the steady refresh with that of this commit, on ${comparedPods} pods or --pods`,
-      ),
+    .option(
+      '--against <COMMIT>',
+      'compare the service with this commit instead of the baseline, without gates',
     )
     .parse(args, { from: 'user' });
   const options = command.opts<SuiteOptions>();
-  if (options.nodes !== undefined && options.pods === undefined) command.error('error: --nodes needs --pods');
-  if (options.against !== undefined && options.only !== undefined)
-    command.error(`error: --against cannot be used with --only ${options.only}`);
-  if (options.only === 'commands' && options.pods !== undefined)
-    command.error('error: --pods applies only to the service and the system');
-  if (options.against !== undefined && findCommit(options.against) === undefined)
-    command.error(
-      `error: there is no commit ${options.against} (in a shallow clone, run git fetch --unshallow)`,
-    );
-  if (options.only === 'system') {
-    if (options.withoutPrometheus) command.error('error: --only system needs Prometheus');
-    if (options.nodes !== undefined) command.error('error: --nodes applies only to the service');
-    if (options.pods !== undefined && (options.pods < systemPods.least || options.pods > systemPods.most))
-      command.error(
-        `error: with --only system, --pods must be from ${systemPods.least} to ${systemPods.most}`,
-      );
-  }
-  return options;
+  const { pods, nodes, against, withoutPrometheus } = options;
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  const only = isGiven('only') ? options.only : impliedParts(options);
+  for (const [name, users] of Object.entries(usersOfOption))
+    if (isGiven(name) && !users.some((part) => only.includes(part)))
+      command.error(`error: --${name} applies only to these parts: ${users.join(', ')}`);
+  if (nodes !== undefined && pods === undefined) command.error('error: --nodes needs --pods');
+  if (against !== undefined && findCommit(against) === undefined)
+    command.error(`error: there is no commit ${against} (in a shallow clone, run git fetch --unshallow)`);
+  if (withoutPrometheus && only.some(needsPrometheus))
+    command.error(`error: --only ${only.find(needsPrometheus)} needs Prometheus`);
+  if (only.includes('system') && pods !== undefined && (pods < systemPods.least || pods > systemPods.most))
+    command.error(`error: with --only system, --pods must be from ${systemPods.least} to ${systemPods.most}`);
+  return { ...options, only };
+}
+
+function impliedParts({ pods, against, withoutPrometheus }: SuiteOptions): readonly PartName[] {
+  if (pods !== undefined || against !== undefined) return ['service'];
+  return usualParts.filter((part) => !(withoutPrometheus && needsPrometheus(part)));
 }
 
 export interface LoadOptions {

@@ -1,11 +1,11 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../demo/child-server.ts';
 import { findFreePort } from '../demo/loopback.ts';
-import type { FloorPart } from './floor.ts';
-import type { KubernetesPlace } from './wire-kubernetes.ts';
+import { type KubernetesPlace, watchPauseMs } from './wire-kubernetes.ts';
 
 export interface ClusterSize {
   readonly pods: number;
@@ -15,12 +15,12 @@ export interface ClusterSize {
 export interface WireServer extends ChildServer {
   readonly url: string;
   readonly kubernetes: KubernetesPlace;
-  /** `JSON.parse` of the answers to the refresh that ran at that time. */
-  measureParsing(timeMs: number): Promise<FloorPart>;
+  /** Moves a given clock, and waits until the watches of pods have been told. */
+  advanceTo(timeMs: number): Promise<void>;
 }
 
-/** The stand-in for Prometheus and Kubernetes, in a separate process. */
-export async function startWireServer(size: ClusterSize): Promise<WireServer> {
+/** The stand-in for Prometheus and Kubernetes, in a separate process. With `startMs`, it has a given clock. */
+export async function startWireServer(size: ClusterSize, startMs?: number): Promise<WireServer> {
   const port = await findFreePort();
   const url = `http://127.0.0.1:${port}`;
   const folder = await mkdtemp(join(tmpdir(), 'evictrank-bench-'));
@@ -33,6 +33,7 @@ export async function startWireServer(size: ClusterSize): Promise<WireServer> {
       'wire-server.ts',
       ...[`--port=${port}`, `--pods=${size.pods}`, `--nodes=${size.nodes}`],
       ...[`--kubernetes-port=${kubernetes.port}`, `--folder=${folder}`],
+      ...(startMs === undefined ? [] : [`--start-ms=${startMs}`]),
     ],
     folder,
     readyUrl: url,
@@ -42,7 +43,9 @@ export async function startWireServer(size: ClusterSize): Promise<WireServer> {
     ...server,
     url,
     kubernetes,
-    measureParsing: async (timeMs) =>
-      (await (await fetch(`${url}/parsing?timeMs=${timeMs}`)).json()) as FloorPart,
+    async advanceTo(timeMs) {
+      await (await fetch(`${url}/clock/${timeMs}`, { headers: { connection: 'close' } })).text();
+      await delay(1.2 * watchPauseMs);
+    },
   };
 }

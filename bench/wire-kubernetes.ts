@@ -17,11 +17,12 @@ export interface KubernetesPlace {
   readonly folder: string;
 }
 
-const watchPauseMs = 1_000;
+export const watchPauseMs = 250;
 
 export async function serveKubernetes(
   cluster: BenchCluster,
   { port, folder }: KubernetesPlace,
+  clock = (): number => Date.now(),
 ): Promise<Server> {
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'kubernetes' }], {
     keyType: 'ec',
@@ -31,7 +32,7 @@ export async function serveKubernetes(
   writeFileSync(join(folder, 'ca.crt'), cert);
   writeFileSync(join(folder, 'token'), 'made-up');
   const { pods } = lastingPods(cluster);
-  const watchPods = createPodWatch(cluster);
+  const watchPods = createPodWatch(cluster, clock);
   const server = createServer({ cert, key }, (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'https://127.0.0.1');
     if (searchParams.has('watch')) watchPods(response, Number(searchParams.get('timeoutSeconds')));
@@ -62,23 +63,30 @@ function podPage(pods: readonly BenchPod[], query: URLSearchParams): object {
 }
 
 /** Reports each brief pod when it is added and deleted. A new watch resumes after the last report. */
-function createPodWatch(cluster: BenchCluster): (response: ServerResponse, seconds: number) => void {
+function createPodWatch(
+  cluster: BenchCluster,
+  clock: () => number,
+): (response: ServerResponse, seconds: number) => void {
   let reported: readonly BenchPod[] = [];
-  function reportChanges(response: ServerResponse): void {
-    const { pods } = briefPods(cluster, Date.now());
+  const watches = new Set<ServerResponse>();
+  function reportChanges(): void {
+    const { pods } = briefPods(cluster, clock());
     if (pods[0]?.uid === reported[0]?.uid) return;
-    response.write(events('DELETED', reported) + events('ADDED', pods));
+    for (const watch of watches) watch.write(events('DELETED', reported) + events('ADDED', pods));
     reported = pods;
   }
   return (response, seconds) => {
     response.flushHeaders();
-    const reporting = setInterval(reportChanges, watchPauseMs, response);
+    const reporting = setInterval(reportChanges, watchPauseMs);
+    watches.add(response);
     const ending = setTimeout(() => {
       clearInterval(reporting);
+      watches.delete(response);
       response.end();
     }, seconds * 1000);
     response.once('close', () => {
       clearInterval(reporting);
+      watches.delete(response);
       clearTimeout(ending);
     });
   };

@@ -5,7 +5,6 @@ import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { groupBy } from '../src/foundation/maps.ts';
 import { type BenchPod, briefPods, lastingPods, makeCluster } from './cluster.ts';
-import { measureParsing } from './floor.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';
 import { ledgerRows } from './wire-ledger.ts';
@@ -19,18 +18,29 @@ const variants = 3;
  * compressed with gzip. Answers about most pods are prepared, so that they take no time while a refresh is measured; their
  * samples have the time of preparation. It also serves that cluster's Kubernetes API. `start-wire-server.ts` has the options.
  *
- * `GET /parsing?timeMs=T` measures `JSON.parse` of the answers to the refresh that ran at that time.
+ * With `--start-ms`, its time is that of the latest query, or of `GET /clock/MILLISECONDS`.
  */
 export async function run(args: string[]): Promise<void> {
   const text = { type: 'string' } as const;
-  const options = { port: text, pods: text, nodes: text, 'kubernetes-port': text, folder: text };
+  const options = {
+    port: text,
+    pods: text,
+    nodes: text,
+    'kubernetes-port': text,
+    folder: text,
+    'start-ms': text,
+  };
   const { values } = parseArgs({ args, options });
   const size = { pods: Number(values.pods), nodes: Number(values.nodes) };
-  const cluster = { ...makeCluster(size), pastUntilMs: Date.now() };
-  await serveKubernetes(cluster, { port: Number(values['kubernetes-port']), folder: values.folder ?? '' });
+  const hasGivenClock = values['start-ms'] !== undefined;
+  const startedMs = Number(values['start-ms'] ?? Date.now());
+  let latestMs = startedMs;
+  let refreshes = 0;
+  const cluster = { ...makeCluster(size), pastUntilMs: startedMs };
+  const place = { port: Number(values['kubernetes-port']), folder: values.folder ?? '' };
+  await serveKubernetes(cluster, place, hasGivenClock ? () => latestMs : Date.now);
   const lasting = lastingPods(cluster);
   const prepared = new Map<WireRule, readonly Buffer[]>();
-  const startedMs = Date.now();
   for (const rule of wireRules) {
     if ([...rule.rows(lasting, startedMs)].length === 0) continue;
     const bodies: Buffer[] = [];
@@ -44,11 +54,9 @@ export async function run(args: string[]): Promise<void> {
   const nothing = Buffer.alloc(0);
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
   const byNode = groupBy(lasting.pods, ({ node }) => node);
-  const refreshes: { readonly timeMs: number; readonly answers: (readonly Buffer[])[] }[] = [];
 
-  function parsingAt(timeMs: number): string {
-    const answers = refreshes.findLast((refresh) => refresh.timeMs <= timeMs)?.answers ?? [];
-    return JSON.stringify(measureParsing(answers.map((parts) => Buffer.concat(parts))));
+  function advanceTo(timeMs: number): void {
+    if (timeMs > latestMs) [latestMs, refreshes] = [timeMs, refreshes + 1];
   }
 
   /** Only new pods are queried by uid. The exporter of disk usage names the node. Undefined if the query is about all pods. */
@@ -74,14 +82,13 @@ export async function run(args: string[]): Promise<void> {
 
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === 'GET') {
-      const [path, query] = (request.url ?? '').split('?');
-      response.end(
-        path === '/parsing' ? parsingAt(Number(new URLSearchParams(query).get('timeMs'))) : 'ready',
-      );
+      advanceTo(Number(request.url?.split('/clock/')[1]));
+      response.end('ready');
       return;
     }
     const form = new URLSearchParams(await bodyOf(request));
     const query = form.get('query') ?? '';
+    response.sendDate = !hasGivenClock;
     response.setHeader('Content-Type', 'application/json');
     response.setHeader('Content-Encoding', 'gzip');
     if (request.url === '/api/v1/query_range') {
@@ -96,7 +103,6 @@ export async function run(args: string[]): Promise<void> {
     if (ofLedger !== undefined) {
       const atMs = Number(form.get('time')) * 1000;
       const parts = [head, await packed([...vectorRows(ofLedger(atMs), atMs), vectorTail])];
-      refreshes.findLast((refresh) => refresh.timeMs === atMs)?.answers.push(parts);
       response.end(Buffer.concat(parts));
       return;
     }
@@ -104,8 +110,7 @@ export async function run(args: string[]): Promise<void> {
     const rule = joined.length > 0 ? undefined : ruleFor(query);
     const bodies = (rule && prepared.get(rule)) ?? [];
     const timeMs = Number(form.get('time')) * 1000;
-    if (timeMs > (refreshes.at(-1)?.timeMs ?? 0)) refreshes.push({ timeMs, answers: [] });
-    const turn = refreshes.length;
+    advanceTo(timeMs);
     const brief = briefPods(cluster, timeMs);
     const node = /kube_node_info\{node=~?"([^"|]+)"/.exec(query)?.[1]?.replaceAll('\\', '');
     const nodes = node === undefined ? brief.nodes : cluster.nodes.filter(({ name }) => name === node);
@@ -113,10 +118,9 @@ export async function run(args: string[]): Promise<void> {
     const rows =
       rule?.rows({ ...brief, nodes, pods: asked ?? brief.pods }, timeMs) ??
       joined.flatMap((part, i) => rowsOfPart(part, i, brief.pods, timeMs));
-    const lastingRows = asked === undefined ? (bodies[turn % bodies.length] ?? nothing) : nothing;
+    const lastingRows = asked === undefined ? (bodies[refreshes % bodies.length] ?? nothing) : nothing;
     const separator = lastingRows.length > 0 ? ',' : '';
     const rest = await packed([...vectorRows(rows, timeMs, separator), vectorTail]);
-    refreshes.at(-1)?.answers.push([head, lastingRows, rest]);
     // Several gzip files in a row are one.
     response.end(Buffer.concat([head, lastingRows, rest]));
   }

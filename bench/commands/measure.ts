@@ -12,8 +12,6 @@ import { writeClusterFiles } from './cluster-files.ts';
 import { makeCrowdedCluster } from './crowded-cluster.ts';
 import { startStandIn } from './stand-in.ts';
 
-export const podCounts = { small: 10_000, large: 100_000 } as const;
-
 export interface Usage {
   readonly cpuSeconds: number;
   readonly peakRssBytes: number;
@@ -25,6 +23,7 @@ export interface CommandGrowth extends Pick<CommandCase, 'name' | 'source'> {
 }
 
 export interface CommandFigures {
+  readonly podCounts: { readonly small: number; readonly large: number };
   readonly commands: readonly CommandGrowth[];
   readonly versionCpuSeconds: number;
   readonly bareNodeCpuSeconds: number;
@@ -34,7 +33,8 @@ const program = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const probe = fileURLToPath(new URL('usage-probe.cjs', import.meta.url));
 const starts = 11;
 
-export async function measureCommands(say: (line: string) => void): Promise<CommandFigures> {
+export async function measureCommands(pods: number, say: (line: string) => void): Promise<CommandFigures> {
+  const podCounts = { small: Math.ceil(pods / 10), large: pods };
   const start = await measureStart();
   const small = await measureAtSize(podCounts.small, say);
   const large = await measureAtSize(podCounts.large, say);
@@ -44,11 +44,11 @@ export async function measureCommands(say: (line: string) => void): Promise<Comm
     small: small.get(one) as Usage,
     large: large.get(one) as Usage,
   }));
-  return { commands, ...start };
+  return { podCounts, commands, ...start };
 }
 
 /** The lowest of several runs, because noise only adds time. */
-async function measureStart(): Promise<Omit<CommandFigures, 'commands'>> {
+async function measureStart(): Promise<Omit<CommandFigures, 'commands' | 'podCounts'>> {
   const version: number[] = [];
   const bare: number[] = [];
   for (let i = 0; i < starts; i++) {

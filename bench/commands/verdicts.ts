@@ -1,7 +1,7 @@
 import { readableBytes } from '../../src/foundation/byte-text.ts';
 import type { Budget } from '../budgets.ts';
 import { table } from '../report.ts';
-import { type CommandFigures, type CommandGrowth, podCounts, type Usage } from './measure.ts';
+import type { CommandFigures, CommandGrowth, Usage } from './measure.ts';
 
 function growthOf({ small, large }: CommandGrowth, field: keyof Usage): number {
   return large[field] / small[field];
@@ -11,7 +11,6 @@ function growthBudget(name: string, field: keyof Usage, gate: number): Budget<Co
   return {
     name: `${name} of a command for ten times the pods, worst`,
     unit: '×',
-    aim: 12,
     gate,
     measured: ({ commands }) => Math.max(...commands.map((one) => growthOf(one, field))),
   };
@@ -21,15 +20,14 @@ export const commandBudgets: readonly Budget<CommandFigures>[] = [
   growthBudget('CPU time', 'cpuSeconds', 12),
   growthBudget('memory', 'peakRssBytes', 9.6),
   {
-    name: 'CPU time of --version, compared with bare Node.js',
+    name: 'CPU time of --version, against bare Node.js',
     unit: '×',
-    aim: 2,
     gate: 2,
     measured: ({ versionCpuSeconds, bareNodeCpuSeconds }) => versionCpuSeconds / bareNodeCpuSeconds,
   },
 ];
 
-export function commandTable({ commands }: CommandFigures): string {
+export function commandTable({ commands, podCounts }: CommandFigures): string {
   const sizes = Object.values(podCounts).map((pods) => `${pods.toLocaleString('en-US')} pods`);
   const lines = commands.map((one) => [
     one.name,

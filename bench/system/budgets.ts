@@ -1,10 +1,10 @@
 import type { Budget } from '../budgets.ts';
 import type { AnswerCheck } from './answers.ts';
 import type { SystemFigures } from './measure.ts';
+import type { Traffic } from './refreshes.ts';
 
 type SystemBudget = Budget<SystemFigures>;
 type Measure = SystemBudget['measured'];
-type Limits = Pick<SystemBudget, 'aim' | 'gate'>;
 
 const ratio = (a?: number, b?: number): number | undefined =>
   a === undefined || b === undefined ? undefined : a / b;
@@ -13,10 +13,10 @@ const highest = (all: readonly number[] = []): number | undefined =>
 
 const against =
   (yardstick: string, lengthOf: Measure) =>
-  (name: string, limits: Limits, cost: Measure): SystemBudget => ({
+  (name: string, gate: number, cost: Measure): SystemBudget => ({
     name: `${name}, against ${yardstick}`,
     unit: '×',
-    ...limits,
+    gate,
     measured: (figures) => ratio(cost(figures), lengthOf(figures)),
   });
 const ofPlain = against('the plain query', ({ plainQuery }) => plainQuery);
@@ -24,27 +24,33 @@ const ofFloor = against('the floor', ({ service }) => service?.floorHour);
 const ofOwnFloor = against('the floor', ({ withoutExtras }) => withoutExtras?.floorHour);
 const ofExporters = against("the cluster's exporters", ({ scrapes }) => scrapes?.cluster.cpuSeconds);
 
-const command = (name: string, limits: Limits): SystemBudget =>
-  ofPlain(name, limits, ({ commands }) => commands?.find((one) => one.name === name)?.cpuSeconds);
+const command = (name: string, gate: number): SystemBudget =>
+  ofPlain(name, gate, ({ commands }) => commands?.find((one) => one.name === name)?.cpuSeconds);
 
-const dashboard = (kind: 'default' | 'classic', limits: Limits): SystemBudget =>
-  ofFloor(`an hour of the costliest ${kind} dashboard`, limits, ({ dashboards }) =>
+const dashboard = (kind: 'default' | 'classic', gate: number): SystemBudget =>
+  ofFloor(`an hour of the costliest ${kind} dashboard`, gate, ({ dashboards }) =>
     highest(
       dashboards?.filter(({ isClassic }) => isClassic === (kind === 'classic')).map(({ hour }) => hour),
     ),
   );
 
-const seriesPerPod = (setting: 'default' | 'compact', limits: Limits): SystemBudget => ({
+const seriesPerPod = (setting: 'default' | 'compact', gate: number): SystemBudget => ({
   name: `series per pod, ${setting}`,
   unit: '',
-  ...limits,
+  gate,
   measured: ({ scrapes, pods }) => ratio(scrapes?.[setting].series, pods),
+});
+
+const perPodAndRefresh = (name: string, field: keyof Traffic, gate: number): SystemBudget => ({
+  name: `${name} per pod and refresh`,
+  unit: '',
+  gate,
+  measured: ({ service, pods }) => ratio(service?.traffic[field], 60 * pods),
 });
 
 const none = (name: string, listOf: (figures: SystemFigures) => readonly unknown[]): SystemBudget => ({
   name,
   unit: '',
-  aim: 0,
   gate: 0,
   measured: (figures) => (figures.plainQuery === undefined ? undefined : listOf(figures).length),
 });
@@ -67,26 +73,28 @@ export const systemBudgets: readonly SystemBudget[] = [
   none('incomplete answers', (figures) =>
     answerChecks(figures).filter(({ found, expected }) => found !== expected),
   ),
-  ofPlain('the slowest query', { aim: 1 / 3, gate: 0.3 }, ({ slowest }) =>
-    highest(slowest.map(({ cpuSeconds }) => cpuSeconds)),
-  ),
-  ofPlain('until every pod has its ratio', { aim: 3, gate: 3.4 }, ({ service }) => service?.untilRatios),
-  ofPlain('the whole start', { aim: 6, gate: 11.5 }, ({ service }) => service?.wholeStart),
-  ofFloor('an hour of the service', { aim: 4.5, gate: 10.8 }, ({ service }) => service?.hour),
-  ofOwnFloor('an hour without extras', { aim: 2.5, gate: 5.1 }, ({ withoutExtras }) => withoutExtras?.hour),
-  ofFloor(
-    'an hour of all rules',
-    { aim: 4, gate: 5.7 },
-    ({ rules }) => rules && rules.alerts + rules.recording,
-  ),
-  dashboard('default', { aim: 4, gate: 5 }),
-  dashboard('classic', { aim: 4, gate: 8 }),
-  command('evictions', { aim: 1, gate: 1.2 }),
-  command('evictions --kills', { aim: 1, gate: 0.95 }),
-  command('review', { aim: 6, gate: 9.5 }),
-  command('pod', { aim: 0.5, gate: 0.62 }),
-  command('backtest --since=1d', { aim: 8, gate: 14 }),
-  ofExporters('a scrape', { aim: 1.5, gate: 0.45 }, ({ scrapes }) => scrapes?.default.cpuSeconds),
-  seriesPerPod('default', { aim: 20, gate: 20 }),
-  seriesPerPod('compact', { aim: 7.5, gate: 7.5 }),
+  ofPlain('the slowest query', 0.3, ({ slowest }) => highest(slowest.map(({ cpuSeconds }) => cpuSeconds))),
+  ofPlain('until every pod has its ratio', 3.4, ({ service }) => service?.untilRatios),
+  ofPlain('the whole start', 11.5, ({ service }) => service?.wholeStart),
+  ofFloor('an hour of the service', 10.8, ({ service }) => service?.hour),
+  {
+    name: 'queries in an hour of the service',
+    unit: '',
+    gate: 3_200,
+    measured: ({ service }) => service?.traffic.queries,
+  },
+  perPodAndRefresh('samples read', 'samplesRead', 440),
+  perPodAndRefresh('series returned', 'seriesReturned', 8.8),
+  ofOwnFloor('an hour without extras', 5.1, ({ withoutExtras }) => withoutExtras?.hour),
+  ofFloor('an hour of all rules', 5.7, ({ rules }) => rules && rules.alerts + rules.recording),
+  dashboard('default', 5),
+  dashboard('classic', 8),
+  command('evictions', 1.2),
+  command('evictions --kills', 0.95),
+  command('review', 9.5),
+  command('pod', 0.62),
+  command('backtest --since=1d', 14),
+  ofExporters('a scrape', 0.45, ({ scrapes }) => scrapes?.default.cpuSeconds),
+  seriesPerPod('default', 20),
+  seriesPerPod('compact', 7.5),
 ];

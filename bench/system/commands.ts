@@ -17,8 +17,6 @@ export interface CommandCost {
 interface CommandCase {
   readonly name: string;
   readonly more: readonly string[];
-  /** Takes minutes, so one run is enough. */
-  readonly isLong?: boolean;
   check(stdout: string, stderr: string): readonly AnswerCheck[];
 }
 
@@ -51,7 +49,6 @@ function casesOf(cluster: DemoCluster): readonly CommandCase[] {
     {
       name: 'review',
       more: json,
-      isLong: true,
       check: (out) => [
         checkNames(
           'Deployments with a peak',
@@ -77,7 +74,6 @@ function casesOf(cluster: DemoCluster): readonly CommandCase[] {
     {
       name: 'backtest --since=1d',
       more: [],
-      isLong: true,
       check: (out) => [
         {
           name: 'pods evicted for memory',
@@ -96,7 +92,7 @@ export async function measureCommands(log: QueryLog, cluster: DemoCluster): Prom
   const clock = `--import=data:text/javascript,Date.now=()=>${endMs}`;
   const flags = [`--prometheus.url=${log.url}`, priorityClassesFlag(cluster)];
   const costs: CommandCost[] = [];
-  for (const { name, more, isLong, check } of casesOf(cluster)) {
+  for (const { name, more, check } of casesOf(cluster)) {
     log.begin(name);
     let checks: readonly AnswerCheck[] = [];
     const run = async (): Promise<void> => {
@@ -108,7 +104,7 @@ export async function measureCommands(log: QueryLog, cluster: DemoCluster): Prom
       // A later run must not hide a wrong answer.
       if (checks.every(({ found, expected }) => found === expected)) checks = latest;
     };
-    const cpuSeconds = await cpuSecondsFor(log.url, run, isLong ? 1 : shortRuns);
+    const cpuSeconds = await cpuSecondsFor(log.url, run, shortRuns);
     costs.push({ name, cpuSeconds, checks: checks.map((one) => ({ ...one, name: `${name}: ${one.name}` })) });
   }
   return costs;

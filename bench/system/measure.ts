@@ -47,11 +47,8 @@ const plainQuery: Query = {
 export async function measureSystem(
   pods: number,
   parts: readonly SystemPart[],
-  say: (line: string) => void,
+  report: (line: string) => void,
 ): Promise<SystemFigures> {
-  const startedMs = performance.now();
-  const report = (step: string): void =>
-    say(`${pods} pods, after ${((performance.now() - startedMs) / 1000).toFixed(0)} s: ${step}`);
   const has = (...some: readonly SystemPart[]): boolean => some.some((part) => parts.includes(part));
   report('writing the store, unless it is cached');
   const command = await obtainPrometheus3();
@@ -119,7 +116,6 @@ export async function measureSystem(
       figures.scrapes = costs;
     }, noteFailure);
   }
-  report('done');
   return figures;
 }
 

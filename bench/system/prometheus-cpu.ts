@@ -1,23 +1,43 @@
-/** The CPU time that a Prometheus has used since its start, in all threads. */
-export async function cpuSecondsOf(url: string): Promise<number> {
+async function ownMetric(url: string, name: string): Promise<number> {
   const response = await fetch(`${url}/metrics`, { headers: { 'accept-encoding': 'identity' } });
-  const [, seconds] = /^process_cpu_seconds_total (\S+)$/m.exec(await response.text()) ?? [];
-  if (seconds === undefined)
-    throw new Error('Prometheus does not export process_cpu_seconds_total on this system; use Linux');
-  return Number(seconds);
+  const [, value] = new RegExp(`^${name} (\\S+)$`, 'm').exec(await response.text()) ?? [];
+  if (value === undefined) throw new Error(`Prometheus does not export ${name} on this system; use Linux`);
+  return Number(value);
 }
+
+/** The CPU time that a Prometheus has used since its start, in all threads. */
+export function cpuSecondsOf(url: string): Promise<number> {
+  return ownMetric(url, 'process_cpu_seconds_total');
+}
+
+/** A collection takes longer than most queries, and would count for whichever it falls into. */
+async function collectGarbageIfDue(url: string): Promise<void> {
+  const limitBytes = await ownMetric(url, 'go_gc_gomemlimit_bytes');
+  if ((await ownMetric(url, 'go_memstats_heap_alloc_bytes')) > limitBytes / 2)
+    await (await fetch(`${url}/debug/pprof/heap?gc=1`)).arrayBuffer();
+}
+
+/** The CPU clock ticks every 10 ms. */
+const enoughSeconds = 2;
 
 /**
  * The CPU time that a Prometheus spends on a task.
- * @param times for a short task: the clock ticks every 10 ms, and a garbage collection takes much longer.
+ * @param mostRuns a short task is repeated, and the result is the mean.
  */
-export async function cpuSecondsFor(url: string, task: () => Promise<unknown>, times = 1): Promise<number> {
+export async function cpuSecondsFor(
+  url: string,
+  task: () => Promise<unknown>,
+  mostRuns = 1,
+): Promise<number> {
+  await collectGarbageIfDue(url);
   const before = await cpuSecondsOf(url);
-  for (let i = 0; i < times; i++) await task();
-  return ((await cpuSecondsOf(url)) - before) / times;
+  for (let runs = 1; ; runs++) {
+    await task();
+    const seconds = (await cpuSecondsOf(url)) - before;
+    if (runs >= mostRuns || seconds >= enoughSeconds) return seconds / runs;
+  }
 }
 
-/** How often a part of a few seconds is measured. Its runs differ by up to half. */
 export const shortRuns = 3;
 
 export interface Query {

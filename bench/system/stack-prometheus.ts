@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { tmpdir, totalmem } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import { obtain, run } from '../../test/support/tool-cache.ts';
 import { makeSystemCluster } from './cluster.ts';
+import { fingerprintOf } from './fingerprint.ts';
 import { type Written, writeDataFolder } from './store/data-folder.ts';
 import type { Outline } from './store/samples.ts';
 import { stackSeries, storedSpan } from './store/stack-series.ts';
@@ -50,14 +51,22 @@ const filesIn = (path: string): string[] =>
         .sort()
         .flatMap((name) => filesIn(join(path, name)));
 
-/** From the user's cache. If the code that writes it has changed, a new store replaces the old one. */
-export async function obtainStore(pods: number): Promise<Store> {
-  const hash = createHash('sha256');
-  for (const source of ['cluster.ts', 'store', '../../demo/cluster'])
+/** Has the demo's cases and copied workloads, and takes seconds to generate. */
+const samplePods = 400;
+
+/** Changes with the code that writes the store and with the demo's data, but not with the demo's code. */
+export function storeVersion(): string {
+  const hash = createHash('sha256').update(fingerprintOf(stackSeries(makeSystemCluster(samplePods))));
+  for (const source of ['cluster.ts', 'store'])
     for (const file of filesIn(fileURLToPath(new URL(source, import.meta.url))))
       hash.update(readFileSync(file));
+  return hash.digest('hex').slice(0, 12);
+}
+
+/** From the user's cache. A new version replaces the old one. */
+export async function obtainStore(pods: number): Promise<Store> {
   const prefix = `store-${pods}-`;
-  const key = `${prefix}${hash.digest('hex').slice(0, 12)}`;
+  const key = `${prefix}${storeVersion()}`;
   const cached = await obtain(key, async (into) => {
     const written = writeDataFolder(join(into, 'data'), stackSeries(makeSystemCluster(pods)), storedSpan);
     writeFileSync(join(into, 'written.json'), JSON.stringify(written));
@@ -99,6 +108,8 @@ export async function startOnStore(
         : []),
     ],
     readyUrl: `http://${address}/-/ready`,
+    // `cpuSecondsFor` collects garbage between tasks. During one, only this limit starts a collection.
+    environment: { GOGC: 'off', GOMEMLIMIT: String(Math.min(6 * 2 ** 30, Math.round(totalmem() / 2))) },
     startTimeoutMs: 600_000,
     folder,
   });

@@ -1,77 +1,87 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { budgets, judge, type Measured } from '../../bench/budgets.ts';
-import type { RefreshFigures } from '../../bench/refresh-run.ts';
-import { verdictTable } from '../../bench/report.ts';
-import type { WindowCost } from '../../bench/window-cost.ts';
+import { type Budget, judge, windowBudgets } from '../../bench/budgets.ts';
+import { commandBudgets } from '../../bench/commands/verdicts.ts';
+import { count } from '../../bench/report.ts';
+import { heapBudgets, releaseBudgets, steadyBudgets } from '../../bench/service/budgets.ts';
+import type { FirstHourFigures } from '../../bench/service/first-hour.ts';
+import type { SteadyFigures } from '../../bench/service/turns.ts';
+import { systemBudgets } from '../../bench/system/budgets.ts';
 
-const spread = (p99: number) => ({ p50: 1, p99, max: 1_000 });
-const largest: RefreshFigures = {
-  pods: 150_000,
-  nodes: 5_000,
-  firstRefreshSeconds: 100,
-  ratioSeconds: 60,
-  plannedChanges: 100,
-  backfillSeconds: 100,
-  steadyRefreshes: 10,
-  refreshSeconds: { median: 10, max: 13 },
-  busyRefreshSeconds: 10,
-  hourlyRefreshSeconds: 20,
-  stageSeconds: {},
-  cpuSecondsPerRefresh: 16,
-  floor: { parsing: { cpuSeconds: 0.5, bytes: 1 }, gzip: { cpuSeconds: 1.5, bytes: 1 } },
-  loopDelayMs: spread(5),
-  firstByteMs: spread(5),
-  apiMs: spread(100),
-  wholeScrapeMs: spread(1_000),
-  scrapes: 100,
-  steadyRssBytes: 2 ** 30,
-  peakRssBytes: 2 ** 30,
-  packedBytes: 1,
-  unpackedBytes: 1,
-};
-const cost = (samples: number) => ({ samples, seconds: 1 });
-const window: WindowCost = {
-  pods: 1_000,
-  samplesWritten: 1,
-  fillSeconds: 1,
-  plainQuery: cost(1_000_000),
-  backfill: cost(1_000_000),
-  steadyWindow: cost(1_000),
-  sizing: cost(1_000_000),
-};
+const size = { pods: 1_000, nodes: 34 };
 
-const failed = (figures: Measured): string[] =>
-  judge(budgets, figures)
-    .filter(({ isMet }) => !isMet)
-    .map(({ name }) => name);
+function failed<Figures>(budgets: readonly Budget<Figures>[], figures: Figures): string[] {
+  return judge(budgets, figures).flatMap(({ name, isMet }) => (isMet ? [] : name));
+}
 
-describe('the verdict of the benchmark', () => {
-  it('passes for values within their gates', () => {
-    expect(judge(budgets, { window, largest })).toHaveLength(8);
-    expect(failed({ window, largest })).toEqual([]);
+describe('the gates of the benchmark', () => {
+  it.each<[string, Partial<SteadyFigures>]>([
+    ['CPU time', { cpuSeconds: 86 }],
+    ['CPU time', { cpuSeconds: Number.NaN }],
+    ['allocated bytes', { allocatedBytes: 200 }],
+    ['queries', { queries: 200 }],
+    ['series returned', { seriesReturned: 200 }],
+    ['series exported', { seriesExported: 200 }],
+    ['/metrics per pod', { unpackedBytes: 3_501_000 }],
+  ])('fail the service for its %s', (name, changes) => {
+    const all = (value: number): SteadyFigures => ({
+      cpuSeconds: value,
+      allocatedBytes: value,
+      queries: value,
+      seriesReturned: value,
+      seriesExported: value,
+      unpackedBytes: value,
+    });
+    const figures = { ...size, earlier: all(100), current: { ...all(10), ...changes } };
+    expect(failed(steadyBudgets, figures)).toEqual([expect.stringContaining(name)]);
   });
 
-  it.each<[string, Partial<RefreshFigures>]>([
-    ['CPU time of a steady refresh, compared with the floor', { cpuSecondsPerRefresh: 40 }],
-    ['event-loop delay during a refresh, p99', { loopDelayMs: spread(50.1) }],
-    ['first byte of /metrics during a refresh, p99', { firstByteMs: spread(Number.NaN) }],
-    ['resident memory, highest', { peakRssBytes: 1.51 * 2 ** 30 }],
-    ['API answer during a refresh, p99', { apiMs: spread(1_001) }],
-    ['/metrics per pod, unpacked', { unpackedBytes: 150_000 * 3_501 }],
-  ])('fails if "%s" exceeds its gate or is NaN', (name, changes) => {
-    expect(failed({ window, largest: { ...largest, ...changes } })).toEqual([name]);
+  it.each<[string, Partial<FirstHourFigures>]>([
+    ['memory, against', { peakRssBytes: 1.01 }],
+    ['its ratio', { ratioSeconds: 300 }],
+    ['event-loop delay', { loopDelayMs: 51 }],
+    ['first byte', { firstByteMs: 51 }],
+    ['API answer', { apiMs: 1_001 }],
+  ])('fail a release for "%s"', (name, changes) => {
+    const earlier: FirstHourFigures = {
+      firstRefreshSeconds: 1,
+      ratioSeconds: 1,
+      backfillSeconds: 1,
+      steadyRefreshSeconds: 1,
+      hourlyRefreshSeconds: 1,
+      peakRssBytes: 1,
+      loopDelayMs: 1,
+      firstByteMs: 1,
+      apiMs: 1,
+    };
+    const figures = { ...size, earlier, current: { ...earlier, ...changes } };
+    expect(failed(releaseBudgets, figures)).toEqual([expect.stringContaining(name)]);
   });
 
-  it('fails if the window reads too many samples', () => {
-    expect(failed({ window: { ...window, steadyWindow: cost(1_001) }, largest })).toHaveLength(1);
+  it('fail if one of several runs fills the heap', () => {
+    const outcomes = [{ failure: 'out of memory' }, { peakRssBytes: 1 }];
+    expect(failed(heapBudgets, { ...size, heapMebibytes: 256, outcomes })).toHaveLength(1);
   });
 
-  it('reports a missed aim without failing', () => {
-    const verdicts = judge(budgets, { window, largest: { ...largest, peakRssBytes: 1.01 * 2 ** 30 } });
-    expect(verdictTable(verdicts)).toMatch(/resident memory.* 1 GiB .* 1.01 GiB +pass, aim missed/);
+  it('fail if the window reads too many samples', () => {
+    const week = { samples: 1_000_000, seconds: 1 };
+    const cost = {
+      ...size,
+      samplesWritten: 1,
+      fillSeconds: 1,
+      plainQuery: week,
+      backfill: week,
+      sizing: week,
+    };
+    expect(failed(windowBudgets, { ...cost, steadyWindow: { samples: 1_000, seconds: 1 } })).toEqual([]);
+    expect(failed(windowBudgets, { ...cost, steadyWindow: { samples: 1_001, seconds: 1 } })).toHaveLength(1);
   });
 
-  it('omits what was not measured', () => {
-    expect(judge(budgets, { window: undefined, largest: undefined })).toEqual([]);
+  it('are in its README', () => {
+    const readme = readFileSync('bench/README.md', 'utf8');
+    const rows = [steadyBudgets, heapBudgets, commandBudgets, windowBudgets, systemBudgets, releaseBudgets]
+      .flat()
+      .map(({ name, gate, unit }) => `| ${name} | ${`${count(gate)} ${unit}`.trim()} |`);
+    expect(rows.filter((row) => !readme.includes(row))).toEqual([]);
   });
 });

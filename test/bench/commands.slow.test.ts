@@ -22,7 +22,12 @@ it.each([
   [Number.NaN, 13, 1, [false, false, true]],
 ])('judges the worst command: %d × CPU time, %d × memory, %d × start', (cpu, memory, start, met) => {
   const commands = [grownTo(2, 2), grownTo(cpu, memory)];
-  const verdicts = judge(commandBudgets, { commands, versionCpuSeconds: start, bareNodeCpuSeconds: 1 });
+  const verdicts = judge(commandBudgets, {
+    commands,
+    podCounts: { small: 1, large: 10 },
+    versionCpuSeconds: start,
+    bareNodeCpuSeconds: 1,
+  });
   expect(verdicts.map(({ isMet }) => isMet)).toEqual(met);
 });
 

@@ -7,7 +7,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Builds a commit of this repository once, in `.cache/`, and returns the path of its program. */
 export function buildCommit(name: string, say: (line: string) => void): string {
-  const commit = findCommit(name) ?? name;
+  const commit = findCommit(name);
+  if (commit === undefined)
+    throw new Error(`there is no commit ${name} (in a shallow clone, run git fetch --unshallow)`);
   const folder = join(root, '.cache', `commit-${commit}`);
   const program = join(folder, 'dist/main.js');
   if (existsSync(program)) return program;

@@ -11,7 +11,7 @@ import { withDiskFacts } from './disk-series.ts';
 import { clustersOf } from './keys.ts';
 import { buildNodes, hasNoPods, hugePageProblems, nodeProblems } from './nodes.ts';
 import type { Pod } from './pod.ts';
-import { type createKnownPods, gatherPods } from './pod-series.ts';
+import { gatherPods } from './pod-series.ts';
 import { createPodMaker } from './pods.ts';
 import { priorityClassProblems } from './priority.ts';
 import { type InputProblem, type ProblemKind, problem } from './problem.ts';
@@ -26,8 +26,6 @@ export interface JoinSettings {
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the cluster's PriorityClasses could not be read. */
   readonly priorityClassFailure?: string | undefined;
-  /** Kept between refreshes, which saves time on the largest clusters. */
-  readonly knownPods?: ReturnType<typeof createKnownPods> | undefined;
 }
 
 /** Joins inputs into nodes with their pods. Only this folder joins series. */
@@ -37,7 +35,7 @@ export function buildCluster(inputs: CollectedInputs, settings: JoinSettings): C
 
 /** The same in steps, because it takes a second on the largest clusters. */
 export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): Steps<Cluster> {
-  const living = withoutDeleted(yield* gatherPods(inputs, settings.knownPods), inputs);
+  const living = withoutDeleted(yield* gatherPods(inputs), inputs);
   const maker = createPodMaker(inputs, settings.priorityClasses, settings.podSpecs);
   yield;
   const built = yield* buildNodes(inputs, living, maker.podOf);

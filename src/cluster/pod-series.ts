@@ -119,28 +119,6 @@ const takers: Partial<Record<InputId, Take>> = {
 /** Series processed in one step of about 50 ms. */
 const atOnce = 25_000;
 
-/**
- * Collects the series of each pod. Of several generations with one name, only the current one is returned.
- * @param known pods of the last refresh, so that only new ones are added.
- */
-export function* gatherPods({ rows }: CollectedInputs, known = createKnownPods()): Steps<PodSeries[]> {
-  yield* known.update(rows.pods);
-  const isClassKnown = rows.pods.samples[0]?.labels.qos_class !== undefined;
-  for (const [id, take] of Object.entries(takers) as [InputId, Take][]) {
-    if (id === 'pod_qos' && isClassKnown) continue;
-    const { samples, keys } = rows[id];
-    // An indexed loop, because an iterator would take half of the time here.
-    for (let i = 0; i < samples.length; i++) {
-      if (i % atOnce === 0) yield;
-      known.add(samples[i] as Sample, keys, take);
-    }
-  }
-  return known.current();
-}
-
-/** `unseen` holds the initial values of the fields that are reset at each refresh. */
-const { labels, uid, qosClass, earlier, ...unseen } = new PodSeries({});
-
 /** The pods of one cluster. Nested maps are faster than joined keys, and the largest clusters have a million series. */
 interface ClusterPods {
   readonly byUid: Map<string, PodSeries>;
@@ -148,74 +126,60 @@ interface ClusterPods {
   readonly byName: Map<string, Map<string, PodSeries>>;
 }
 
-/** An index of pods by uid and name, which matches samples to pods and is kept between refreshes. */
-export function createKnownPods() {
-  let samples: readonly Sample[] = [];
-  let clusters = new Map<string, ClusterPods>();
-
-  const podsOf = (labels: Labels, { cluster }: LabelKeys): ClusterPods =>
-    valueAt(clusters, cluster === undefined ? '' : (labels[cluster] ?? ''), () => ({
-      byUid: new Map(),
-      byName: new Map(),
-    }));
-
-  function addPod(labels: Labels, keys: LabelKeys): void {
-    const { [keys.namespace]: namespace, [keys.pod]: name, [keys.uid]: uid } = labels;
-    if (namespace === undefined || name === undefined) return;
-    const { byUid, byName } = podsOf(labels, keys);
-    const names = valueAt(byName, namespace, () => new Map<string, PodSeries>());
-    const pod = new PodSeries(labels, uid, names.get(name));
-    names.set(name, pod);
-    if (uid !== undefined) byUid.set(uid, pod);
+/** Collects the series of each pod. Of several generations with one name, only the current one is returned. */
+export function* gatherPods({ rows }: CollectedInputs): Steps<PodSeries[]> {
+  const clusters = new Map<string, ClusterPods>();
+  const createPods = (): ClusterPods => ({ byUid: new Map(), byName: new Map() });
+  const podsOf = ({ labels }: Sample, { cluster }: LabelKeys): ClusterPods =>
+    valueAt(clusters, cluster === undefined ? '' : (labels[cluster] ?? ''), createPods);
+  const isClassKnown = rows.pods.samples[0]?.labels.qos_class !== undefined;
+  for (const id of ['pods', ...Object.keys(takers)] as InputId[]) {
+    if (id === 'pod_qos' && isClassKnown) continue;
+    const [{ samples, keys }, take] = [rows[id], takers[id]];
+    // An indexed loop, because an iterator would take half of the time here.
+    for (let i = 0; i < samples.length; i++) {
+      if (i % atOnce === 0) yield;
+      const sample = samples[i] as Sample;
+      if (take === undefined) addPod(podsOf(sample, keys), sample.labels, keys);
+      else addSample(podsOf(sample, keys), sample, keys, take);
+    }
   }
+  return [...clusters.values()]
+    .flatMap(({ byName }) => [...byName.values()])
+    .flatMap((names) => Array.from(names.values(), currentGeneration))
+    .filter((pod) => pod !== undefined);
+}
 
-  function* latest(): Generator<PodSeries> {
-    for (const { byName } of clusters.values()) for (const names of byName.values()) yield* names.values();
+function addPod({ byUid, byName }: ClusterPods, labels: Labels, keys: LabelKeys): void {
+  const { [keys.namespace]: namespace, [keys.pod]: name, [keys.uid]: uid } = labels;
+  if (namespace === undefined || name === undefined) return;
+  const names = valueAt(byName, namespace, () => new Map<string, PodSeries>());
+  const pod = new PodSeries(labels, uid, names.get(name));
+  names.set(name, pod);
+  if (uid !== undefined) byUid.set(uid, pod);
+}
+
+/** Adds a sample to its pod, or to all pods with its name if it has no uid. */
+function addSample({ byUid, byName }: ClusterPods, sample: Sample, keys: LabelKeys, take: Take): void {
+  const { [keys.namespace]: namespace = '', [keys.pod]: name = '', [keys.uid]: uid } = sample.labels;
+  let pod = uid === undefined ? byName.get(namespace)?.get(name) : byUid.get(uid);
+  while (pod !== undefined) {
+    take(pod, sample, keys);
+    pod = uid === undefined ? pod.earlier : undefined;
   }
+}
 
-  return {
-    /** Begins a refresh: clears the values of the known pods, and adds new pods. */
-    *update(pods: CollectedInputs['rows']['pods']): Steps<void> {
-      // New pods are appended to the list. If its known part has changed, all pods were queried again, so rebuild the index.
-      if (samples.at(-1) !== pods.samples[samples.length - 1]) [samples, clusters] = [[], new Map()];
-      for (const last of latest()) {
-        for (let pod: PodSeries | undefined = last; pod; pod = pod.earlier) Object.assign(pod, unseen);
-      }
-      for (let i = samples.length; i < pods.samples.length; i++) {
-        if (i % atOnce === 0) yield;
-        addPod(pods.samples[i]?.labels ?? {}, pods.keys);
-      }
-      samples = pods.samples;
-    },
-    /** Adds a sample to its pod, or to all pods with its name if it has no uid. */
-    add(sample: Sample, keys: LabelKeys, take: Take): void {
-      const { [keys.namespace]: namespace = '', [keys.pod]: name = '', [keys.uid]: uid } = sample.labels;
-      const { byUid, byName } = podsOf(sample.labels, keys);
-      let pod = uid === undefined ? byName.get(namespace)?.get(name) : byUid.get(uid);
-      while (pod !== undefined) {
-        take(pod, sample, keys);
-        pod = uid === undefined ? pod.earlier : undefined;
-      }
-    },
-    /** The current generation of each name, without finished pods. */
-    current(): PodSeries[] {
-      const found: PodSeries[] = [];
-      for (const last of latest()) {
-        let current: PodSeries | undefined;
-        let isOverlapping = false;
-        for (let pod: PodSeries | undefined = last; pod; pod = pod.earlier) {
-          const isBetter =
-            pod.phase !== undefined && (current === undefined || newestFirst(pod, current) < 0);
-          isOverlapping ||= pod.phase !== undefined && current !== undefined && pod.uid !== current.uid;
-          if (isBetter) current = pod;
-        }
-        if (current === undefined) continue;
-        current.isOverlapping = isOverlapping;
-        found.push(current);
-      }
-      return found;
-    },
-  };
+/** Undefined if all pods with this name have finished. */
+function currentGeneration(last: PodSeries): PodSeries | undefined {
+  let current: PodSeries | undefined;
+  let isOverlapping = false;
+  for (let pod: PodSeries | undefined = last; pod; pod = pod.earlier) {
+    const isBetter = pod.phase !== undefined && (current === undefined || newestFirst(pod, current) < 0);
+    isOverlapping ||= pod.phase !== undefined && current !== undefined && pod.uid !== current.uid;
+    if (isBetter) current = pod;
+  }
+  if (current !== undefined) current.isOverlapping = isOverlapping;
+  return current;
 }
 
 /** Two generations may overlap for five minutes, while the old series are still fresh. */

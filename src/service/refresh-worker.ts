@@ -6,6 +6,7 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { clusterNames } from '../cluster/names.ts';
 import type { Config } from '../config/options.ts';
 import { afterFailure } from '../dangers/alert-state.ts';
+import { withoutHeavyWork } from '../foundation/background.ts';
 import { describeError } from '../foundation/errors.ts';
 import { createLogger, type Logger } from '../foundation/logger.ts';
 import { systemClock } from '../foundation/time.ts';
@@ -60,6 +61,9 @@ export interface RefreshMessage {
 
 /** Less than the serving thread waits for this one to end. If it is not enough, the previous window file stays. */
 const lastSaveMs = 4_000;
+
+/** From this size on, memory matters more than having the plan and the pools of the same refresh. */
+const largePods = 10_000;
 
 /** The refreshing thread: owns the snapshot and answers requests about it. */
 async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
@@ -120,9 +124,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
     asking.postMessage(answer, [answer.body.buffer]);
   });
 
-  for (;;) {
+  async function refreshAndPublish(): Promise<void> {
     const startedMs = performance.now();
-    const usedBefore = performance.eventLoopUtilization();
     const stages = createStageTimes((stage) => {
       logger.debug({ stage }, 'refreshing');
       return limitGrowthOfLargeHeap(stage);
@@ -133,7 +136,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       const refreshed = await refresh(Date.now(), stages);
       const { snapshot, packed: text } = await stages.measure('render', () => packRefresh(refreshed, pack));
       packed = text;
-      if (wasNodeListAsked) await prepareNodeList(snapshot, version);
+      // A failure is reported to the client that asks for the list.
+      if (wasNodeListAsked) await prepareNodeList(snapshot, version).catch(() => undefined);
       wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };
       const { problems, windowCoverageRatio } = snapshot;
@@ -147,7 +151,8 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       const durationSeconds = elapsedSeconds();
       logger.info({ durationSeconds, ...figures, stageSeconds: stages.seconds }, 'refreshed');
     } catch (error) {
-      if (state.lastOutcome === 'ok' && state.snapshot) packed = await pack(afterFailure(state.snapshot));
+      if (state.lastOutcome === 'ok' && state.snapshot)
+        packed = await pack(afterFailure(state.snapshot)).catch(() => undefined);
       state = {
         ...state,
         lastOutcome: 'failed',
@@ -164,10 +169,17 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       packed,
     };
     port.postMessage(message, packed === undefined ? [] : [packed.deflated.buffer]);
+  }
+
+  for (;;) {
+    const startedMs = performance.now();
+    const usedBefore = performance.eventLoopUtilization();
+    const isLarge = state.snapshot !== undefined && countsOf(state.snapshot).pods >= largePods;
+    await (isLarge ? withoutHeavyWork(refreshAndPublish) : refreshAndPublish());
     allowGrowthInPause();
     const times = {
       // From start to start, to keep the interval constant.
-      leftMs: config.refreshIntervalMs - elapsedSeconds() * 1000,
+      leftMs: config.refreshIntervalMs - (performance.now() - startedMs),
       busyMs: performance.eventLoopUtilization(usedBefore).active,
     };
     await pauseAfterRefresh(

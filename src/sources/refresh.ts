@@ -3,7 +3,6 @@ import { clockProblems } from '../cluster/clock-problems.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
 import type { Pod } from '../cluster/pod.ts';
-import type { createKnownPods } from '../cluster/pod-series.ts';
 import { type InputProblem, problem } from '../cluster/problem.ts';
 import {
   evaluationTime,
@@ -51,7 +50,6 @@ export interface RefreshParts extends Backend {
   readonly collect?: AuditedCollector;
   /** Reads the containers that tell the roles of operators' pods apart; omitted = waits for the query. */
   readonly askRoles?: (question: Question, pods: readonly Sample[]) => Promise<readonly Sample[]>;
-  readonly knownPods?: ReturnType<typeof createKnownPods>;
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
   /** Growth and limits are read only for the nodes of these pods; undefined = all. */
@@ -206,7 +204,6 @@ async function collectAndJoin(
     node,
     collect = withEvidence((question) => collectInputs(inputIds, question)),
     askRoles = askOperatorContainers,
-    knownPods,
     podSpecs,
     priorityClasses,
     priorityClassFailure,
@@ -231,7 +228,6 @@ async function collectAndJoin(
       joinCluster(inputs, {
         priorityClasses,
         priorityClassFailure,
-        knownPods,
         podSpecs,
         diskPaths: scope.diskPaths,
       }),

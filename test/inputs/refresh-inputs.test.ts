@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { buildCluster } from '../../src/cluster/build.ts';
-import { createKnownPods } from '../../src/cluster/pod-series.ts';
 import type { Question } from '../../src/inputs/queries/ask-in-parts.ts';
 import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
 import type { PrometheusClient, Sample } from '../../src/prometheus/client.ts';
@@ -86,9 +85,7 @@ function clientOf(slots: readonly Slot[], flaws: Flaws = {}) {
 
 const createReader = () => {
   const collect = createInputCollector();
-  const knownPods = createKnownPods();
-  return async (question: Question) =>
-    buildCluster(await collect(question), { priorityClasses: new Map(), knownPods });
+  return async (question: Question) => buildCluster(await collect(question), { priorityClasses: new Map() });
 };
 
 it('whatever happens to pods, the cluster is the same as if everything were read again', async () => {

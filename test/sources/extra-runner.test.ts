@@ -1,9 +1,11 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { withoutHeavyWork } from '../../src/foundation/background.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import { owners } from '../../src/inputs/refresh/extra-inputs.ts';
 import { createExtraRunner, type Deadline } from '../../src/inputs/refresh/extra-runner.ts';
 import type { Extra, ExtraInfo } from '../../src/inputs/refresh/extras.ts';
+import { packInput, unpackInput } from '../../src/inputs/refresh/packed-rows.ts';
 import { orphans } from '../../src/inputs/refresh/pod-list.ts';
 import { every } from '../../src/inputs/refresh/schedule.ts';
 import { growth, waits } from '../../src/sources/extras/node-outlook.ts';
@@ -76,6 +78,29 @@ test.each(['isReady', 'createMemory', 'run'])(
     );
   },
 );
+
+test('a heavy extra starts after the refresh of a large cluster, and the next refresh has its result', async () => {
+  const [{ runner, at }, extra] = [service(), { ...hourly, isHeavy: true as const }];
+  const work = vi.fn(() => 'made');
+  await withoutHeavyWork(async () => {
+    await nextTurn();
+    expect(await at(0)(extra, work)).toBeUndefined();
+    await nextTurn();
+    expect(work).not.toHaveBeenCalled();
+    expect(runner.states()).toEqual([]);
+  });
+  await Promise.all(runner.firstRuns());
+  expect(await at(1)(extra, fail)).toBe('made');
+});
+
+test('rows that are kept as columns come back unchanged', () => {
+  const samples = [
+    { labels: { pod: 'a' }, value: 0.5 },
+    { labels: { pod: '', node: 'n' }, value: 2 ** 40 },
+  ];
+  const input = { id: 'pod_rss', outcome: 'ok', samples };
+  expect(unpackInput(packInput(input as never))).toStrictEqual(input);
+});
 
 /** The minutes at which the sizes are computed, of five refreshes. */
 async function sizedAt(pods: number, { caughtUpFrom = 0, ownersUntil = Infinity } = {}) {

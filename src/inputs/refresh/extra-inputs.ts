@@ -6,6 +6,7 @@ import type { ExtraRunner } from './extra-runner.ts';
 import type { Extra } from './extras.ts';
 import { type Changes, having, updateKept } from './kept-inputs.ts';
 import { createOwnerKeeper } from './last-owners.ts';
+import { type PackedInput, packInput, unpackInput } from './packed-rows.ts';
 
 type Rows = Partial<CollectedInputs['rows']>;
 
@@ -17,7 +18,9 @@ interface InputContext {
 }
 
 interface ReadRows extends Pick<InputContext, 'refresh'> {
-  readonly current: Rows;
+  /** Dropped at the first use. These rows are needed again only if the next run is late, and then come from `packed`. */
+  current: Rows | undefined;
+  readonly packed: readonly PackedInput[];
   readonly kept: Rows;
   readonly atMs: number;
 }
@@ -40,7 +43,7 @@ function inputExtra(info: Omit<InputExtra, 'run'>): InputExtra {
       ]);
       for (const { error } of Object.values({ ...current, ...kept }))
         if (error !== undefined) reportGap(error);
-      return { current, kept, refresh, atMs: timeMs };
+      return { current, packed: Object.values(current).map(packInput), kept, refresh, atMs: timeMs };
     },
   };
 }
@@ -69,12 +72,18 @@ export function createExtraInputReader(runner: ExtraRunner): ExtraInputReader {
     refresh++;
     const reads = [owners, details].map(async (extra): Promise<Rows> => {
       const read = await runner.run(extra, collection, { changes, collection, refresh });
-      if (read !== undefined)
-        return keepOwners({ ...read.current, ...read.kept }, read.atMs, collection.timeMs);
+      if (read !== undefined) return keepOwners(takeRows(read), read.atMs, collection.timeMs);
       return Object.fromEntries(extraInputIds[extra.name].map((id) => [id, unreadInput(id, collection)]));
     });
     return Object.assign({}, ...(await Promise.all(reads)));
   };
+}
+
+function takeRows(read: ReadRows): Rows {
+  const current =
+    read.current ?? Object.fromEntries(read.packed.map((input) => [input.id, unpackInput(input)]));
+  read.current = undefined;
+  return { ...current, ...read.kept };
 }
 
 function unreadInput(id: InputId, { scope }: Question): CollectedInput {

@@ -1,11 +1,13 @@
 /** Decides when each extra runs, and gives it a deadline, a catch, connections of its own, and a place for its last result. */
+
+import { roomForHeavyWork } from '../../foundation/background.ts';
 import { describeError } from '../../foundation/errors.ts';
 import type { Logger } from '../../foundation/logger.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import type { Question } from '../queries/ask-in-parts.ts';
-import type { Extra, ExtraInfo, ExtraState } from './extras.ts';
+import type { Extra, ExtraInfo, ExtraState, Own } from './extras.ts';
 import { type Timer, timerFor } from './schedule.ts';
 
 /** Resolves when a refresh has waited this long. */
@@ -111,17 +113,17 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     extra: Extra<unknown, Context>,
     slot: Slot,
     question: Question,
-    context: Context,
+    given: Launch<Context>,
   ): Promise<void> {
     const { scope, timeMs } = question;
     const { client = question.client, memory, result } = slot;
-    const run: Run = { atMs: nowMs, basis: basisOf(extra, context) };
-    const startedMs = performance.now();
+    const run: Run = { atMs: nowMs, basis: basisOf(extra, given.context) };
+    let startedMs = performance.now();
+    void given.room?.then(() => (startedMs = performance.now()));
     const reportGap = ({ message }: Error): void => {
       run.gap = { error: message, isReported: true };
     };
-    return extra
-      .run({ client, scope, timeMs }, context, { last: result?.value, memory, reportGap })
+    return launch(extra, { client, scope, timeMs }, given, { last: result?.value, memory, reportGap })
       .then(
         (value) => {
           [slot.result, slot.failure] = [{ ...run, value, currentAtMs: run.atMs }, run.gap];
@@ -156,16 +158,19 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
       };
     });
     const isOverdue = slot.running !== undefined;
+    const room = extra.isHeavy && roomForHeavyWork();
     const hasNews = extra.answersOnce && slot.result && !slot.result.isUsed && !isExpired(extra, slot.result);
     if (!isOverdue && !hasNews) {
       if (isDue(extra, slot, question.timeMs, context)) {
         const isSlow = 1000 * (slot.durationSeconds ?? 0) > extrasWaitMs;
-        slot.running = start(extra, slot, question, context);
-        await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
+        slot.running = start(extra, slot, question, { context, room });
+        if (room === undefined) await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
       } else if (slot.result && slot.failure === undefined) slot.result.currentAtMs = nowMs;
     }
     if (slot.running !== undefined && slot.durationSeconds === undefined) firstRuns.push(slot.running);
     if (slot.result && isExpired(extra, slot.result)) slot.result = undefined;
+    // Waiting for the end of its first refresh is no failure.
+    if (room !== undefined && !isOverdue && slot.durationSeconds === undefined) return;
     const error = isOverdue || slot.result === undefined ? 'no answer yet' : undefined;
     use(extra, slot.result, slot.failure ?? { error });
   }
@@ -203,6 +208,22 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     firstRuns: () => firstRuns,
   };
   return runner;
+}
+
+interface Launch<Context> {
+  readonly context: Context;
+  /** What the run must wait for. */
+  readonly room: Promise<void> | undefined;
+}
+
+async function launch<Context>(
+  extra: Extra<unknown, Context>,
+  question: Question,
+  { context, room }: Launch<Context>,
+  own: Own<unknown, unknown>,
+): Promise<unknown> {
+  await room;
+  return extra.run(question, context, own);
 }
 
 type Wait = (work: Promise<void>, mostMs: number) => Promise<void>;

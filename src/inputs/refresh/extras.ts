@@ -24,6 +24,8 @@ export interface ExtraInfo extends ExtraName {
   readonly interval?: ScheduledTask;
   /** The least time between two runs of a costly computation. It doesn't hold if one of its needs fails or recovers. */
   readonly restMsPerPod?: number;
+  /** True if it needs much memory. In a large cluster it then runs after the refresh, and the next one uses its result. */
+  readonly isHeavy?: true;
   /** True if `--extras.disable` leaves it on, because it sets labels of the core's series. */
   readonly isAlwaysOn?: true;
   /** True if its next run doesn't repeat a result. A late result is then used before it runs again. */

@@ -1,6 +1,5 @@
 import { extraProblems } from '../../cluster/extra-problems.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
-import { createKnownPods } from '../../cluster/pod-series.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import type { Config } from '../../config/options.ts';
 import { describeError } from '../../foundation/errors.ts';
@@ -99,7 +98,6 @@ export function createRefresher(
   const kept = {
     collect: withEvidence(createInputCollector(runner)),
     askRoles: async (question, pods) => (await runner.run(roles, question, pods)) ?? [],
-    knownPods: createKnownPods(),
     ledger: { ...ledger, advance: start.advance },
   } satisfies Partial<RefreshParts>;
   return {

@@ -89,7 +89,8 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
     maxBy(`${key}${more}`, select(name, inClusters, matcher));
   return table({
     title,
-    description: 'From the list that the page and the command show, with the safest command that helps.',
+    description:
+      'From the list that the web UI and the command line show, with the safest command that helps.',
     noValue: 'No such danger is known',
     width: 24,
     height: 7,
@@ -127,7 +128,7 @@ const distance = minBy(
 );
 
 export const importantPods = table({
-  title: 'Important pods by nearest danger',
+  title: 'Important pods by nearest danger (the first 100; with compact metrics, only those at risk)',
   description:
     'The 100 important pods that are closest to an eviction or a limit. The amount is how much more of that resource can be used, at least. For disk, it needs ephemeral_storage_pod_usage. With --metrics.compact, only pods at risk are listed.',
   noValue: 'No pod has this priority or a higher one. Lower "Minimum priority" at the top',

@@ -25,7 +25,7 @@ function lastTime({ name }: { readonly name: string }, key: string, matchers: st
 
 export function endTables(matchers: string): readonly PanelBuilder[] {
   const shared = { width: 24, height: 6, sortBy: 'When', descending: true, noValue: 'None recorded' };
-  const limits = `evictrank records the last ${mostEnds} of the last hour at each refresh. The history on its page has all.`;
+  const limits = `evictrank records the last ${mostEnds} of the last hour at each refresh. The history in its web UI has all.`;
   return [
     table({
       ...shared,
@@ -77,7 +77,7 @@ export const timeLine = timeSeries({
     'OOM kills': `sum(${killsWithRestart(inClusters, podsIn('killed_pods'))})`,
     'OOM kills without restart': `sum(${killsWithoutRestart(inClusters)})`,
   },
-  colorsByEnding: { Evictions: colors.warning, 'OOM kills.*': colors.bad },
+  colorsByEnding: { Evictions: colors.bad, 'OOM kills.*': colors.over },
 })
   .timeFrom(week)
   .maxDataPoints(hoursOfWeek)

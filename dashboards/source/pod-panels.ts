@@ -1,56 +1,58 @@
 /** The panels of the Workloads dashboard that compare the peaks of pods with their requests. */
 
 import { podKey, podNameKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
+import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { peakRangeLabel } from '../../src/service/metrics/sum-gauges.ts';
 import { links } from './links.ts';
-import { colors, groups, noRequest } from './look.ts';
+import { colors, groups, withoutRequest } from './look.ts';
 import { barGauge } from './panels.ts';
-import { groupOf, inClusters, inNamespaces, ofChosenWorkloads, podValue } from './queries.ts';
-import { table } from './table.ts';
+import { anyOf, groupOf, inClusters, inNamespaces, ofChosenWorkloads } from './queries.ts';
+import { ratioColumns, table } from './table.ts';
 import { ofTeams } from './teams.ts';
 
-const mostPods = 1000;
-const info = select(metrics.podInfo.name, ofChosenWorkloads);
-const excess = `topk(${mostPods}, ${maxBy(podKey, `${metrics.podMemoryPeak.name} - ${metrics.podMemoryRequest.name} and on (${podNameKey}) (${ofTeams(info)}) and ignoring (basis) ${metrics.podEvictionRiskRank.name}`)})`;
-const listed = (vector: string): string => `${vector} and on (${podNameKey}) ${excess}`;
-const column = (metric: { readonly name: string }, ...matchers: readonly string[]): string =>
-  listed(podValue(metric, ...matchers, inNamespaces));
+// The table reads only series that every pod has with --metrics.compact.
 
-const podTable = table({
-  title: 'Pods',
-  description: `Peak and time over request cover the window of evictrank, 7 days by default. Peak / request and time over request use the request of each hour. Excess is peak minus the current request. Rank 1 is evicted first on its node; rank at peak assumes that every pod is at its peak. Lists the ${mostPods} ranked pods with the highest excess; with --metrics.compact, only the highest of the cluster and of each workload.`,
-  noValue: 'No peak is known for the chosen pods',
+const mostPods = 1000;
+const ratio = select(metrics.podMemoryUsageRequestRatio.name, 'basis="peak"');
+/** One of the two has the pod's workload and class, depending on that setting. */
+const described = (matchers: string): string =>
+  anyOf('evictrank_pod_', [metrics.podInfo, metrics.podComparatorGroup], matchers);
+/** A ranked pod without a ratio comes first. */
+const order = minBy(
+  podNameKey,
+  `${ratio} or 0*${metrics.podEvictionRiskRank.name}+${withoutRequest.toExponential()}`,
+);
+const rows = `topk(${mostPods}, ${order} and on (${podNameKey}) (${ofTeams(described(ofChosenWorkloads))}))`;
+const listed = (vector: string): string => `${vector} and on (${podNameKey}) ${rows}`;
+/** Once peaks are known, a pod over its request lacks a ratio only if that request is 0. */
+const hasKnownRatio = `${ratio} or ${select(metrics.podComparatorGroup.name, 'group="exceeds_request"')} and on (cluster) ${metrics.podMemoryPeak.name}`;
+
+export const podTableTitle = `Pods by peak / request (the first ${mostPods.toLocaleString('en-US')})`;
+
+export const podTable = table({
+  title: podTableTitle,
+  description:
+    "Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. The group says whether the pod is over its request now. Rank 1 is evicted first if the node runs out of memory. To see further pods, choose a team, namespace or workload at the top.",
+  noValue: 'No pod matches the choices at the top',
   width: 24,
-  height: 11,
-  sortBy: 'Excess',
+  height: 10,
+  sortBy: 'Peak / request',
   descending: true,
   labels: [
-    listed(maxBy(`${podKey}, qos_class`, info)),
-    listed(maxBy(`${podKey}, group`, groupOf(inNamespaces))),
+    listed(maxBy(`${podKey}, qos_class`, described('workload!=""'))),
+    listed(maxBy(`${podNameKey}, group`, groupOf(inNamespaces))),
   ],
   columns: {
     Pod: { label: 'pod', links: links.pod },
-    Excess: { expr: excess, unit: 'bytes' },
-    Namespace: { label: 'namespace', pixels: 130 },
-    Request: { expr: column(metrics.podMemoryRequest), unit: 'bytes', shown: noRequest },
-    Peak: { expr: column(metrics.podMemoryPeak), unit: 'bytes' },
-    'Peak / request': {
-      expr: column(metrics.podMemoryUsageRequestRatio, 'basis="peak"'),
-      unit: 'percentunit',
-      level: 'ofRequest',
+    ...ratioColumns(`${rows} and on (${podNameKey}) (${hasKnownRatio})`),
+    'QoS class': { label: 'qos_class', pixels: 130 },
+    Group: { label: 'group', shown: groups, pixels: 140 },
+    Rank: {
+      expr: listed(minBy(podNameKey, select(metrics.podEvictionRiskRank.name, 'basis="now"', inNamespaces))),
     },
-    'Hours over': {
-      expr: column(metrics.podTimeOverRequest),
-      unit: 'percentunit',
-      level: 'timeOverRequest',
-    },
-    'QoS class': { label: 'qos_class' },
-    Group: { label: 'group', shown: groups },
-    Rank: { expr: column(metrics.podEvictionRiskRank, 'basis="now"') },
-    'Rank at peak': { expr: column(metrics.podEvictionRiskRank, 'basis="peak"') },
-    Node: { label: 'node', links: links.node, pixels: 115 },
+    Namespace: { label: 'namespace' },
+    Node: { label: 'node', links: links.node },
   },
 });
 
@@ -58,7 +60,7 @@ const ofClusters = ({ name }: { readonly name: string }, ...matchers: readonly s
   `sum(${maxBy('cluster', select(name, inClusters, ...matchers))})`;
 const upTo = (end: number): string => ofClusters(metrics.podsByPeak, `up_to="${peakRangeLabel(end)}"`);
 
-const distribution = barGauge({
+export const distribution = barGauge({
   title: 'Pods by peak / request, all namespaces',
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Without pods that are never evicted.',
@@ -75,5 +77,3 @@ const distribution = barGauge({
     'Up to 25%': { expr: upTo(0.25), color: colors.within },
   },
 });
-
-export const podPanels = [distribution, podTable];

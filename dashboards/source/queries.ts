@@ -17,6 +17,12 @@ interface Named {
   readonly name: string;
 }
 
+/** The series of several metrics in one selector, for queries that need only their labels. */
+export function anyOf(prefix: string, all: readonly Named[], ...matchers: readonly string[]): string {
+  const endings = all.map(({ name }) => name.slice(prefix.length));
+  return select('', `__name__=~"${prefix}(${endings.join('|')})"`, ...matchers);
+}
+
 /** One value per node, however many replicas of evictrank or Prometheus there are. */
 export const nodeValue = ({ name }: Named, ...matchers: readonly string[]): string =>
   maxBy(nodeKey, select(name, ...matchers));

@@ -90,16 +90,17 @@ function barLook(full: number): DynamicConfigValue[] {
   ];
 }
 
-/**
- * Peak / request as a number, and as a bar that changes its color at 100%. In one column, Grafana would shorten each bar by the
- * width of its text.
- */
+/** Peak / request changes its color at 100%. It has no upper end, so bars of the first rows would all be full. */
 export function ratioColumns(expr: string): Columns {
-  const ratio = { expr, unit: 'percentunit', decimals: 0, level: 'ofRequest' } as const;
   return {
-    'Peak / request': { ...ratio, shown: ratioNames, pixels: 110 },
-    // With exactly 3, the cell that starts at 100% would have the color below it.
-    '0 to 300%': { ...ratio, fullBar: 3.01, pixels: 100 },
+    'Peak / request': {
+      expr,
+      unit: 'percentunit',
+      decimals: 0,
+      level: 'ofRequest',
+      shown: ratioNames,
+      pixels: 135,
+    },
   };
 }
 

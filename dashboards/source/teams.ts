@@ -1,22 +1,23 @@
 /** The choice of teams. */
 import { workloadKey } from '../../src/alerts/promql.ts';
-import { select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { labeled, workloadValue } from './queries.ts';
+import { anyOf, labeled, workloadValue } from './queries.ts';
 import { table } from './table.ts';
 
 /** The second metric has no team, so only "All" matches it. */
-const chosen = [metrics.workloadTeam, metrics.workloadReplicas]
-  .map(({ name }) => select(name, 'team=~"$team"'))
-  .join(' or ');
+const chosen = anyOf(
+  'evictrank_workload_',
+  [metrics.workloadTeam, metrics.workloadReplicas],
+  'team=~"$team"',
+);
 
 /** @param vector has no `or` outside of parentheses. */
-export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) (${chosen})`;
+export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) ${chosen}`;
 
 /** A table of workloads. One query marks the rows of other teams, so that not every column needs the join. */
 export const tableOfTeams: typeof table = ({ labels = [], ...spec }) => {
   const others = labeled(
-    `${workloadValue(metrics.workloadReplicas)} unless on (${workloadKey}) (${chosen})`,
+    `${workloadValue(metrics.workloadReplicas)} unless on (${workloadKey}) ${chosen}`,
     'hidden',
     'yes',
   );

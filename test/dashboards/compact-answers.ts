@@ -4,7 +4,9 @@ import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import { tuned } from '../../src/alerts/tuning.ts';
 import { compareText } from '../../src/foundation/text.ts';
+import { panelsOf, textsOf, variablesOf } from './shown.ts';
 import {
+  answersOf,
   ask,
   type Board,
   choices,
@@ -21,10 +23,13 @@ import {
 const lists: Readonly<
   Record<string, { readonly rows: number; readonly first: 'lowest' | 'highest'; readonly by: string }>
 > = {
-  'Important pods by nearest danger': { rows: 10, first: 'lowest', by: 'A' },
+  'Important pods by nearest danger (the first 100; with compact metrics, only those at risk)': {
+    rows: 10,
+    first: 'lowest',
+    by: 'A',
+  },
   'Next in line': { rows: 1, first: 'lowest', by: 'A' },
   'Order for memory': { rows: 1, first: 'lowest', by: 'A' },
-  Pods: { rows: 10, first: 'highest', by: 'A' },
 };
 /** They show the pods that have a usage series, from the time that they got it. */
 const histories = ['Memory by pod'];
@@ -76,7 +81,7 @@ export function compactAnswers(storeOf: () => Store): void {
       // The others read the same series in both settings, and `topk` would take any of those that are tied.
       if (!targets.some(({ expr }) => /evictrank_(pod_|node_disk_eviction_rank)/.test(expr))) continue;
       const answers = await Promise.all(targets.map(({ expr }) => both({ expr, instant: true }, chosen)));
-      const list = file === 'workload.json' ? undefined : lists[title];
+      const list = lists[title];
       const [sorting = []] = answers[targets.findIndex(({ refId }) => refId === list?.by)] ?? [];
       const sign = list?.first === 'lowest' ? 1 : -1;
       const sorted = sorting.toSorted((a, b) => sign * (lastValue(a) - lastValue(b)));
@@ -90,13 +95,34 @@ export function compactAnswers(storeOf: () => Store): void {
       for (const [i, [all, compact]] of answers.entries()) {
         const place = `${title}, ${targets[i]?.refId}`;
         expect.soft(compared(compact), place).toEqual(compared(all));
-        // The query with the labels of "Pods" has no amounts to show.
+        // A query for labels has no amounts to show.
         const amounts = compact.filter(({ metric }) => metric.qos_class === undefined);
         if (list !== undefined)
           expect.soft(linesOf(all), place).toEqual(expect.arrayContaining(linesOf(amounts)));
       }
     }
   });
+
+  const tables = [...boards.keys()].flatMap((file) =>
+    panelsOf(file).flatMap((panel) => (panel.type === 'table' ? [[file, panel.title, panel] as const] : [])),
+  );
+  test.each(tables)(
+    '%s: "%s" has as many rows, unless its title says otherwise',
+    async (file, title, panel) => {
+      const chosen = await variablesOf(storeOf(), file);
+      const countRows = async (rename: (expr: string) => string): Promise<number> => {
+        const targets = panel.targets.map((target) => ({ ...target, expr: rename(target.expr) }));
+        const [[[, cells = []] = []] = []] = await textsOf(
+          panel,
+          await answersOf(storeOf(), { targets }, chosen),
+        );
+        return cells.length;
+      };
+      const [all, compact] = [await countRows(String), await countRows(inCompact)];
+      if (title.includes('compact metrics')) expect(compact).toBeGreaterThanOrEqual(Math.min(all, 10));
+      else expect(compact).toBe(all);
+    },
+  );
 
   const targetsOf = (file: string, title: string) =>
     boards.get(file)?.panels.find((panel) => panel.title === title)?.targets ?? [];

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
+import { podTableTitle } from '../../dashboards/source/pod-panels.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { nodeDanger } from '../../src/answers/nearest-threat.ts';
@@ -14,6 +15,7 @@ import { testFirstRelease } from '../alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
+import { guideRows } from './guide-rows.ts';
 import { historyAnswers } from './history-answers.ts';
 import { ownQueries } from './own-queries.ts';
 import { planAnswers } from './plan-answers.ts';
@@ -58,15 +60,7 @@ describe('the committed dashboards', () => {
       ['First 4 dangers', 'Nodes by state', 'First in line on each node', 'Evictions and OOM kills'],
     ],
     ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod']],
-    [
-      'workloads.json',
-      [
-        'To add',
-        'To free',
-        'Peak against request',
-        'Peak / request by hour, for the 8 highest and their leaks',
-      ],
-    ],
+    ['workloads.json', ['To add', 'To free', 'Workloads by excess over their request', podTableTitle]],
     [
       'workload.json',
       ['Step to take', 'Usage of each pod', 'Rank of its pods on their nodes', 'Pods in each group'],
@@ -149,6 +143,24 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('have titles that fit their panels on a screen of 1366 pixels', () => {
+    const [letterPixels, paddingPixels] = [7, 30];
+    const cut = [...boards.keys()]
+      .flatMap(panelsOf)
+      .filter(({ title, gridPos }) => title.length * letterPixels + paddingPixels > (1330 * gridPos.w) / 24);
+    expect(cut.map(({ title }) => title)).toEqual([]);
+  });
+
+  test('say in the title of a table if it is cut off', () => {
+    const tables = [...boards.keys()].flatMap(panelsOf).filter(({ type }) => type === 'table');
+    const limits = tables.flatMap(({ title, targets }) => {
+      const [, most] = /(?:top|bottom)k\((\d{2,}),/.exec(JSON.stringify(targets)) ?? [];
+      return most === undefined ? [] : { title, most };
+    });
+    expect(limits.length).toBeGreaterThan(1);
+    for (const { title, most } of limits) expect(title.replace(',', '')).toContain(most);
+  });
+
   test('have tables that fit on a screen of 1366 pixels, for one cluster', () => {
     for (const { type, title, gridPos, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
       if (type !== 'table') continue;
@@ -219,7 +231,7 @@ describe('the committed dashboards', () => {
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
   'workloads.json, variable team': 'plan-answers.ts has teams',
-  'workloads.json, Peak against request, Labels4': 'all teams are chosen',
+  'workloads.json, Workloads by excess over their request, Labels4': 'all teams are chosen',
   'workloads.json, The plan, Labels3': 'all teams are chosen',
   'cluster.json, Headroom over time, E': 'four nodes come close',
   'cluster.json, Evictions and OOM kills, C': 'every killed container restarts; history-answers.ts has a Job',
@@ -232,6 +244,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
       'it has one status; plan-answers.ts has others',
     ]),
   ),
+  'workload.json, Request per pod, B': 'its leak gets no patch',
   'workload.json, Usage of each pod, D': 'its leak gets no patch',
   'workload.json, Pods in each group, A': 'its pods have stats',
   'workload.json, Pods in each group, D': 'its pods can be evicted',
@@ -300,26 +313,23 @@ describe('on a real Prometheus with the demo cluster', () => {
   const rowsOf = (file: string, title: string, from = store, node: string = choices.node) =>
     rowsAt(from, { file, title, choice: { node } });
 
-  test('the table of pods has every ranked pod with a peak, with both ranks', async () => {
-    const rows = await rowsOf('workloads.json', 'Pods');
-    const pods = store.snapshot.nodes
-      .flatMap((node) => node.pods)
-      .filter(({ peak }) => peak.rank !== undefined && peak.usageBytes !== undefined);
-    expect(rows.map((row) => `${row.Pod} ${row.Rank} ${row['Rank at peak']}`).sort(compareText)).toEqual(
-      pods
-        .map(({ pod, now, peak }) => `${pod.name} ${now.rank ?? '–'} ${peak.rank ?? '–'}`)
-        .sort(compareText),
+  test('the table of pods has ranks before the history is read, and calls no ratio "No request"', async () => {
+    const texts = [...renderSnapshot(store.snapshot)];
+    const series = scrapedSeries([{ timeMs: store.endSeconds * 1000, texts }]).filter(
+      ({ labels }) => labels.basis !== 'peak' && labels.__name__ !== metrics.podMemoryPeak.name,
     );
-    expect(rows.find(({ Pod }) => Pod === 'log-shipper')).toMatchObject({
-      Request: 'None',
-      'Hours over': '100.0%',
-      'QoS class': 'BestEffort',
+    const prometheus = await startPrometheusWith(series);
+    onTestFinished(() => prometheus.stop());
+    const rows = await rowsOf('workloads.json', podTableTitle, { ...store, prometheus });
+    expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
       Group: 'Over request',
+      Rank: '2',
     });
+    expect(new Set(rows.map((row) => row['Peak / request']))).toEqual(new Set(['–']));
   });
 
   test('each workload has its ratio, class, worst group and rank, and no node is listed as one', async () => {
-    const rows = await rowsOf('workloads.json', 'Peak against request');
+    const rows = await rowsOf('workloads.json', 'Workloads by excess over their request');
     const listed = workloadsWithPods(store.snapshot).filter(
       ({ summary }) => summary.workload.kind !== 'Node',
     );
@@ -444,7 +454,10 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   test('Cluster counts disk among the dangers of important pods', async () => {
-    const rows = await rowsOf('cluster.json', 'Important pods by nearest danger');
+    const rows = await rowsOf(
+      'cluster.json',
+      'Important pods by nearest danger (the first 100; with compact metrics, only those at risk)',
+    );
     expect(rows.find(({ Pod }) => Pod === 'audit-spool')?.Signal).toBe('imagefs.available');
     expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
       Signal: 'memory.available',
@@ -512,8 +525,8 @@ describe('on a real Prometheus with the demo cluster', () => {
     afterAll(() => twins?.prometheus.stop());
 
     test.each([
-      ['workloads.json', 'Pods'],
-      ['workloads.json', 'Peak against request'],
+      ['workloads.json', podTableTitle],
+      ['workloads.json', 'Workloads by excess over their request'],
       ['workloads.json', 'The plan'],
       ['workload.json', 'Pods'],
       ['cluster.json', 'First in line on each node'],
@@ -549,6 +562,8 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
 
   describe('with --metrics.compact', () => compactAnswers(() => store));
+
+  describe('the rows of the guide', () => guideRows(() => store));
 
   describe('the queries of the guide', () => ownQueries(() => store));
 

@@ -72,7 +72,7 @@ test('without a plan, Grafana still joins 5,000 workloads by their names', async
       })),
     ),
   );
-  const panel = panelOf('workloads.json', 'Peak against request');
+  const panel = panelOf('workloads.json', 'Workloads by excess over their request');
   const answers = await answersOf(store, panel);
   expect(answers.filter(({ series }) => !series.some(isReal))).not.toEqual([]);
   for (const { series } of answers)

@@ -1,5 +1,6 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { statuses } from '../../dashboards/source/look.ts';
+import { podTableTitle } from '../../dashboards/source/pod-panels.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
@@ -59,7 +60,7 @@ export function planAnswers(storeOf: () => Store): void {
   });
 
   test('has the status and the new request of each workload', async () => {
-    const rows = await rowsAt(storeOf(), { file, title: 'Peak against request' });
+    const rows = await rowsAt(storeOf(), { file, title: 'Workloads by excess over their request' });
     const planned = review.workloads.filter(({ replicas, status }) => replicas > 0 && status !== null);
     expect(
       Object.fromEntries(
@@ -97,6 +98,10 @@ export function planAnswers(storeOf: () => Store): void {
       'kubectl evictrank review -n analytics report-builder --write FOLDER': 'Lower',
     });
     const planned = review.workloads.find(({ workload }) => workload === 'report-builder');
+    expect(await ofWorkload('Request per pod', 'analytics', 'report-builder')).toEqual({
+      Now: '4096 Mi',
+      'Change to': `${(planned?.plannedRequestBytes ?? 0) / mebibyte} Mi`,
+    });
     expect(await ofWorkload('Usage of each pod', 'analytics', 'report-builder')).toHaveProperty(
       'Planned request',
       `${((planned?.plannedRequestBytes ?? 0) / mebibyte).toFixed(1)} MiB`,
@@ -143,9 +148,9 @@ export function planAnswers(storeOf: () => Store): void {
     onTestFinished(() => prometheus.stop());
     const store = { ...storeOf(), prometheus };
     for (const title of [
-      'Peak against request',
+      'Workloads by excess over their request',
       'The plan',
-      'Pods',
+      podTableTitle,
       'Requested',
       'To add',
       'Workloads to change',

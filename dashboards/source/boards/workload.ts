@@ -1,5 +1,6 @@
 import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
 import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
+import { mebibyte } from '../../../src/foundation/byte-units.ts';
 import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { flagNotePattern } from '../../../src/sizing/plan-entry.ts';
@@ -22,7 +23,7 @@ import {
   podValue,
   workloadValue,
 } from '../queries.ts';
-import { nameStat, stat, textSizes, tileRow } from '../stats.ts';
+import { nameStat, stat, statRow, textSizes, tileRow } from '../stats.ts';
 import { ratioColumns, table } from '../table.ts';
 
 const inNamespace = `${inClusters},namespace="$namespace"`;
@@ -68,7 +69,7 @@ const step = tileRow({
   description:
     'Its status in `evictrank review`. FOLDER is the folder in Git that deploys it, such as the overlay of this cluster. If it is in danger, the command that helps now comes first.',
   noValue: 'No plan: run the review',
-  width: 12,
+  width: 18,
   values: [
     {
       expr: `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, step`, select(metrics.dangerPosition.name, chosen, 'step!="",kind!="oom_killed"'))})`,
@@ -102,6 +103,24 @@ const step = tileRow({
   ],
 }).text(textSizes(15, 24));
 
+const amounts = statRow({
+  title: 'Request per pod',
+  description:
+    "Today's memory request, and the one to set. A limit can hold the new one below what the workload needs.",
+  noValue: 'Unknown',
+  width: 6,
+  // Exact, because it goes into a manifest.
+  unit: 'suffix:Mi',
+  decimals: 0,
+  values: [
+    {
+      name: '{{cluster}} Now',
+      expr: `${workloadValue(metrics.workloadMemoryRequest, chosen)} / ${mebibyte}`,
+    },
+    { name: '{{cluster}} Change to', expr: `${plannedRequest(chosen)} / ${mebibyte}` },
+  ],
+}).text(textSizes(15, 24));
+
 const ofItsPods = (vector: string): string => `${vector} and on (${podKey}) ${everyPod(chosen)}`;
 const rankNow = ofItsPods(podValue(metrics.podEvictionRiskRank, 'basis="now"', inNamespace));
 const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', itsPods);
@@ -112,7 +131,7 @@ const facts = [
     description:
       "The highest working set of a pod in the window, 7 days by default, divided by today's request.",
     noValue: 'Unknown',
-    width: 3,
+    width: 5,
     expr: shownRatio(chosen),
     unit: 'percentunit',
     decimals: 0,
@@ -123,7 +142,7 @@ const facts = [
     title: 'QoS class',
     description: 'The kubelet ignores it: it evicts by group, then by priority.',
     noValue: 'Unknown',
-    width: 2,
+    width: 5,
     expr: maxBy('cluster, qos_class', everyPod(chosen)),
     label: 'qos_class',
   }),
@@ -131,7 +150,7 @@ const facts = [
     title: 'Pods over request',
     description: 'Now. The kubelet evicts them before any pod that is within its request.',
     noValue: 'Unknown',
-    width: 3,
+    width: 5,
     expr: `count(${maxBy(podKey, ofItsPods(groupOf(`${inNamespace},group="exceeds_request"`)))}) or 0 * count(${groupOf(itsPods)})`,
     level: 'anyIsWarning',
   }),
@@ -139,11 +158,11 @@ const facts = [
     title: 'Worst rank',
     description: 'Of the pod that is nearest the front on its node now. 1 is evicted first.',
     noValue: 'None',
-    width: 2,
+    width: 5,
     expr: `min(${rankNow})`,
   }),
-  dataAge(2),
-];
+  dataAge(4),
+].map((panel) => panel.height(3));
 
 const today = ({ name }: { readonly name: string }): string =>
   maxBy(workloadKey, atEnd(select(name, chosen)));
@@ -161,10 +180,10 @@ const thick = { id: 'custom.lineWidth', value: 2 };
 const usage = timeSeries({
   title: 'Usage of each pod',
   description:
-    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. The limit is that of the time, without native sidecars. Red marks are OOM kills, and yellow ones evictions. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
+    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. The limit is that of the time, without native sidecars. Red marks are evictions, and orange ones OOM kills. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
   noValue: 'Choose a workload at the top. This needs the series of cAdvisor',
   width: 24,
-  height: 11,
+  height: 9,
   unit: 'bytes',
   lines: {
     '{{cluster}} {{pod}}': podPeaks(itsPods),
@@ -184,7 +203,7 @@ const usage = timeSeries({
   .overrideByQuery('C', [fixedColor(colors.over), thick])
   .overrideByQuery('D', [fixedColor(colors.other), thick, dashed]);
 
-const half = { width: 12, height: 7 } as const;
+const half = { width: 12, height: 6 } as const;
 
 const ranks = timeSeries({
   ...half,
@@ -261,20 +280,20 @@ export const oneWorkload = layOut({
       expr: killsWithRestart(inNamespace, podsIn('pods')),
       text: '{{pod}}',
       isOnMarkedPanel: true,
-    }),
+    }).iconColor(colors.over),
     marks({
       name: 'OOM kills without restart',
       expr: killsWithoutRestart(itsPods),
       text: '{{pod}}',
       isOnMarkedPanel: true,
-    }),
+    }).iconColor(colors.over),
     marks({
       name: 'Evictions',
       expr: evictedPods(itsPods),
       text: '{{pod}}',
       isOnMarkedPanel: true,
-    }).iconColor(colors.warning),
+    }),
   ],
-  answer: [step, ...facts, usage, ranks, podsByGroup],
+  answer: [step, amounts, ...facts, usage, ranks, podsByGroup],
   details: { 'Its pods': [pods] },
 });

@@ -28,7 +28,7 @@ import {
   podPeaks,
   podsIn,
 } from '../pod-names.ts';
-import { podPanels } from '../pod-panels.ts';
+import { distribution, podTable } from '../pod-panels.ts';
 import { atEnd, inClusters, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { statusHistory } from '../status-history.ts';
@@ -75,7 +75,7 @@ const totals = [
   statRow({
     title: 'Workloads to change',
     description:
-      'By their status in `evictrank review`. evictrank has no plan in the minutes after it starts, or above 10,000 pods.',
+      'By their status in `evictrank review`. evictrank has no plan in the minutes after it starts.',
     noValue: noPlan,
     width: 12,
     values: Object.entries(statuses).map(([id, { text }]) => ({
@@ -94,12 +94,12 @@ const group = (...matchers: readonly string[]): string =>
 const worseGroups = `(2 * ${group('group="exceeds_request"')} or ${group()}) * on (${podNameKey}) group_left (workload_kind, workload) topk by (${podNameKey}) (1, ${everyPod('')})`;
 
 const fit = tableOfTeams({
-  title: 'Peak against request',
+  title: 'Workloads by excess over their request',
   description:
-    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The bar turns orange above today's request. Excess is peak minus request. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
+    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. Excess is peak minus request. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
   noValue: 'No workload matches the choices at the top',
   width: 24,
-  height: 11,
+  height: 9,
   sortBy: 'Excess',
   descending: true,
   labels: [
@@ -234,6 +234,10 @@ export const workloads = layOut({
   from: `now-${week}`,
   refresh: '15m',
   variables: [variables.cluster, variables.team, variables.namespace, variables.workload, ...worstVariables],
-  answer: [...totals, fit, history],
-  details: { 'What each change adds or frees': [plan], 'All pods': [sums, ...podPanels] },
+  answer: [...totals, podTable, fit],
+  details: {
+    'The week, hour by hour': [history],
+    'What each change adds or frees': [plan],
+    Totals: [sums, distribution],
+  },
 });

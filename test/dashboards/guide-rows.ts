@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { podTableTitle } from '../../dashboards/source/pod-panels.ts';
+import { rowsAt } from './shown.ts';
+import type { Store } from './store.ts';
+
+const cellsOf = (line: string): string[] => line.slice(2, -2).split(' | ');
+
+/** The example tables of docs/dashboards.md are rows of their panels. */
+export function guideRows(storeOf: () => Store): void {
+  const tables = readFileSync('docs/dashboards.md', 'utf8').match(/(?:^\|.*\n)+/gm) ?? [];
+  test.each([
+    [podTableTitle, 'workloads.json', 0],
+    ['First in line on each node', 'cluster.json', 1],
+    ['Workloads by excess over their request', 'workloads.json', 2],
+  ])('are in "%s"', async (title, file, index) => {
+    const [titles = [], , ...examples] = (tables[index] ?? '').trim().split('\n').map(cellsOf);
+    const shown = (await rowsAt(storeOf(), { file, title })).map((row) =>
+      titles.map((column) => row[column]),
+    );
+    expect(examples).not.toEqual([]);
+    expect(examples.map(([name]) => shown.find(([first]) => first === name))).toEqual(examples);
+  });
+}

@@ -10,7 +10,7 @@ import { checkNameLengths } from './name-length.ts';
 import { withSwitchValues } from './switches.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
-import { commandNames, similarCommand } from './unknown-command.ts';
+import { commandNames, similarCommand, withOptionHint } from './unknown-command.ts';
 
 interface CommandFile {
   /** Adds the options of the command and what it does. */
@@ -27,7 +27,7 @@ export const commands: Readonly<
   why: ['The same as evictrank NAME', () => import('./commands/why.ts')],
   nodes: ['Show how close each node is to an eviction', () => import('./commands/nodes.ts')],
   node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts'), 'rank'],
-  pods: ['Show the pods of all nodes, next to be evicted first', () => import('./commands/pods.ts')],
+  pods: ["List each pod's 7-day ratio, QoS class, group and rank", () => import('./commands/pods.ts')],
   pod: [
     'Explain when and why a pod is evicted, and what helps',
     () => import('./commands/pod.ts'),
@@ -37,7 +37,7 @@ export const commands: Readonly<
   protect: ['Find the smallest changes that keep important pods', () => import('./commands/protect.ts')],
   'lose-node': ['Show what is evicted if a node is lost', () => import('./commands/lose-node.ts')],
   admit: ['Show what is evicted if a manifest is applied', () => import('./commands/admit.ts')],
-  review: ['Recommend a memory request for every workload', () => import('./commands/review.ts')],
+  review: ['Review the capacity of node pools, and recommend requests', () => import('./commands/review.ts')],
   evictions: ['List past evictions, or explain one', () => import('./commands/evictions.ts')],
   backtest: [
     'Check predictions and recommendations against the past',
@@ -50,20 +50,20 @@ export const commands: Readonly<
     () => import('./commands/thresholds.ts'),
   ],
   snapshot: ['Save everything known about a cluster to a file', () => import('./commands/snapshot.ts')],
-  alerts: ['Print or preview Prometheus alert rules', () => import('./commands/alerts.ts')],
-  serve: ['Run the service: metrics, API and page', () => import('./commands/serve.ts')],
+  alerts: ['Print the alert rules, or preview the ratio alerts', () => import('./commands/alerts.ts')],
+  serve: ['Export the metrics for Grafana, with an API and a web UI', () => import('./commands/serve.ts')],
   completion: ['Print a completion script for a shell', () => import('./commands/completion.ts')],
   options: ['List connection options and other sources', () => import('./commands/options.ts')],
 };
 
 /** The commands in `--help`, by the user's question. `why` is not listed, because a name alone does the same. */
 const helpGroups: Readonly<Record<string, readonly string[]>> = {
-  'What is in danger now?': ['nodes', 'node', 'pods', 'pod'],
+  'Dashboards, ratio alerts and capacity reviews:': ['pods', 'serve', 'alerts', 'review'],
+  'What is in danger now, and what helps?': ['nodes', 'node', 'pod', 'protect'],
   'What happened?': ['evictions', 'message'],
-  'What should I change?': ['review', 'protect'],
   'What would happen if?': ['simulate', 'admit', 'lose-node'],
   'Is the data right?': ['check', 'thresholds', 'backtest'],
-  'Run and set up:': ['serve', 'alerts', 'snapshot', 'completion', 'options'],
+  'Other commands:': ['snapshot', 'completion', 'options'],
 };
 
 const helpOrder = [...Object.values(helpGroups).flat(), 'why'];
@@ -167,12 +167,12 @@ export async function runProgram(
       exitCode = 1;
     },
   };
-  const program = new Command(programName)
+  const program: Command = new Command(programName)
     .description(
-      'Shows which pods the kubelet evicts first on each Kubernetes node, how close they are, and why.',
+      "Compares each pod's 7-day memory peak with its request, and ranks pods as the kubelet evicts them: for SRE dashboards, ratio alerts and capacity reviews.",
     )
     .usage('[NAME | command] [options]')
-    .commandsGroup('Run and set up:')
+    .commandsGroup('Other commands:')
     .helpCommand(true)
     .version(packageFile.version)
     .exitOverride()
@@ -185,7 +185,8 @@ export async function runProgram(
         terminal.write(wrapped.join('\n'));
       },
       // The value may be a secret, as in --prometheus.password=VALUE.
-      outputError: (text, write) => write(text.replace(/^(error: unknown option '[^=']*)=.*'/s, "$1'")),
+      outputError: (text, write) =>
+        write(withOptionHint(text.replace(/^(error: unknown option '[^=']*)=.*'/s, "$1'"), program)),
       writeErr: (text) => terminal.note(text),
       getOutHelpWidth: () => layout.width,
     })
@@ -194,11 +195,11 @@ export async function runProgram(
       'after',
       `
 Examples:
-  $ evictrank                 # what is in danger, and why
-  $ evictrank node-7          # any node, pod or workload, running or gone
-  $ evictrank shop/checkout
-  $ evictrank evictions       # what was evicted in the last 7 days
-  $ evictrank review          # which requests to change
+  $ evictrank pods               # ratio, QoS class, group and rank
+  $ evictrank alerts --preview   # which ratio alerts would fire
+  $ evictrank review             # is there enough memory, and what to change
+  $ evictrank                    # what is in danger, and why
+  $ evictrank shop/checkout      # any node, pod or workload, running or gone
 
 Exit codes: 0 done, 1 failed, 2 bad usage.`,
     );

@@ -5,6 +5,17 @@ export function commandNames(program: Command): readonly string[] {
   return ['help', ...program.commands.flatMap((one) => [one.name(), ...one.aliases()])];
 }
 
+/** What users call the things that a command shows. */
+const topics: Readonly<Record<string, readonly string[]>> = {
+  pods: ['top', 'qos', 'list', 'table'],
+  'pods --sort-by ratio': ['ratio', 'ratios', 'peaks'],
+  review: ['capacity', 'pool', 'pools', 'workload', 'workloads', 'recommend', 'recommendations', 'report'],
+  'alerts --preview': ['preview'],
+  alerts: ['rules'],
+  serve: ['start', 'metrics', 'dashboard', 'dashboards'],
+  'evictions --kills': ['oom', 'kills'],
+};
+
 /** The command line that was probably meant, if the first word is no command. */
 export function similarCommand(
   program: Command,
@@ -14,9 +25,28 @@ export function similarCommand(
   const near = closest(word, [...names]);
   // A verb of kubectl, such as in `get pods`.
   if (second !== undefined && names.includes(second)) return [program.name(), second, ...more].join(' ');
-  if (word === 'top') return `${program.name()} pods`;
+  const ofTopic = Object.keys(topics).find((command) => topics[command]?.includes(word));
+  if (ofTopic !== undefined) return `${program.name()} ${ofTopic}`;
   // A digit or a slash is the sign of a name, as in node-7.
   return !/[\d/]/.test(word) && distance(word, near) <= Math.ceil(word.length / 3)
     ? `${program.name()} ${near}`
     : undefined;
+}
+
+/** The option that differs only in punctuation or by a typo. Unlike commander, this also knows those that `--help` hides. */
+export function similarOption(commands: readonly Command[], given: string): string | undefined {
+  const letters = (flag: string): string => flag.toLowerCase().replaceAll(/[-._]/g, '');
+  const flags = commands.flatMap(({ options }) => options.flatMap(({ long }) => long ?? []));
+  const wanted = letters(given);
+  const near = closest(wanted, flags.map(letters));
+  return near !== undefined && distance(wanted, near) <= wanted.length / 5
+    ? flags.find((flag) => flag !== given && letters(flag) === near)
+    : undefined;
+}
+
+/** Adds that option to commander's error about an unknown one. */
+export function withOptionHint(error: string, program: Command): string {
+  const [line, given] = /^error: unknown option '(--[^']*)'/.exec(error) ?? [];
+  const meant = given && similarOption(program.commands, given);
+  return meant ? `${line}\n(Did you mean ${meant}?)\n` : error;
 }

@@ -257,7 +257,7 @@ test.each([[[]], [['full']], [['eager']]])(
 
 test('--help lists every command under a question', async () => {
   const { stdout } = await pipe.run('--help');
-  const listed = stdout.slice(stdout.indexOf('What is in danger now?')).match(/(?<=^ {2})[a-z-]+/gm);
+  const listed = stdout.slice(stdout.indexOf('Dashboards, ratio alerts')).match(/(?<=^ {2})[a-z-]+/gm);
   expect(new Set(listed)).toEqual(
     new Set([...Object.keys(commands).filter((name) => name !== 'why'), 'help']),
   );
@@ -274,4 +274,21 @@ test('a bar shows a small part, and a line shows a gap', () => {
     ),
   ).toBe(`${'#'.repeat(14)}+${'·'.repeat(13)}`);
   expect(sparkline([0, 3, Number.NaN, 6])).toBe('▁▄·▇');
+});
+
+test.each([
+  ['capacity', 'review'],
+  ['workloads', 'review'],
+  ['ratio', 'pods --sort-by ratio'],
+])('the word %s suggests the command that shows it', async (word, command) => {
+  expect((await run(plain, troubled, word)).stderr).toContain(`did you mean: evictrank ${command}\n`);
+});
+
+test('pods shows the ratio of now without a history, and says so', async () => {
+  const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'api', memory: 150, request: 100 }] });
+  const { stdout, stderr } = await run(plain, { ...snapshot, windowCoverageRatio: 0 }, 'pods');
+  expect(stdout).toMatch(
+    /^POD +USED\/REQUEST +QOS +GROUP +RANK +NODE +EVICTED AFTER\n\S+api +150% +\S+ +over +1 +n1/,
+  );
+  expect(stderr).toContain('the ratio is that of current usage');
 });

@@ -19,3 +19,14 @@ it('options takes --help like every command', async () => {
   expect(asked.stdout).toContain('--prometheus.url');
   expect(asked).toEqual(await session.run('options'));
 });
+
+it.each([[[]], [['pods']], [['serve']], [['review']], [['shop/cart']]])(
+  '%j suggests --prometheus.url for its spelling in other tools',
+  async (words) => {
+    for (const flag of [['--prometheus-url=x'], ['--prometheus_url', 'x']]) {
+      const { stderr, status } = await session.run(...words, ...flag);
+      expect(stderr).toMatch(/did you mean --prometheus\.url\?/i);
+      expect(status).toBe(2);
+    }
+  },
+);

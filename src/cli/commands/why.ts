@@ -9,7 +9,7 @@ import { explainPod } from '../explain-pod.ts';
 import { load } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type OutputOptions, outputOption, verboseOption } from '../terminal/output.ts';
-import { similarCommand } from '../unknown-command.ts';
+import { similarCommand, similarOption } from '../unknown-command.ts';
 
 interface WhyOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
@@ -32,13 +32,12 @@ export function define(command: Command, context: CommandContext): void {
     const [, ...extra] = command.args;
     const meant = command.parent ? similarCommand(command.parent, [name, ...extra]) : undefined;
     const misspelled = meant && new UsageError(`unknown command ${name}; did you mean: ${meant}`);
-    if (extra.length > 0)
-      throw (
-        misspelled ||
-        new UsageError(`unexpected after a name: ${extra[0]?.replace(/=.*/s, '')}`, {
-          remedy: 'see evictrank why --help',
-        })
-      );
+    const unexpected = extra[0]?.replace(/=.*/s, '');
+    if (unexpected !== undefined) {
+      const option = unexpected.startsWith('--') && similarOption([command], unexpected);
+      const remedy = option ? `did you mean ${option}?` : 'see evictrank why --help';
+      throw misspelled || new UsageError(`unexpected after a name: ${unexpected}`, { remedy });
+    }
     await explainName(name, given, context, misspelled || undefined);
   });
 }

@@ -23,16 +23,24 @@ export const csvColumns = [
   'evidence',
 ];
 export const evictionColumns: readonly Column<EvictionRow>[] = [
-  { title: 'WHEN (UTC)', text: periodText },
-  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
-  nodeColumn,
+  // Without the year. A period is marked, and named by its start.
+  {
+    title: 'WHEN (UTC)',
+    text: periodText,
+    shortText: (row) =>
+      periodText(row)
+        .slice(5)
+        .replace(/ (.*)–.*/, ' ~$1'),
+  },
+  { title: 'POD', overflows: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { ...nodeColumn, dropOrder: 3 },
   {
     title: 'SIGNAL',
     text: (row) => signalText(row) ?? '?',
     // An inference stays marked if EVIDENCE is omitted.
     shortText: (row) => {
-      const text = signalText(row) ?? '?';
-      return row.evidence === 'probable' ? `${text.replaceAll('.available', '')} (probable)` : text;
+      const text = (signalText(row) ?? '?').replaceAll('.available', '');
+      return row.evidence === 'probable' ? `${text} (probable)` : text;
     },
   },
   { title: 'EVIDENCE', dropOrder: 2, text: ({ evidence }) => evidence },

@@ -22,7 +22,7 @@ const amount = (bytes: number | null): string => (bytes === null ? '-' : readabl
 
 const columns: readonly Column<KillRow>[] = [
   { title: 'WHEN (UTC)', text: ({ time }) => time?.slice(0, 19).replace('T', ' ') ?? '?' },
-  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'POD', overflows: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'CONTAINER', text: ({ container }) => container },
   { title: 'NODE', dropOrder: 3, text: (row) => nodeColumn.text({ ...row, node: row.node ?? '?' }) },
   { title: 'CAUSE', text: ({ cause }) => killCauseNames[cause] },

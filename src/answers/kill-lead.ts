@@ -41,6 +41,7 @@ export function killLeadOf(
     reason: `${last.container === undefined ? 'a container' : `container ${last.container}`}, ${times}${when}.`,
     cause: sentences(
       killSentence(last.kill ?? {}),
+      last.shortage?.sentence,
       causes.length > 1 && `All causes: ${causes.join(', ')}.`,
       others.size > 0 && `Also killed: ${[...others].join(', ')}.`,
     ).join(' '),

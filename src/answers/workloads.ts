@@ -1,6 +1,7 @@
 import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
 import { nearestName } from '../advice/names/nearest-name.ts';
+import { ownerNameOf } from '../cluster/role.ts';
 import { teamOf } from '../cluster/teams.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { kindMatcher } from '../cluster/workload-name.ts';
@@ -19,6 +20,7 @@ import type { PlanEntry } from '../sizing/plan-entry.ts';
 import { abstentions, confidences } from '../sizing/recommendation.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { podPeaks } from './pods.ts';
+import { requestAdvice } from './request-advice.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from './schema.ts';
 
 const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
@@ -85,6 +87,12 @@ export const workloadList = z
       .array(z.string())
       .describe('Entries of review.exception that apply to no workload with pods.'),
     evaluatedAt: time,
+    advice: requestAdvice
+      .nullable()
+      .optional()
+      .describe(
+        'Only with the parameter workload: the step for the first one listed. Null if it can stay as it is.',
+      ),
   })
   .register(answerSchemas, { id: 'WorkloadList' });
 export type WorkloadList = z.infer<typeof workloadList>;
@@ -99,20 +107,25 @@ export interface WorkloadChoice {
   readonly namespace?: string | undefined;
   readonly kind?: string | undefined;
   readonly team?: string | undefined;
+  readonly workload?: string | undefined;
 }
 
 export function workloadListOf(
   snapshot: Snapshot,
-  { cluster, namespace, kind, team }: WorkloadChoice,
+  { cluster, namespace, kind, team, workload: name }: WorkloadChoice,
 ): Unwritten<WorkloadList> {
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
-  const chosen = reviewed.filter(
+  const inScope = reviewed.filter(
     ({ summary: { workload } }) =>
       (cluster === undefined || workload.cluster === cluster) &&
       (namespace === undefined || workload.namespace === namespace) &&
       (team === undefined || teamOf(snapshot, workload) === team) &&
       (kind === undefined || kindMatcher(kind)(workload.kind)),
   );
+  const named = inScope.filter(({ summary }) => summary.workload.name === (name ?? summary.workload.name));
+  // An owner's name stands for its roles.
+  const chosen =
+    named.length > 0 ? named : inScope.filter(({ summary }) => ownerNameOf(summary.workload.name) === name);
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadText(workload));
   const workloads = chosen.map(({ summary, findings, amounts }) => ({

@@ -10,6 +10,10 @@ import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
+import { cpu } from '../sources/extras/cpu.ts';
+import { plan } from '../sources/extras/plan.ts';
+import { policies } from '../sources/extras/policies.ts';
+import { timeOver } from '../sources/extras/time-over.ts';
 import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
 import { readObjectBounds } from '../sources/namespaces/namespace-bounds.ts';
 import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../sources/pods/pod-detail.ts';
@@ -56,8 +60,12 @@ export async function explainPod(
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
   // Only Prometheus has more to read, and standard input can be read only once.
   const read = source.kind === 'prometheus' ? undefined : known?.loaded;
+  // The screen's step includes the review's advice.
+  const advises = given.output === 'table' && given.at === undefined;
+  const extras = advises ? [timeOver, policies, cpu, plan] : [timeOver];
   const ownNode =
-    read ?? (await load(source, context, { needsWindow: true, isAbout: podOrWorkloadMatcher(named), scope }));
+    read ??
+    (await load(source, context, { needsWindow: true, isAbout: podOrWorkloadMatcher(named), scope, extras }));
   const wanted = namesWorkload(ownNode.snapshot, named) ? closestPodOf(ownNode.snapshot, named) : named;
   const ending = await findEndedPod(wanted, source, ownNode, historyContext(context));
   if (ending !== undefined) {

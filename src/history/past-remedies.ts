@@ -14,6 +14,7 @@ import {
 import { fits } from '../advice/remedies/counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../advice/remedies/covering-request.ts';
 import { type Change, otherPriorities, proposeChanges } from '../advice/remedies/proposals.ts';
+import { systemRemedy } from '../advice/words/kill-wording.ts';
 import { requestText, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
@@ -229,7 +230,7 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): Syste
   if (mostBytes - reservedBytes < notableBytes || mostBytes > (node.capacityBytes ?? 0)) return undefined;
   const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
   if (bytes === undefined) return undefined;
-  const remedy = `Find and limit the system service on ${node.name} that uses the memory. System services used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved.`;
+  const remedy = `${systemRemedy(node.name)} System services used up to ${readableBytes(mostBytes)}, with ${readableBytes(Math.max(0, reservedBytes))} reserved.`;
   return { remedy, bytes };
 }
 

@@ -52,9 +52,11 @@ export function entryOf(workload: WorkloadReview, review: Review): PlanEntry | u
 /** By `workloadText`. */
 export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
   return new Map(
-    [...plan].flatMap(([{ workload }, { entry }]) =>
-      entry ? [[workloadText(workload), entry] as const] : [],
-    ),
+    [...plan].flatMap(([{ workload }, { entry, change }]) => {
+      if (entry === undefined) return [];
+      const patch = entry.requestBytes !== undefined && { patchJson: JSON.stringify(change?.patch) };
+      return [[workloadText(workload), { ...entry, ...patch }] as const];
+    }),
   );
 }
 

@@ -20,6 +20,8 @@ describe('evictrank explain', () => {
                it: 1 pod over its request with a lower priority.
 
       memory   █████████▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒▒  uses 780Mi, request 256Mi (█), no limit
+      ratio    It uses 305% of its request. Its peak is unknown.
+      class    Burstable, group "over request", rank 2 for memory
 
       Eviction for memory
         - Evicted once the node's pods use another 1.1Gi: the node has 822Mi of headroom (limited by

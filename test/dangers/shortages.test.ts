@@ -106,6 +106,6 @@ test('beyond the ten newest workloads, a kill is still due to its full node, and
   expect(causes[10]).toEqual({
     type: 'node',
     name: 'node out of memory',
-    sentence: 'The kernel killed container app. It has no memory limit, so the node ran out of memory.',
+    sentence: 'The kernel killed container app. The node ran out of memory: the container has no limit that it could have reached.',
   });
 });

@@ -60,7 +60,7 @@ it('dates a kill by the first scrape that shows it', async () => {
 it('does not advise a higher limit for a container without one', async () => {
   const { stdout, status } = await run('evictions', 'spike/api');
   expect(stdout).toMatch(/^OOM-KILLED: spike\/api-\S+, container main, 2 times, last at 2026-12-25 21:5/);
-  expect(stdout).toContain('It has no memory limit, so the node ran out of memory.');
+  expect(stdout).toContain('The node ran out of memory: the container has no limit that it could have reached.');
   expect(stdout).toMatch(/^do +Request 512Mi per pod/m);
   expect(stdout).not.toMatch(/raise the limit/i);
   expect(status).toBe(1);
@@ -75,7 +75,7 @@ it.each(['evictions', 'pod'])('%s names both causes for the pod of a Job', async
 it('pod says the same about a container that runs again', async () => {
   const { stdout } = await run('pod', 'spike/deploy/api', '--window.duration=1h');
   expect(stdout.replaceAll('\n', ' ')).toMatch(
-    /OOM-killed \d min ago\. It has no memory limit, so the node ran out of\s+memory/,
+    /OOM-killed \d min ago\. The node ran out of memory:\s+the\s+container\s+has\s+no\s+limit/,
   );
 });
 

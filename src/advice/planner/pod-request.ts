@@ -21,7 +21,7 @@ export const obstacleTexts = {
   node: 'With a request that covers its usage, it would not fit on its node, even if other pods moved away. Use a larger node.',
   peak: 'No request is advised: its peak is above its limit of that time or the memory of its node, so its series are wrong.',
   order:
-    'A request that covers its usage is not enough: too little else on the node would be evicted first. Move it to a node with more free memory.',
+    'A request that covers its usage is not enough on this node, because too little else would be evicted first. Free memory there, or move the pod.',
 } as const;
 
 export type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };

@@ -1,16 +1,18 @@
 /** The fix for a container's OOM kills. Alerts, commands and the page all get it from here. */
+import type { ShortageCause } from '../../cluster/cluster.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../../kubelet/kill-cause.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import type { Margin } from '../../sizing/margin.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
-import { howToTell, nodeKillRemedy } from '../words/kill-wording.ts';
+import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
 export interface KilledOne {
   readonly container?: string | undefined;
   readonly node?: string | undefined;
   readonly kill?: KillEvidence | undefined;
+  readonly shortage?: ShortageCause | undefined;
 }
 
 /** What the history says about the killed pod's workload. Empty if only pod objects and events were read. */
@@ -35,12 +37,16 @@ export function limitToSet(
 }
 
 /** One or two sentences, with the amount to set. */
-export function killFix({ container, node, kill = {} }: KilledOne, sizing: KillSizing = {}): string {
+export function killFix(
+  { container, node, kill = {}, shortage }: KilledOne,
+  sizing: KillSizing = {},
+): string {
   const { summary } = sizing;
   const { limitBytes = Infinity, wantedLimitBytes, isPodLimit } = kill;
   const cause = killCause(kill);
   if (summary?.leak !== undefined)
     return `Fix its leak of ${readableBytes(summary.leak.growthBytesPerHour)} an hour. More memory only delays the kill.`;
+  if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)
     return `Make room on ${node ?? 'its node'}, so that the resize to ${formatMebibytes(wantedLimitBytes)} is applied.`;

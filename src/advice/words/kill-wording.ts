@@ -14,6 +14,11 @@ export const howToTell =
 export const nodeKillRemedy =
   'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
 
+/** The same for a kill and for an eviction. */
+export function systemRemedy(node: string): string {
+  return `Find and limit the system service on ${node} that uses the memory.`;
+}
+
 /** A sentence on the cause of a kill, which refers to the container as "it". */
 export function killSentence(evidence: KillEvidence): string {
   const { wantedLimitBytes } = evidence;
@@ -29,7 +34,7 @@ function causeSentence(evidence: KillEvidence): string {
   const used = usedBytes === undefined ? '' : readableBytes(usedBytes);
   switch (killProof(evidence)) {
     case 'no_limit':
-      return 'It has no memory limit, so the node ran out of memory.';
+      return 'The node ran out of memory: the container has no limit that it could have reached.';
     case 'limit_above_node':
       return `The node ran out of memory: ${limit} is more than the node has.`;
     case 'node_report':

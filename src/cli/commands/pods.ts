@@ -95,7 +95,12 @@ async function listPods(
     diskOrPidName(given) === undefined;
   const peaks = peakDemand(given, isScreen);
   const source = chooseSource(given, context, { needsHistory: peaks === 'required' });
-  const needs = { scope: { pod: namespace && `${namespace}/` }, needsWindow: peaks !== 'none' };
+  const needs = {
+    scope: { pod: namespace && `${namespace}/` },
+    needsWindow: peaks !== 'none',
+    isAbout: isScreen && namespace !== undefined ? podFilter({ namespace }) : undefined,
+    extras: [],
+  };
   for await (const loaded of loadRounds(source, context, needs, given)) {
     if (named !== undefined && namespace === undefined && !namesWorkload(loaded.snapshot, named))
       return explainPod(named, given, context);

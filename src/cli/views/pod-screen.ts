@@ -4,14 +4,17 @@ import { kubectl, rollingKinds, type Target } from '../../advice/remedies/comman
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
 import { killSentence } from '../../advice/words/kill-wording.ts';
+import { hoursText, requestRatioText, workloadRatio } from '../../advice/words/ratio-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
-import { count, sentences } from '../../advice/words/wording.ts';
+import { count, groupNames, sentences } from '../../advice/words/wording.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
+import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';
 import type { PodVerdict } from '../../dangers/pod-verdict.ts';
 import { spanText, subjectName } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import { timeOverText } from '../../sizing/time-over.ts';
@@ -64,6 +67,8 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
     [
       ...field('memory', usageText(facts), layout),
       ...weekLines(facts, layout),
+      ...field('ratio', ratioText(facts), layout),
+      ...field('class', classText(facts), layout),
       ...evictionLines(facts, layout),
     ],
     found.ranked.pod.isDoubted || snapshot.isPast ? [] : adviceLines(facts, layout),
@@ -73,7 +78,7 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
 function killText(end: PodEnd, { snapshot: { evaluatedAtMs }, explained }: PodFacts): string {
   const atMs = momentOf(end);
   const when = atMs === undefined ? '' : ` ${spanText(evaluatedAtMs - atMs)} ago`;
-  return `Container ${end.container}${end.name === explained.pod ? '' : ` of ${end.name}`} was OOM-killed${when}. ${killSentence(end.kill ?? {})}`;
+  return `Container ${end.container}${end.name === explained.pod ? '' : ` of ${end.name}`} was OOM-killed${when}. ${sentences(killSentence(end.kill ?? {}), end.shortage?.sentence).join(' ')}`;
 }
 
 /** The bar ends at the limit, or else at the request or the peak. */
@@ -100,6 +105,35 @@ function usageText({ found: { ranked }, workload, explained, snapshot }: PodFact
   return `${bar(parts, whole)}  ${amounts.join(', ')}`;
 }
 
+/** The workload's ratio is the one in alerts. It also covers pods that were replaced. */
+function ratioText({
+  found: { ranked },
+  explained,
+  workload: { summary },
+  snapshot,
+}: PodFacts): string | undefined {
+  const { peakRequestRatio: own, shortHistoryHours: hours } = explained;
+  const now = ranked.now.usageRequestRatio;
+  if (own === undefined || own === null)
+    return now === undefined
+      ? undefined
+      : `It ${verbsFor(snapshot.isPast).uses} ${percentText(now)} of its request. Its peak is unknown.`;
+  const ofPod = `This pod peaked at ${percentText(own)} of its request${hours ? ` in its ${hoursText(hours)}` : ''}`;
+  const ofAll = summary && workloadRatio(summary);
+  return ofAll?.ratio && requestRatioText(ofAll) !== percentText(own)
+    ? `${ofPod}, and its workload at ${requestRatioText(ofAll)}.`
+    : `${ofPod}.`;
+}
+
+function classText({ found: { ranked } }: PodFacts): string {
+  const { group, rank } = ranked.now;
+  return sentences(
+    ranked.pod.qosClass ?? 'Unknown',
+    group && `group "${groupNames[group]}"`,
+    rank !== undefined && `rank ${rank} for memory`,
+  ).join(', ');
+}
+
 function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts, layout: Layout): string[] {
   if (summary?.hourly === undefined) return [];
   const { peakBytes } = summary.hourly;
@@ -113,8 +147,8 @@ function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts
       count(oomKills, 'OOM kill').replace(/^0/, 'no'),
   ).join(', ');
   const week = spanText(1000 * snapshot.windowSeconds);
-  // The line has the scale of the bar above it.
-  const leastTop = Math.max(summary.limitBytes ?? 0, summary.requestBytes ?? 0);
+  // Scaled to a high limit, a daily swing would be a flat line.
+  const leastTop = summary.requestBytes ?? 0;
   const drawn = (some: readonly number[] | undefined, text: string): string =>
     some === undefined ? text : `${sparkline(some, { leastTop })}  ${text}`;
   if (leak === undefined) return field(week, drawn(hours, ofWeek), layout);
@@ -158,6 +192,17 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       ),
       layout,
     );
+  const advice = workload.summary && requestAdviceOf(workload.summary, snapshot);
+  const isRaise = (advice?.requestBytes ?? 0) > requestBytes;
+  const reviewLines = (label: string): string[] =>
+    advice === undefined
+      ? []
+      : [
+          ...field(label, adviceText(advice, isRaise), layout),
+          ...(isSetInGit && advice.requestBytes && !advice.note ? inGit() : []),
+        ];
+  // While the pod is in danger, only a higher request is worth the lines.
+  const raiseLines = isRaise ? reviewLines('then') : [];
   if (step !== undefined) {
     const setsMemory =
       isSetInGit && leak === undefined && !workload.summary?.killedByHand && step.kind === 'set_memory';
@@ -165,6 +210,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
       ...(setsMemory ? inGit(...(explained.limitActions.length > 0 ? ['--raise-limits'] : [])) : []),
+      ...(step.kind === 'set_memory' || explained.limitActions.length > 0 ? [] : raiseLines),
     ];
   }
   if (leak !== undefined)
@@ -188,8 +234,9 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
     return field('do', killFix(kill, { summary: workload.summary, margin: snapshot.requestMargin }), layout);
-  if (whyNoRequest !== undefined) return field('do', whyNoRequest, layout);
-  if (isSetInGit && recommended < requestBytes / 2)
+  if (whyNoRequest !== undefined) return [...field('do', whyNoRequest, layout), ...raiseLines];
+  if (advice !== undefined) return reviewLines('do');
+  if (snapshot.plan === undefined && isSetInGit && recommended < requestBytes / 2)
     return [
       ...field(
         'do',
@@ -203,4 +250,14 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     verdict.level === 'safe' && found.ranked.now.group !== 'exceeds_request' && 'Nothing.',
     layout,
   );
+}
+
+/** This command reads one workload, but lower requests are safe or unsafe together. */
+function adviceText({ step, why, note, requestBytes }: AdviceInWords, isRaise: boolean): string {
+  const isLower = !isRaise && Boolean(requestBytes);
+  return sentences(
+    isLower && 'Nothing urgent.',
+    isLower ? `${step}, if the review finds that safe.` : `${step}.`,
+    note ?? (isRaise && (why ?? undefined)),
+  ).join(' ');
 }

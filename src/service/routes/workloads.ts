@@ -1,8 +1,19 @@
 import { z } from 'zod';
 import { summaryOfPod } from '../../advice/remedies/covering-request.ts';
-import { clusterParameter, name, podPath } from '../../answers/schema.ts';
-import { workloadList, workloadListOf, workloadPeaks, workloadsCsv } from '../../answers/workloads.ts';
+import { type RequestAdvice, requestAdviceOf } from '../../answers/request-advice.ts';
+import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
+import {
+  type WorkloadRow,
+  workloadList,
+  workloadListOf,
+  workloadPeaks,
+  workloadsCsv,
+} from '../../answers/workloads.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import { UsageError } from '../../foundation/errors.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
+import { yamlText } from '../../report/yaml-text.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';
 import { reviewDownload } from './review-download.ts';
 
@@ -16,6 +27,9 @@ export const listWorkloads = operation({
     namespace: name.optional(),
     kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
     team: name.optional().describe('With --team-label.'),
+    workload: name
+      .optional()
+      .describe('Its name. The answer then has the advice for it. Only for json and csv.'),
     format: z
       .enum(['json', 'csv', 'html', 'patch'])
       .default('json')
@@ -26,13 +40,33 @@ export const listWorkloads = operation({
   problems: [404],
   isOfSnapshotAlone: true,
   answerTo({ format, ...choice }, deps) {
-    if (format === 'html' || format === 'patch') return reviewDownload({ format, ...choice }, deps);
+    if (format === 'html' || format === 'patch') {
+      if (choice.workload !== undefined)
+        throw new UsageError(`format=${format} does not take the parameter workload`, {
+          remedy: 'choose a namespace',
+        });
+      return reviewDownload({ format, ...choice }, deps);
+    }
     const snapshot = snapshotOf(deps);
     const list = workloadListOf(snapshot, choice);
-    if (format === 'json') return list;
+    const first = choice.workload === undefined ? undefined : list.workloads[0];
+    if (format === 'json') return first ? { ...list, advice: adviceFor(first, snapshot) } : list;
     return new File([workloadsCsv(list.workloads, snapshot)], 'workloads.csv', { type: 'text/csv' });
   },
 });
+
+function adviceFor(row: Unwritten<WorkloadRow>, snapshot: Snapshot): Unwritten<RequestAdvice> | undefined {
+  const key = workloadText({
+    cluster: row.cluster,
+    namespace: row.namespace,
+    kind: row.workloadKind,
+    name: row.workload,
+  });
+  const summary = snapshot.workloads.find(({ workload }) => workloadText(workload) === key);
+  const advice = summary && requestAdviceOf(summary, snapshot);
+  const { patchJson } = { patchJson: '', ...snapshot.plan?.get(key) };
+  return advice && { ...advice, yaml: patchJson && yamlText(JSON.parse(patchJson)) };
+}
 
 export const getWorkloadPeaks = operation({
   id: 'getWorkloadPeaks',

@@ -1,9 +1,11 @@
 /** OOM kills from each record that a source has. */
+
 import { sentences } from '../../advice/words/wording.ts';
 import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
+import { createShortageReader } from '../outlook/shortages.ts';
 import type { PrometheusSource, SourceOfNow } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
@@ -72,8 +74,12 @@ export async function findKills(
     .filter(matcherOf(search))
     .filter(isWanted)
     .slice(0, isOnlyLast ? 1 : undefined);
+  const kills = mergeKills(await examineKills(backend, wanted, search), reported.filter(matcherOf(search)));
+  // The last kill of a name is explained, so it needs what filled its node, as an eviction does.
+  const [{ shortage } = {}] =
+    search.name === undefined ? [] : await createShortageReader(backend)(kills.slice(0, 1));
   return {
-    kills: mergeKills(await examineKills(backend, wanted, search), reported.filter(matcherOf(search))),
+    kills: kills.map((kill, i) => (i === 0 && shortage ? { ...kill, shortage } : kill)),
     caveats: sentences(
       wanted.length > mostExamined &&
         `The cause was examined for only ${mostExamined} kills. For the others, choose a namespace or a shorter period.`,

@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact';
+import { requestRatioText } from '../../advice/words/ratio-wording.ts';
 import type { DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodLead } from '../../answers/pod-lead.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
+import type { WorkloadList } from '../../answers/workloads.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
@@ -122,7 +124,23 @@ function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: Co
       ))}
       {limitActions.length === 0 && explanation.whyNoRequest !== null && <p>{explanation.whyNoRequest}</p>}
       {step && <CommandStep step={step} />}
+      {verdict !== null && limitActions.length === 0 && <ReviewAdvice pod={pod} />}
     </section>
+  );
+}
+
+/** A pod can be safe now, while its workload has a ratio alert. */
+function ReviewAdvice({ pod: { cluster, namespace, workload } }: Pick<PodProps, 'pod'>): ComponentChildren {
+  const { kind, name } = workload;
+  const advice = useResource<WorkloadList>(
+    apiPath(['workloads'], { cluster, namespace, kind, workload: name }),
+  ).data?.advice;
+  if (!advice) return null;
+  return (
+    <p>
+      The review of its workload says:{' '}
+      <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+    </p>
   );
 }
 
@@ -155,6 +173,11 @@ function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
             {workload.kind} {workload.name}
           </a>
         ),
+        'Peak / request': requestRatioText({
+          ratio: pod.peakRequestRatio,
+          requestBytes: now.requestBytes,
+          hours: pod.shortHistoryHours,
+        }),
         'QoS class': now.qosClass,
         Priority: priorityText({ ...now, ...pod }),
         'If it must not be evicted': scope.at === null && now.group !== 'protected' && (

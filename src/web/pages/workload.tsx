@@ -1,6 +1,6 @@
 /** One workload: its step, its week and its pods. The alerts about workloads link here. */
+
 import type { ComponentChildren } from 'preact';
-import { kubectl } from '../../advice/remedies/commands.ts';
 import { count } from '../../advice/words/wording.ts';
 import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList } from '../../answers/kills.ts';
@@ -9,24 +9,16 @@ import type { PodList } from '../../answers/pods.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
 import { ownerNameOf } from '../../cluster/role.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
-import { noteWithCommand, planStatuses } from '../../sizing/plan-entry.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import { timeOverText } from '../../sizing/time-over.ts';
 import type { Address } from '../address.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
 import { KillCause, KillTable } from '../parts/kills.tsx';
-import {
-  Absent,
-  Answer,
-  Card,
-  capitalized,
-  Notice,
-  PageHead,
-  Sentences,
-  sentence,
-} from '../parts/layout.tsx';
+import { Absent, Answer, Card, capitalized, Notice, PageHead, Sentences } from '../parts/layout.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
+import { AdviceDetails } from '../parts/request-advice.tsx';
 import { Table } from '../parts/table.tsx';
 import { useResource } from '../service.tsx';
 import { replicaColumns } from './pod-columns.tsx';
@@ -46,14 +38,16 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
         trail={[['Workloads', viewAddress('workloads', address.scope)]]}
       />
       <Answer
-        to={apiPath(['workloads'], { cluster, namespace, kind: address.parameters.get('kind') })}
+        to={apiPath(['workloads'], {
+          cluster,
+          namespace,
+          workload: name,
+          kind: address.parameters.get('kind'),
+        })}
         what="workloads"
       >
-        {({ workloads }: WorkloadList) => {
-          const row =
-            workloads.find(({ workload }) => workload === name) ??
-            workloads.find(({ workload }) => ownerNameOf(workload) === name);
-          if (row !== undefined) return <Workload row={row} killed={killed} />;
+        {({ workloads: [row], advice }: WorkloadList) => {
+          if (row !== undefined) return <Workload row={row} advice={advice} killed={killed} />;
           return killed?.lead ? (
             <Killed lead={killed.lead} />
           ) : (
@@ -74,9 +68,11 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
 
 function Workload({
   row,
+  advice,
   killed,
 }: {
   readonly row: WorkloadRow;
+  readonly advice: WorkloadList['advice'];
   readonly killed: KillList | undefined;
 }): ComponentChildren {
   const { cluster, namespace } = row;
@@ -88,42 +84,26 @@ function Workload({
   const explained = useResource<PodExplanation>(
     killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
   );
-  const review = {
-    command: kubectl(
-      [
-        'evictrank',
-        'review',
-        '-n',
-        namespace,
-        row.workload,
-        ...(row.plannedRequestBytes === null ? [] : ['--patch']),
-      ],
-      {},
-    ),
-    effect: row.plannedRequestBytes === null ? 'shows the reasons' : 'prints the patch',
-  };
-  const step = explained.data?.limitActions[0] ?? ((row.status !== null || row.isPlanPending) && review);
-  const command = step && <CommandStep step={step} />;
+  const step = explained.data?.limitActions[0];
+  const details = step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />;
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
   return (
     <>
       {killed?.lead ? (
         <Killed lead={killed.lead}>
           <p>
-            {usageText(row)} {row.status === 'ready' && `${stepText(row)}.`}
+            {usageText(row)} {advice && (!step || row.status === 'ready') && `${advice.step}.`}
           </p>
-          {command}
+          {details}
         </Killed>
       ) : (
         <section
           class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
           aria-label="Verdict"
         >
-          <h2 class="headline">{row.isPlanPending ? 'There is no plan for it yet' : stepText(row)}</h2>
-          <p>
-            {usageText(row)} {row.statusNote && sentence(noteWithCommand(row.statusNote).replace(/\.$/, ''))}
-          </p>
-          {command}
+          <h2 class="headline">{advice?.step ?? noStepText(row)}</h2>
+          <p>{usageText(row)}</p>
+          {details}
         </section>
       )}
       {first && (
@@ -140,6 +120,12 @@ function Workload({
           <Table label="Pods" columns={replicaColumns} rows={list.pods} />
         ) : (
           <Absent error={error} what="pods" />
+        )}
+        {list?.pods.some(({ shortHistoryHours }) => shortHistoryHours) && (
+          <p class="minor">
+            A time in parentheses is how much history a young pod has. The workload's peak also covers the
+            pods that were replaced.
+          </p>
         )}
         {list?.nextCursor && <a href={formatAddress(['pods'], own)}>All pods</a>}
       </Card>
@@ -165,22 +151,16 @@ function Killed({
   );
 }
 
-function stepText({
-  status,
+function noStepText({
+  isPlanPending,
   requestBytes,
-  plannedRequestBytes,
   recommendedRequestBytes,
   noRecommendation,
 }: WorkloadRow): string {
-  if (status !== null && status !== 'ready' && status !== 'needs_decision') return planStatuses[status];
-  const bytes = plannedRequestBytes ?? recommendedRequestBytes;
-  if (bytes === null || requestBytes === null)
-    return `No recommendation: ${noRecommendation ?? 'its request is unknown'}`;
-  const [from, to] = [formatMebibytes(requestBytes), formatMebibytes(bytes)];
-  if (status === null || bytes === requestBytes) return `No change is planned for its request of ${from}`;
-  return requestBytes === 0
-    ? `Set a request of ${to}`
-    : `${bytes > requestBytes ? 'Raise' : 'Lower'} the request from ${from} to ${to}`;
+  if (isPlanPending) return 'There is no plan for it yet';
+  return recommendedRequestBytes === null || requestBytes === null
+    ? `No recommendation: ${noRecommendation ?? 'its request is unknown'}`
+    : `No change is planned for its request of ${formatMebibytes(requestBytes)}`;
 }
 
 function usageText({ peakBytes, requestBytes, excessTimeRatio, timeOverRequestRatio }: WorkloadRow): string {
@@ -193,5 +173,5 @@ function usageText({ peakBytes, requestBytes, excessTimeRatio, timeOverRequestRa
       excessTimeRatio: excessTimeRatio ?? undefined,
       timeOverRequestRatio: timeOverRequestRatio ?? undefined,
     });
-  return `It peaked at ${peak}, ${Number((peakBytes / requestBytes).toPrecision(3))} times its request${over ? `, and was over it ${over}` : ''}.`;
+  return `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request${over ? `, and was over it ${over}` : ''}.`;
 }

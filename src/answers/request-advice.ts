@@ -1,0 +1,104 @@
+/** What the review advises for one workload, for the screens of that workload and of its pods. */
+import { z } from 'zod';
+import { peakName } from '../advice/words/peak-name.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { formatMebibytes } from '../foundation/byte-text.ts';
+import { percentText } from '../foundation/percent-text.ts';
+import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import { killedNeedBytes } from '../sizing/gate.ts';
+import { coversDay } from '../sizing/hourly-peaks.ts';
+import { noteWithCommand, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
+import { bytesOrNull, type Unwritten } from './schema.ts';
+
+export const requestAdvice = z.object({
+  step: z.string().describe('Such as "Raise the request from 64Mi to 440Mi".'),
+  requestBytes: bytesOrNull.describe('The request per pod that the step names.'),
+  why: z.string().nullable().describe('Why that amount, in sentences.'),
+  note: z.string().nullable().describe('What is left to do or to know, as a sentence.'),
+  yaml: z
+    .string()
+    .nullable()
+    .describe('The changed part of its manifest, which is also a strategic merge patch.'),
+});
+export type RequestAdvice = z.infer<typeof requestAdvice>;
+export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
+
+/** Undefined if the workload can stay as it is, or nothing is known to help. */
+export function requestAdviceOf(summary: WorkloadSummary, snapshot: Snapshot): AdviceInWords | undefined {
+  const key = workloadText(summary.workload);
+  const entry = snapshot.plan?.get(key);
+  const isPlanned = snapshot.plan !== undefined && !snapshot.unplanned?.has(key);
+  if (isPlanned && entry === undefined) return undefined;
+  const note =
+    entry?.note &&
+    `${noteWithCommand(entry.note)
+      .replace(/^./, (first) => first.toUpperCase())
+      .replace(/\.$/, '')}.`;
+  const bytes = amountOf(summary, entry);
+  const { requestBytes: nowBytes } = summary;
+  if (bytes === undefined || nowBytes === undefined || bytes === nowBytes)
+    return entry && { step: stepWithoutAmount(entry), requestBytes: undefined, why: undefined, note };
+  const [from, to] = [formatMebibytes(nowBytes), formatMebibytes(bytes)];
+  const step =
+    nowBytes === 0
+      ? `Set a request of ${to}`
+      : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request from ${from} to ${to}`;
+  return { step, requestBytes: bytes, why: whyAmount(bytes, summary, snapshot), note };
+}
+
+function stepWithoutAmount({ status }: PlanEntry): string {
+  if (status === 'ready') return 'Change the requests of its containers';
+  return status === 'unsafe' ? 'Keep the request' : planStatuses[status];
+}
+
+/** Without a plan, only a raise is advised: whether a lower request is safe depends on the other workloads. */
+function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): number | undefined {
+  const { recommendedRequestBytes = 0, requestBytes = 0, peakBytes = 0, leak } = summary;
+  if (leak !== undefined || entry?.status === 'unsafe') return undefined;
+  const isRaise = recommendedRequestBytes > requestBytes;
+  if (entry === undefined) return isRaise && peakBytes > requestBytes ? recommendedRequestBytes : undefined;
+  return entry.requestBytes ?? (isRaise || !entry.isRefused ? summary.recommendedRequestBytes : undefined);
+}
+
+const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
+  minimum: 'is the lowest request that evictrank recommends',
+  init_container: 'is what its largest init container needs',
+  limit: 'is its limit, which it keeps nearly full',
+  one_spike: 'covers its usual peak with a margin. One short spike of a single pod is left out',
+  current_request: 'is its current request, which covers its peak',
+  oom_kill: 'is the least that it may request after an OOM kill',
+  floor: 'is the lowest request that the settings of evictrank allow for it',
+  cap: 'is the highest request that the settings of evictrank allow for it',
+};
+
+function whyAmount(bytes: number, summary: WorkloadSummary, snapshot: Snapshot): string | undefined {
+  const { recommendedRequestBytes: wantedBytes = bytes, limitBytes } = summary;
+  const reason = recommendationReason(summary, snapshot);
+  if (reason === undefined) return undefined;
+  const [amount, wanted] = [formatMebibytes(bytes), formatMebibytes(wantedBytes)];
+  if (bytes === wantedBytes) return `${amount} ${reason}.`;
+  const held = bytes === limitBytes ? 'its limit allows' : 'a patch of its containers reaches';
+  return `${amount} is what ${held}. The recommended ${wanted} ${reason}.`;
+}
+
+/** Follows the recommended amount in a sentence. */
+function recommendationReason(
+  summary: WorkloadSummary,
+  { requestMargin, windowSeconds }: Snapshot,
+): string | undefined {
+  const { hourly, recommendedRequestBytes: bytes, exception } = summary;
+  const own = recommendRequest({ ...summary, margin: requestMargin });
+  if (own.abstention !== undefined || own.requestBytes !== bytes || hourly === undefined)
+    return exception && 'follows from its exception in the settings of evictrank';
+  if (own.setBy !== undefined) return fixedReasons[own.setBy];
+  const killedBytes = killedNeedBytes(summary);
+  if (killedBytes !== undefined && !summary.isLimitRaised)
+    return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;
+  const { peakBytes, medianBytes } = hourly;
+  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatMebibytes(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}`;
+  if (requestMargin !== 'auto') return sum;
+  if (!coversDay(hourly))
+    return `${sum}. The margin is wide because less than a day does not show how much its usage swings`;
+  return `${sum}. The margin grows with the swing of its usage, and a typical hour peaks at ${formatMebibytes(medianBytes)}`;
+}

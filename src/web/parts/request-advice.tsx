@@ -1,0 +1,26 @@
+import type { ComponentChildren } from 'preact';
+import type { RequestAdvice } from '../../answers/request-advice.ts';
+import { CopyButton } from './fields.tsx';
+
+/** Why the amount, and the YAML that sets it. Those who get a ratio alert may not have the kubectl plugin. */
+export function AdviceDetails({
+  advice: { why, note, yaml },
+}: {
+  readonly advice: RequestAdvice;
+}): ComponentChildren {
+  return (
+    <>
+      {why && <p>{why}</p>}
+      {note && <p>{note}</p>}
+      {yaml && (
+        <div class="step">
+          <div>
+            <pre>{yaml}</pre>
+            <p class="minor">Merge this into its manifest, or use it as a patch for kustomize.</p>
+          </div>
+          <CopyButton label="Copy YAML" text={yaml} />
+        </div>
+      )}
+    </>
+  );
+}

@@ -12,13 +12,18 @@ export const commonSettings: TestUserConfig = {
   hookTimeout: 600_000,
   expect: { poll: { timeout: 120_000 } },
   setupFiles: ['test/support/seed.ts'],
-  // Prometheus, promtool and helm then spend less time collecting garbage.
-  env: { GOGC: '300' },
+  env: {
+    // Prometheus, promtool and helm then spend less time collecting garbage.
+    GOGC: '300',
+    // No test may reach the developer's own cluster.
+    KUBECONFIG: '/dev/null',
+  },
 };
 
 /** `--mode=fast`, `slow` or `unit` chooses a set of files. Without it, any file can be run. */
 export default defineConfig(({ mode }): ViteUserConfig => {
-  const files = testFilesOf(isTestSet(mode) ? mode : 'all');
+  const skipped: readonly string[] = JSON.parse(process.env.TEST_SKIPPED_FILES ?? '{}').files ?? [];
+  const files = testFilesOf(isTestSet(mode) ? mode : 'all').filter((file) => !skipped.includes(file));
   const needOwnProcess = files.filter((file) => usesProcess.test(textOf(file)));
   return {
     test: {

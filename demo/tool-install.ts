@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { findTool, type ToolName, tools, unpackedToolsFolder } from './tools.ts';
+import { join } from 'node:path';
+import { findInPath, findTool, type Tool, type ToolName, tools, unpackedToolsFolder } from './tools.ts';
 
 /**
  * Installs the packages given as arguments, except those that this release does not have. Their services must not run
@@ -19,23 +20,34 @@ for package in $packages; do systemctl disable --now "$package.service" >/dev/nu
 exit 0
 `;
 
-/** Unpacks the packages given as arguments into the current folder: no root needed, nothing else is touched. */
+/**
+ * Unpacks the packages given as arguments into the current folder: no root needed, nothing else is touched.
+ * If the system's package lists are missing or outdated, it gets its own.
+ */
 const unpackScript = `
-apt-get -o APT::Sandbox::User= download "$@" || exit 1
-for file in *.deb; do dpkg-deb --extract "$file" . && rm "$file" || exit 1; done
+own() { apt-get -o APT::Sandbox::User= -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD/lists" "$@"; }
+apt-get -o APT::Sandbox::User= download "$@" || {
+  mkdir -p lists/partial && own update && for package; do own download "$package"; done
+  rm -rf lists
+}
+for file in *.deb; do [ -f "$file" ] && dpkg-deb --extract "$file" . && rm "$file" || exit 1; done
 `;
 
-const question = `
-printf 'Install them with apt-get? Otherwise they are unpacked into .cache/ if possible. [y/N] '
+const askScript = `
+printf '%s [y/N] ' "$1"
 read -r answer && [ "$answer" = y ]
 `;
 
 const succeeds = (program: string, args: readonly string[], cwd?: string): boolean =>
   spawnSync(program, args, { stdio: ['inherit', 2, 2], ...(cwd !== undefined && { cwd }) }).status === 0;
 
+function isKnownToApt(name: string): boolean {
+  return spawnSync('apt-cache', ['show', name], { encoding: 'utf8' }).stdout?.includes('Version:') === true;
+}
+
 /** Whether apt knows the package of a tool, without updating its lists. */
 export function isPackaged(name: ToolName): boolean {
-  return spawnSync('apt-cache', ['show', tools[name].aptPackage], { stdio: 'ignore' }).status === 0;
+  return tools[name].aptPackages.some(isKnownToApt);
 }
 
 interface Invocation {
@@ -48,52 +60,104 @@ interface Invocation {
 
 type Permission = 'granted' | 'ask' | 'denied';
 
+/** Reads the value of the variable CI. */
+export function isCi(value = ''): boolean {
+  return !['', '0', 'false'].includes(value);
+}
+
 /** Whether system packages may be installed. Outside CI, sudo needs the user's consent. */
-export function installPermission({ isRoot, isTerminal, ci = '', args }: Invocation): Permission {
-  if (args.includes('--yes') || !['', '0', 'false'].includes(ci)) return 'granted';
+export function installPermission({ isRoot, isTerminal, ci, args }: Invocation): Permission {
+  if (args.includes('--yes') || isCi(ci)) return 'granted';
   if (isTerminal) return 'ask';
   return isRoot ? 'granted' : 'denied';
 }
 
+interface Attempt {
+  /** Path of the package manager. */
+  readonly manager: string;
+  readonly missing: readonly Tool[];
+  readonly permission: Permission;
+  readonly report: (line: string) => void;
+}
+
+const runsAsRoot = process.getuid?.() === 0;
+
+const distinct = (names: readonly string[]): string[] => [...new Set(names)];
+
+/** Without package lists, apt knows no name yet, and all are tried. */
+function aptPackagesOf(wanted: readonly Tool[]): string[] {
+  return distinct(wanted.flatMap(({ aptPackages }) => aptPackages.find(isKnownToApt) ?? aptPackages));
+}
+
+function isAllowed(permission: Permission, question: string): boolean {
+  return permission === 'ask' ? succeeds('sh', ['-c', askScript, 'ask', question]) : permission === 'granted';
+}
+
+function installWithApt({ missing, permission, report }: Attempt): void {
+  const packages = aptPackagesOf(missing);
+  report(`Missing system packages: ${packages.join(', ')}`);
+  if (permission === 'denied' && missing.some(({ isSelfContained }) => !isSelfContained)) {
+    report('To install them with sudo, run the command again with `-- --yes`');
+  }
+  const question = 'Install them with apt-get? Otherwise they are unpacked into .cache/ if possible.';
+  if (!isAllowed(permission, question)) return;
+  const install = ['-c', installScript, 'install', ...packages];
+  if (runsAsRoot) succeeds('sh', install);
+  else succeeds('sudo', [...(permission === 'ask' ? [] : ['-n']), 'sh', ...install]);
+}
+
+function unpackWithApt({ missing, report }: Attempt): void {
+  const packages = aptPackagesOf(missing.filter(({ isSelfContained }) => isSelfContained));
+  if (packages.length === 0) return;
+  report(`Unpacking into .cache/tools: ${packages.join(', ')}`);
+  mkdirSync(unpackedToolsFolder, { recursive: true });
+  succeeds('sh', ['-c', unpackScript, 'unpack', ...packages], unpackedToolsFolder);
+}
+
+function unpackWithConda({ manager, missing, report }: Attempt): void {
+  const packages = distinct(missing.flatMap(({ condaPackage }) => condaPackage ?? []));
+  if (packages.length === 0) return;
+  report(`Looking for ${packages.join(' and ')} in conda-forge`);
+  const prefix = ['--prefix', join(unpackedToolsFolder, 'conda')];
+  const channel = ['--override-channels', '--channel', 'conda-forge'];
+  succeeds(manager, ['create', '--yes', '--quiet', ...prefix, ...channel, ...packages]);
+}
+
+function installWithBrew({ manager, missing, permission }: Attempt): void {
+  const formulas = distinct(missing.flatMap(({ brewFormula }) => brewFormula ?? []));
+  if (formulas.length > 0 && isAllowed(permission, `Install ${formulas.join(', ')} with Homebrew?`)) {
+    succeeds(manager, ['install', ...formulas]);
+  }
+}
+
+/** In the order in which they are tried. */
+const sources: readonly { managers: readonly string[]; obtain: (attempt: Attempt) => void }[] = [
+  { managers: ['apt-get'], obtain: installWithApt },
+  { managers: ['apt-get'], obtain: unpackWithApt },
+  { managers: ['micromamba', 'mamba', 'conda'], obtain: unpackWithConda },
+  { managers: ['brew'], obtain: installWithBrew },
+];
+
 /**
- * Ensures that the tools are available. Reports missing packages, asks on a terminal unless the program was started
- * with `--yes`, and installs them or unpacks them into the project. Returns the tools that are still missing.
+ * Installs missing tools, or unpacks them into the project. On a terminal, it asks before it installs any, unless the
+ * program was started with `--yes`. Returns the tools that are still missing.
  */
 export function obtainTools(
   names: readonly ToolName[],
   report: (line: string) => void = () => undefined,
 ): readonly ToolName[] {
   const isMissing = (name: ToolName): boolean => findTool(name) === undefined;
-  const packagesOf = (wanted: readonly ToolName[]): string[] => [
-    ...new Set(wanted.map((name) => tools[name].aptPackage)),
-  ];
-  const absent = names.filter(isMissing);
-  if (absent.length === 0 || !succeeds('sh', ['-c', 'command -v apt-get >/dev/null'])) return absent;
-
-  const packages = packagesOf(absent);
-  report(`Missing system packages: ${packages.join(', ')}`);
-  const isRoot = process.getuid?.() === 0;
-  const permission = installPermission({
-    isRoot,
-    isTerminal: process.stdin.isTTY === true,
-    ci: process.env.CI,
-    args: process.argv,
-  });
-  const mustAsk = permission === 'ask';
-  if (permission === 'denied') report('To install them with sudo, run the command again with `-- --yes`');
-  if (permission === 'granted' || (mustAsk && succeeds('sh', ['-c', question]))) {
-    const install = ['sh', '-c', installScript, 'install', ...packages];
-    if (
-      isRoot ? succeeds('sh', install.slice(1)) : succeeds('sudo', mustAsk ? install : ['-n', ...install])
-    ) {
-      return absent.filter(isMissing);
-    }
+  for (const { managers, obtain } of sources) {
+    const missing = names.filter(isMissing).map((name) => tools[name]);
+    const manager = findInPath(managers, process.env.PATH);
+    if (missing.length === 0 || manager === undefined) continue;
+    const permission = installPermission({
+      isRoot: runsAsRoot,
+      isTerminal: process.stdin.isTTY === true,
+      ci: process.env.CI,
+      args: process.argv,
+    });
+    obtain({ manager, missing, permission, report });
   }
-  const unpackable = packagesOf(absent.filter((name) => isMissing(name) && tools[name].isSelfContained));
-  if (unpackable.length > 0) {
-    report(`Unpacking into .cache/tools: ${unpackable.join(', ')}`);
-    mkdirSync(unpackedToolsFolder, { recursive: true });
-    succeeds('sh', ['-c', unpackScript, 'unpack', ...unpackable], unpackedToolsFolder);
-  }
-  return absent.filter(isMissing);
+  return names.filter(isMissing);
 }

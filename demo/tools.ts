@@ -9,56 +9,66 @@ export interface Tool {
   readonly environmentVariable: string;
   /** Its names in PATH: upstream, Debian, other distributions. */
   readonly programs: readonly string[];
-  /** Debian and Ubuntu package that contains it. */
-  readonly aptPackage: string;
+  /** Debian and Ubuntu packages that contain it. The first one that the release has is used. */
+  readonly aptPackages: readonly string[];
+  /** Its package in conda-forge, with the versions that work. */
+  readonly condaPackage?: string;
+  readonly brewFormula?: string;
   /** True if the program needs no other package, so that it can be unpacked without root. */
   readonly isSelfContained: boolean;
   /** True if it only makes the tests faster. */
   readonly isOptional?: boolean;
 }
 
+/** The alert rules use `keep_firing_for`, which came with this release. */
+export const oldestPrometheus = '2.42';
+
+const prometheusPackages = { condaPackage: `prometheus>=${oldestPrometheus},<4`, brewFormula: 'prometheus' };
+
 /** Every such program, one row each. */
 export const tools = {
   prometheus: {
     environmentVariable: 'PROMETHEUS_BIN',
     programs: ['prometheus'],
-    aptPackage: 'prometheus',
+    aptPackages: ['prometheus'],
+    ...prometheusPackages,
     isSelfContained: true,
   },
   promtool: {
     environmentVariable: 'PROMTOOL_BIN',
     programs: ['promtool'],
-    aptPackage: 'prometheus',
+    aptPackages: ['promtool', 'prometheus'],
+    ...prometheusPackages,
     isSelfContained: true,
   },
   alertmanager: {
     environmentVariable: 'ALERTMANAGER_BIN',
     programs: ['alertmanager', 'prometheus-alertmanager'],
-    aptPackage: 'prometheus-alertmanager',
+    aptPackages: ['prometheus-alertmanager'],
     isSelfContained: true,
   },
   victoriaMetrics: {
     environmentVariable: 'VICTORIA_METRICS_BIN',
     programs: ['victoria-metrics', 'victoria-metrics-prod'],
-    aptPackage: 'victoria-metrics',
+    aptPackages: ['victoria-metrics'],
     isSelfContained: true,
   },
   kubectl: {
     environmentVariable: 'KUBECTL_BIN',
     programs: ['kubectl'],
-    aptPackage: 'kubernetes-client',
+    aptPackages: ['kubernetes-client'],
     isSelfContained: true,
   },
   chromium: {
     environmentVariable: 'CHROMIUM_BIN',
     programs: ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'],
-    aptPackage: 'chromium',
+    aptPackages: ['chromium'],
     isSelfContained: false,
   },
   chromiumShell: {
     environmentVariable: 'CHROMIUM_SHELL_BIN',
     programs: ['chromium-headless-shell', 'chrome-headless-shell'],
-    aptPackage: 'chromium-headless-shell',
+    aptPackages: ['chromium-headless-shell'],
     isSelfContained: false,
     isOptional: true,
   },
@@ -91,7 +101,18 @@ export function findTool(
       remedy: `correct or unset ${environmentVariable}`,
     });
   }
-  return findInPath(programs, environment.PATH) ?? findInPath(programs, join(unpackedFolder, 'usr/bin'));
+  const unpacked = ['usr/bin', 'conda/bin'].map((folder) => join(unpackedFolder, folder));
+  return findInPath(programs, [environment.PATH, ...unpacked].join(delimiter));
+}
+
+/** Path of a tool that a test needs. @throws ToolMissingError */
+export function requireTool(name: ToolName): string {
+  const path = findTool(name);
+  if (path !== undefined) return path;
+  const { programs, environmentVariable } = tools[name];
+  throw new ToolMissingError(
+    `${programs[0]} is missing: install it, or set ${environmentVariable} to its path`,
+  );
 }
 
 /** The first of the programs in a list of folders such as PATH. */

@@ -9,8 +9,12 @@ export default class SkippedReporter {
         counts.set(line, (counts.get(line) ?? 0) + 1);
       }
     }
-    console.log(counts.size === 0 ? 'No test was skipped.' : 'Skipped:');
+    const { files, reason } = JSON.parse(process.env.TEST_SKIPPED_FILES ?? '{}');
+    console.log(counts.size === 0 && files === undefined ? 'No test was skipped.' : 'Skipped:');
     for (const [line, count] of counts) console.log(`  ${count} in ${line}`);
+    if (files === undefined) return;
+    for (const file of files) console.log(`  ${file}`);
+    console.log(`These ${files.length} test files were skipped, because they need Prometheus.\n${reason}`);
   }
 }
 

@@ -53,7 +53,10 @@ if (set !== 'slow') {
   if (checks.includes(false)) process.exit(1);
 }
 await run('build', 'scripts/build.mjs');
-await run('programs that the tests run', 'scripts/obtain-test-programs.mjs', [set, ...args]);
+console.log('\n== programs that the tests run');
+const { skipped } = await import('./obtain-test-programs.mjs');
+// For vitest.config.ts and the reporter.
+if (skipped !== undefined) env.TEST_SKIPPED_FILES = JSON.stringify(skipped);
 const reporters = ['--reporter=default', '--reporter=./scripts/skipped-reporter.mjs'];
 await run('tests', 'node_modules/vitest/vitest.mjs', [
   'run',

@@ -15,7 +15,10 @@ jobs:
       matrix:
         node: [20, 22, 24]
         script: [test, "test:slow"]
-    runs-on: ubuntu-24.04
+        runner: [ubuntu-24.04]
+        include:
+          - { runner: macos-15, node: 24, script: test }
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

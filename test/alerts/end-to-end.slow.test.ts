@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type AlertmanagerServer, startAlertmanager } from '../../demo/alertmanager-server.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { minuteMs } from '../../demo/cluster/units.ts';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { withoutDefaultWait } from '../../src/alerts/default-lines.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
@@ -92,7 +92,7 @@ describe('an Alertmanager behind the demo cluster', () => {
     [labels.alertname, labels.node ?? labels.workload].filter((part) => part !== undefined).join(' ');
 
   beforeAll(async () => {
-    alertmanager = await startAlertmanager(findTool('alertmanager') ?? 'prometheus-alertmanager');
+    alertmanager = await startAlertmanager(requireTool('alertmanager'));
     store = await startStore({
       // Includes the samples of the next minutes. With more, the test would wait for the refresh that has the demo's last OOM kill.
       nowMs: Date.now() + 4 * minuteMs,

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { requireTool } from '../../demo/tools.ts';
 import { startSession } from '../cli/session.ts';
 import { type AlertCase, alertCases } from './cases.ts';
 
@@ -29,7 +30,7 @@ const everything = (await run()).stdout;
 const rules = rulesIn(everything);
 
 function promtool(...args: readonly string[]): void {
-  execFileSync('promtool', args, { stdio: 'pipe', encoding: 'utf8' });
+  execFileSync(requireTool('promtool'), args, { stdio: 'pipe', encoding: 'utf8' });
 }
 
 /** Runs test groups on the rules they are about, without their annotations, which promtool would compare too. */

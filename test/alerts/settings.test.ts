@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { requireTool } from '../../demo/tools.ts';
 import { cautions } from '../../src/advice/remedies/commands.ts';
 import { chartTemplate } from '../../src/alerts/chart-template.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
@@ -57,7 +58,10 @@ async function expectAlerts(
   };
   writeFileSync(join(folder, 'rules.json'), JSON.stringify(rules));
   writeFileSync(join(folder, 'test.json'), JSON.stringify({ rule_files: ['rules.json'], tests: [group] }));
-  execFileSync('promtool', ['test', 'rules', join(folder, 'test.json')], { stdio: 'pipe', encoding: 'utf8' });
+  execFileSync(requireTool('promtool'), ['test', 'rules', join(folder, 'test.json')], {
+    stdio: 'pipe',
+    encoding: 'utf8',
+  });
 }
 
 test("a team's settings replace the general ones in its namespaces, and nothing fires twice", () =>

@@ -11,7 +11,7 @@ import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { startAlertmanager } from '../../demo/alertmanager-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import type { TeamPreview } from '../../src/alerts/preview.ts';
 import { belowRequestAlert, overRequestAlert } from '../../src/alerts/workload-alerts.ts';
 import { compareText } from '../../src/foundation/text.ts';
@@ -40,7 +40,7 @@ const receiver = createServer(async (request, response) => {
 await once(receiver, 'listening');
 
 const { route, receivers } = guide.find((one) => one.route);
-const alertmanager = await startAlertmanager(findTool('alertmanager') ?? 'prometheus-alertmanager', {
+const alertmanager = await startAlertmanager(requireTool('alertmanager'), {
   route: { ...route, group_wait: '1s', group_interval: '1s' },
   receivers: receivers.map(({ name }: { name: string }) => ({
     name,

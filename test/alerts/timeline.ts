@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { requireTool } from '../../demo/tools.ts';
 import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
 import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
@@ -45,7 +46,11 @@ function failedSteps(files: Readonly<Record<string, object>>): readonly number[]
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-timeline-'));
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(folder, name), JSON.stringify(content));
-  const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', join(folder, 'test.json')]);
+  const { status, stdout, stderr } = spawnSync(requireTool('promtool'), [
+    'test',
+    'rules',
+    join(folder, 'test.json'),
+  ]);
   rmSync(folder, { recursive: true });
   const output = `${stdout}${stderr}`;
   const steps = [...output.matchAll(/got: \{\} (\S+)/g)].map(([, step]) => Number(step));

@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { programFilterOf, testFilesOf } from '../support/test-sets.ts';
+import { loadedBy, programsOf, testFilesOf, textOf } from '../support/test-sets.ts';
 
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
 
 function linesOf(command: string, args: readonly string[]): string[] {
-  return execFileSync(command, args, { encoding: 'utf8' }).trim().split('\n');
+  const env = { ...process.env, TEST_SKIPPED_FILES: undefined };
+  return execFileSync(command, args, { encoding: 'utf8', env }).trim().split('\n');
 }
 
 /** The files that Vitest finds for a script of package.json. */
@@ -33,20 +34,28 @@ describe('npm test and npm run test:slow', () => {
   });
 
   it('are both called by CI', () => {
-    expect(readFileSync('.ci/run', 'utf8')).toMatch(/^npm test\b.*\nnpm run test:slow\b/m);
+    expect(readFileSync('.ci/run', 'utf8')).toMatch(/^export CI=true\nnpm test\b.*\nnpm run test:slow\b/m);
     for (const name of ['pull-request', 'release']) {
       const workflow = readFileSync(`.github/workflows/${name}.yaml`, 'utf8');
       expect(workflow).toContain('script: [test, "test:slow"]');
+      expect(workflow).toMatch(/runner: macos-\d+,.* script: test /);
       expect(workflow).toMatch(/run: npm run \$\{\{ matrix\.script \}\}/);
     }
   });
 });
 
-it('npm test runs through each real part, and installs nothing that only slow tests use', () => {
-  const isNeeded = programFilterOf('fast');
-  const real = ['prometheus', 'promtool', 'kubectl', 'chromium', 'helm', 'kustomize'];
-  const slow = ['alertmanager', 'victoriaMetrics', 'krew', 'jsonnet', 'composeLoader', 'actionlint', 'npm'];
-  expect([...real, ...slow].filter(isNeeded)).toEqual(real);
+it('npm test needs no program but those of Prometheus', () => {
+  const allowed = ['prometheus', 'promtool'];
+  const files = testFilesOf('fast');
+  expect(files.filter((file) => programsOf([file]).some((name) => !allowed.includes(name)))).toEqual([]);
+  expect(new Set(programsOf(files))).toEqual(new Set(allowed));
+});
+
+it('no test starts a program by its bare name, which would miss an unpacked one', () => {
+  const bare = /\b(?:spawn|execFile|run)(?:Sync)?\(\s*'(?:prometheus|promtool|kubectl|helm|kustomize)'/;
+  // The suites of the real cluster set their own PATH.
+  const files = loadedBy(testFilesOf('all')).filter((file) => /^test\/(?!real-cluster)/.test(file));
+  expect(files.filter((file) => bare.test(textOf(file)))).toEqual([]);
 });
 
 it('npm run unit has pure files, and none that starts a server or a process through its imports', () => {

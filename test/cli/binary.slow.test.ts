@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { missingBuild } from '../support/build.ts';
 import { clusterFiles, type ListedPod } from './kubectl-output.ts';
 import { startRecordedApi } from './recorded-api.ts';
@@ -116,7 +116,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
       found = readdirSync(folder);
       child.kill('SIGHUP');
     });
-    const env = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}`, TMPDIR: folder };
+    const env = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}`, TMPDIR: folder };
     const child = evictrank(['--kubeconfig', kubeconfig], { env });
     await once(child, 'close');
     expect(found).toHaveLength(1);

@@ -1,6 +1,6 @@
 import { get } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { type NamedService, parseServiceChoice } from '../../src/config/service-choice.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
@@ -109,7 +109,7 @@ function earlierNode() {
   return { labels, timesMs, values: timesMs.map(() => 1), staleAtMs: momentOf(contents.length) - 270_000 };
 }
 
-const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, nowMs });
 let prometheus: TestPrometheus;
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import type { SourceReport } from '../../src/check/cluster.ts';
 import { withKubectl } from '../../src/kubernetes/kubectl.ts';
 import { createAuthority } from '../prometheus/certificates.ts';
@@ -7,7 +7,7 @@ import { sendJson } from '../prometheus/wire-server.ts';
 import { answerRecorded, startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
-const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, columns: 100 });
 afterAll(session.end);
 

@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { readRecordedObjects } from '../real-cluster/recording.ts';
 import { answeringRecorded, answerRecorded, startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
 /** The commands as `kubectl evictrank` runs them: with a real kubectl, and an API server with recorded answers. */
-const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, columns: 100 });
 afterAll(session.end);
 

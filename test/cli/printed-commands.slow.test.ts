@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { cordon, shellWord } from '../../src/advice/remedies/commands.ts';
 import { printedFlags, sourceFlagsOf } from '../../src/cli/command-target.ts';
 import { patchFile } from '../../src/report/patch-file.ts';
@@ -13,7 +13,7 @@ import { answerRecorded, startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
 const session = startSession({
-  environment: { PATH: `${dirname(String(findTool('kubectl')))}:${process.env.PATH}` },
+  environment: { PATH: `${dirname(requireTool('kubectl'))}:${process.env.PATH}` },
 });
 afterAll(session.end);
 

@@ -1,10 +1,10 @@
 import { afterAll, expect, it } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { answerRecorded, startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
-const session = startSession({ environment: { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` } });
+const session = startSession({ environment: { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` } });
 afterAll(session.end);
 
 async function run(command: string) {

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, objectsOf, only, settingsOf } from './helm.ts';
 
 const missing = missingProgram('helm');
-const promtool = findTool('promtool');
+const promtool = requireTool('promtool');
 const recipes = readFileSync('docs/reference/backends.md', 'utf8')
   .split(/^##+ /m)
   .flatMap((text) =>
@@ -95,7 +95,7 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
     expect(testLabels).not.toMatchObject(only(objects, 'Service').spec.selector);
   });
 
-  it.skipIf(promtool === undefined).each([
+  it.each([
     ['restore the namespace on OpenShift', {}, ['a', 'b'], []],
     [
       'alert if OpenShift enforces the namespace of rules',
@@ -129,7 +129,7 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
     };
     writeFileSync(join(folder, 'rules.json'), JSON.stringify({ groups: [{ ...group, rules }] }));
     writeFileSync(join(folder, 'test.json'), JSON.stringify({ rule_files: ['rules.json'], tests: [test] }));
-    const { stdout, stderr } = spawnSync(promtool ?? '', ['test', 'rules', 'test.json'], {
+    const { stdout, stderr } = spawnSync(promtool, ['test', 'rules', 'test.json'], {
       cwd: folder,
       encoding: 'utf8',
     });

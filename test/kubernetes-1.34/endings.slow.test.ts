@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
@@ -8,7 +8,7 @@ import { recordedJson, unpack } from './recordings.ts';
 const session = startSession({
   nowMs: Date.parse('2026-12-25T01:10:00Z'),
   columns: 500,
-  environment: { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` },
+  environment: { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` },
 });
 afterAll(session.end);
 

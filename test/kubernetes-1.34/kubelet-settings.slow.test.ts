@@ -1,11 +1,11 @@
 import { afterAll, expect, it } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { recordedJson } from './recordings.ts';
 
-const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
 const session = startSession({ environment, nowMs: Date.parse('2026-12-25T22:00:00Z'), columns: 500 });
 afterAll(session.end);
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
@@ -104,7 +104,7 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 async function run(job: Job, words: string[], specsOf?: Job) {
-  const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}` };
+  const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
   const session = startSession({ nowMs: Date.now() + 60_000, environment });
   const flags = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=scenario="${job}"`];
   if (specsOf !== undefined) {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import type { Program } from './start-prometheus.ts';
 
 export const VICTORIA_METRICS: Program = {
-  binary: findTool('victoriaMetrics') ?? 'victoria-metrics',
+  binary: requireTool('victoriaMetrics'),
   arguments: ({ folder, config, port }) => [
     `-promscrape.config=${config}`,
     `-storageDataPath=${join(folder, 'data')}`,

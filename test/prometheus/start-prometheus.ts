@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 
 /** A running backend that scrapes a fixed exposition text. */
 export interface Backend {
@@ -28,7 +28,7 @@ export interface Program {
 }
 
 export const PROMETHEUS: Program = {
-  binary: findTool('prometheus') ?? 'prometheus',
+  binary: requireTool('prometheus'),
   arguments: ({ folder, config, port }) => [
     `--config.file=${config}`,
     `--storage.tsdb.path=${join(folder, 'data')}`,

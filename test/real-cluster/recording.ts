@@ -1,4 +1,4 @@
-/** The recorded run on Kubernetes 1.20: its trials, Kubernetes objects, and series from Prometheus. recorded.test.ts replays it. */
+/** The recorded run on Kubernetes 1.20: its trials, Kubernetes objects, and series from Prometheus. recorded.slow.test.ts replays it. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';

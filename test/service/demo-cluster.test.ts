@@ -1,15 +1,20 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
+import { requireTool } from '../../demo/tools.ts';
 import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { compactGauges } from '../../src/service/metrics/compact-gauges.ts';
+import { withoutWaiting } from '../support/eager-rules.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
@@ -58,6 +63,24 @@ describe('the service on the demo cluster', () => {
     const order = 'log-shipper ingress-nginx batch-import api-7d9f metrics-agent redis-cache'.split(' ');
     const ranks = order.map((pod) => seriesValue('evictrank_pod_eviction_risk_rank', { pod, basis }));
     expect(ranks).toEqual([1, 2, 3, 4, 5, 6]);
+  });
+
+  it('raises an alert for the node under pressure in a Prometheus that scrapes it', async ({
+    onTestFinished,
+  }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'evictrank-rules-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    // The scrape's timeout equals its interval, and a busy machine needs more than a second.
+    const ruler = await startPrometheusWith([], {
+      scrapeTargets: { evictrank: new URL(service.url).host },
+      ruleFiles: [withoutWaiting('alerts/evictrank.rules.yaml', folder)],
+      intervalSeconds: 2,
+    });
+    onTestFinished(ruler.stop);
+    const firing = 'ALERTS{alertname="EvictrankNodeUnderMemoryPressure",alertstate="firing"}';
+    await expect
+      .poll(async () => (await ruler.query(firing, Date.now())).map(({ labels }) => labels.node))
+      .toEqual([caseNodes.underPressure]);
   });
 
   it('measures available memory and distances in bytes', () => {
@@ -128,11 +151,15 @@ describe('the service on the demo cluster', () => {
     const ranks = (text: string) => text.match(/^evictrank_pod_eviction_risk_rank.*"now"/gm)?.toSorted();
     expect(ranks(body)).toEqual(ranks(metricsText));
     for (const { name } of Object.values(compactGauges)) expect(body).toContain(`\n${name}`);
-    expect(execFileSync('promtool', ['check', 'metrics'], { input: body, encoding: 'utf8' })).toBe('');
+    expect(
+      execFileSync(requireTool('promtool'), ['check', 'metrics'], { input: body, encoding: 'utf8' }),
+    ).toBe('');
   });
 
   it('passes promtool check metrics', () => {
-    expect(execFileSync('promtool', ['check', 'metrics'], { input: metricsText, encoding: 'utf8' })).toBe('');
+    expect(
+      execFileSync(requireTool('promtool'), ['check', 'metrics'], { input: metricsText, encoding: 'utf8' }),
+    ).toBe('');
   });
 
   it('sends the same metrics compressed and uncompressed', async () => {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 import type { MemoryOrder } from '../../src/answers/memory-order.ts';
 import type { PodList } from '../../src/answers/pods.ts';
 import { quoteString } from '../../src/prometheus/promql.ts';
@@ -109,8 +109,7 @@ describe('unusual names', () => {
 
   it('are exported in a format that promtool accepts', async () => {
     const { body } = await service.get('/metrics');
-    const promtool = findTool('promtool');
-    if (promtool === undefined) throw new Error('promtool is missing: apt-get install prometheus');
+    const promtool = requireTool('promtool');
     expect(execFileSync(promtool, ['check', 'metrics'], { input: body, encoding: 'utf8' })).toBe('');
     expect(body.match(/^evictrank_pod_info\{/gm)).toHaveLength(3 * wildNames.length);
   });

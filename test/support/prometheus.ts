@@ -1,4 +1,4 @@
-import { obtainPrometheus } from '../../demo/prometheus-binary.ts';
+import { obtainPrometheus, type PrometheusProgram } from '../../demo/prometheus-binary.ts';
 import {
   type PrometheusServer,
   type PrometheusServerOptions,
@@ -17,12 +17,15 @@ export interface TestPrometheus extends PrometheusServer {
   query(expression: string, timeMs: number): Promise<readonly QueriedSample[]>;
 }
 
+let program: PrometheusProgram | undefined;
+
 /** A real Prometheus that holds exactly the given series. Stop it in `afterAll`. */
 export async function startPrometheusWith(
   series: Iterable<WrittenSeries>,
   options: PrometheusServerOptions = {},
 ): Promise<TestPrometheus> {
-  const server = await startPrometheus(obtainPrometheus(), options);
+  program ??= obtainPrometheus();
+  const server = await startPrometheus(program, options);
   try {
     await remoteWrite(series, { url: server.url });
   } catch (error) {

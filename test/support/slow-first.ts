@@ -21,6 +21,8 @@ const slowFiles: readonly string[] = [
   'real-cluster/suites/kills/recorded',
   'web/reading-history',
   'service/settings',
+  'alerts/timing',
+  'web/disk-incident',
 ];
 
 function placeOf({ moduleId }: TestSpecification): number {

@@ -82,12 +82,16 @@ export function testFilesOf(set: TestSet): string[] {
   return filesBelow('test').filter((file) => file.endsWith('.test.ts') && rules[set](file));
 }
 
-/** Whether a set needs a program, by the name that its files pass to `findTool`, `obtainProgram` or `obtainPackage`. */
+/** The programs that test files run, by the names that they or their helpers pass to the functions that find them. */
+export function programsOf(files: readonly string[]): string[] {
+  const lookup = /(?<=\b(?:requireTool|obtainProgram|obtainPackage)\(')[\w-]+/g;
+  return [...new Set(loadedBy(files).flatMap((file) => textOf(file).match(lookup) ?? []))];
+}
+
+/** Whether a set needs a program. */
 export function programFilterOf(set: TestSet): (name: string) => boolean {
   // Slow tests also run scripts and compose files, whose programs no import shows.
   if (set === 'slow' || set === 'all') return () => true;
-  const names = loadedBy(testFilesOf(set)).flatMap(
-    (file) => textOf(file).match(/(?<=\b(?:findTool|obtainProgram|obtainPackage)\(')[\w-]+/g) ?? [],
-  );
+  const names = programsOf(testFilesOf(set));
   return (name) => names.includes(name);
 }

@@ -4,15 +4,14 @@ import { join } from 'node:path';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
-import { findTool } from '../../demo/tools.ts';
+import { requireTool } from '../../demo/tools.ts';
 
 /** A real VictoriaMetrics that holds exactly the given series. Stop it in `afterAll`. */
 export async function startVictoriaMetricsWith(
   series: Iterable<WrittenSeries>,
   flags: readonly string[] = [],
 ): Promise<ChildServer & { readonly url: string }> {
-  const program = findTool('victoriaMetrics');
-  if (program === undefined) throw new Error('VictoriaMetrics is missing: apt-get install victoria-metrics');
+  const program = requireTool('victoriaMetrics');
   const folder = await mkdtemp(join(tmpdir(), 'evictrank-victoria-'));
   const address = `127.0.0.1:${await findFreePort()}`;
   const url = `http://${address}`;

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
-import { findTool, tools } from '../../demo/tools.ts';
+import { findTool, requireTool, tools } from '../../demo/tools.ts';
 
 /** Replaces Playwright's own list. */
 const disabledFeatures = [
@@ -42,8 +42,7 @@ const oneRenderer = ['--renderer-process-limit=1', '--disable-site-isolation-tri
 /** The real Chromium; to be closed in `afterAll`. Its headless shell is preferred, because it takes less CPU time. */
 export function startBrowser(): Promise<Browser> {
   const isChosen = Boolean(process.env[tools.chromium.environmentVariable]);
-  const executablePath = (isChosen ? undefined : findTool('chromiumShell')) ?? findTool('chromium');
-  if (executablePath === undefined) throw new Error('there is no Chromium: see demo/tools.ts');
+  const executablePath = (isChosen ? undefined : findTool('chromiumShell')) ?? requireTool('chromium');
   return chromium.launch({ executablePath, args: [...flags, ...oneRenderer] });
 }
 

@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { parameterTable, readParameters } from '../../../src/alerts/classic/parameters.ts';
 import { buildRuleFiles } from '../../../src/alerts/classic/rule-files.ts';
 import { groupBy } from '../../../src/foundation/maps.ts';
+import { requireTool } from '../../../demo/tools.ts';
 
 const run = (command: string, ...args: string[]) => spawnSync(command, args, { encoding: 'utf8' });
 const built = buildRuleFiles(readParameters([]));
@@ -55,7 +56,7 @@ test.each(readdirSync('test/alerts/classic').filter((name) => name.endsWith('.ya
   'promtool passes %s',
   (name) => {
     const files = splitByAlerts(`test/alerts/classic/${name}`);
-    const { status, stdout, stderr } = run('promtool', 'test', 'rules', ...files);
+    const { status, stdout, stderr } = run(requireTool('promtool'), 'test', 'rules', ...files);
     expect(status, stdout + stderr).toBe(0);
   },
 );

@@ -90,8 +90,8 @@ groups:
             evictrank_workload_memory_peak_bytes{namespace!="kube-system"} - evictrank_workload_memory_request_bytes > 0
             and (
               (evictrank_workload_adjusted_peak_ratio or evictrank_workload_memory_peak_request_ratio) > 1.1
-              and (evictrank_workload_excess_time_ratio > 0.2
-                or evictrank_workload_time_over_request_ratio > 0.25 unless on (cluster, namespace, workload_kind, workload) evictrank_workload_excess_time_ratio)
+              and (evictrank_workload_lasting_time_ratio > 0.2
+                or evictrank_workload_lasting_hours_ratio > 0.25 unless on (cluster, namespace, workload_kind, workload) evictrank_workload_lasting_time_ratio)
               or evictrank_workload_excess_priority >= 1000
             )
             unless evictrank_workload_leak_oom_kills
@@ -103,7 +103,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} exceeds its memory request."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,evictrank_workload_memory_peak_bytes{%s} / (evictrank_workload_memory_request_bytes{%[1]s} > 0))` $of | query }} peaked at {{ printf "%.3g" .Value }} times its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}){{ range printf `topk(1,round(100 * evictrank_workload_excess_time_ratio{%s}))` $of | query }}, and was over it {{ or .Value "<1" }}% of the time{{ end }}.{{ else }} was up to {{ humanize1024 $value }} over its request{{ range printf `topk(1,evictrank_workload_memory_request_bytes{%[1]s} == 0)` $of | query }} of 0{{ end }}.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_priority{%s} >= 1000)` $of | query }} Priority {{ printf "%.0f" .Value }} allows no excess.{{ end }}{{ range printf `topk(1,round(evictrank_workload_node_headroom_bytes{%s}/2^20))` $of | query }} {{ title .Labels.place }} in line on a node with {{ .Value }}Mi left.{{ end }}{{ range printf `topk(1,evictrank_workload_memory_leak_bytes{%s})` $of | query }} It grows like a leak.{{ end }}{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Raise the request to {{ .Value }}Mi.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
+          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,round(100*evictrank_workload_memory_peak_bytes{%s}/(evictrank_workload_memory_request_bytes{%[1]s}>0)))` $of | query }} peaked at {{ .Value }}% of its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}){{ range printf `topk(1,round(100*evictrank_workload_excess_time_ratio{%s}))` $of | query }}, and was over it {{ or .Value "<1" }}% of the time{{ end }}.{{ else }} was up to {{ humanize1024 $value }} over its request{{ range printf `topk(1,evictrank_workload_memory_request_bytes{%[1]s}==0)` $of | query }} of 0{{ end }}.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_priority{%s}>=1000)` $of | query }} Its priority protects it only within its request.{{ end }}{{ range printf `topk(1,round(evictrank_workload_node_headroom_bytes{%s}/2^20))` $of | query }} {{ title .Labels.place }} in line on a node with {{ .Value }}Mi left.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_info{%s})` $of | query }} {{ .Labels.note }}{{ end }}{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Raise the request to {{ .Value }}Mi.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
           dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankWorkloadFarBelowRequest
@@ -122,7 +122,7 @@ groups:
           severity: info
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} requests too much memory."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} could free {{ range printf "vector(%f)/2^30>1" $value | query }}{{ printf "%.1fGi" .Value }}{{ else }}{{ humanize1024 $value }}{{ end }}, unless usage spikes.{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Lower the request to {{ .Value }}Mi.{{ end }}{{ range printf `topk(1,evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
+          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,round(100*evictrank_workload_memory_peak_bytes{%s}/(evictrank_workload_memory_request_bytes{%[1]s}>0)))` $of | query }} peaked at {{ .Value }}% of its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}), and{{ end }} could free {{ range printf "vector(%f)/2^30>1" $value | query }}{{ printf "%.1fGi" .Value }}{{ else }}{{ humanize1024 $value }}{{ end }} in total.{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Lower the request to {{ .Value }}Mi.{{ end }}{{ range printf `topk(1,evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
           dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
       - alert: EvictrankWorkloadOomKilled
@@ -207,15 +207,15 @@ groups:
         expr: |-
           min by (cluster) (evictrank_cluster_up or (evictrank_source_up unless on (job, instance) evictrank_cluster_up)) < 1
           or time() - min by (cluster) (evictrank_last_refresh_timestamp_seconds) > 4000
-          or max by (cluster) (evictrank_peak_coverage_ratio) < 0.9 and on (cluster) evictrank_peak_coverage_ratio offset 20m < 0.9
+          or max by (cluster) (evictrank_ratios_known) < 1 and on (cluster) evictrank_ratios_known offset 20m < 1
           or group by (cluster) (last_over_time(evictrank_build_info[10m])) unless on () evictrank_cluster_up
         for: 10m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
-          summary: evictrank gets no new data.
-          description: Ratios and other alerts{{ with $labels.cluster }} of cluster {{ . }}{{ end }} may be missing or stale. The link shows why, and so does `kubectl evictrank check --prometheus.service=auto`.
+          summary: evictrank has no new data, or no ratios.
+          description: Ratio alerts and others{{ with $labels.cluster }} of cluster {{ . }}{{ end }} may be missing or stale. The link shows why, and so does `kubectl evictrank check --prometheus.service=auto`.
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankStale
           dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankNodesNotRanked

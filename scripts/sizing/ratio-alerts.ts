@@ -1,4 +1,4 @@
-// Compares the ratio alert with two plain rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
+// Compares the ratio alert with three simpler rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
 
 import { defaultRuleSettings } from '../../src/alerts/rules.ts';
 import { overRequestAlert, workloadAlerts } from '../../src/alerts/workload-alerts.ts';
@@ -8,8 +8,7 @@ import { readText } from '../../src/foundation/files.ts';
 import { parseDurationMs } from '../../src/foundation/time.ts';
 import { usageStepMs } from '../../src/inputs/workloads/usage-steps.ts';
 import { overRequestThresholds } from '../../src/review/excess.ts';
-import type { HourSamples } from '../../src/sizing/time-over.ts';
-import { shareOfTime } from '../../src/sizing/time-over.ts';
+import { excessOfHours, type TimeOver, timeOverOf } from '../../src/sizing/time-over.ts';
 import { parseSamples, TraceError } from './trace.ts';
 
 const stepMs = 5 * 60_000;
@@ -44,30 +43,43 @@ function byWeek(
   });
 }
 
-function ownCondition(past: readonly number[], first: number, request: number): boolean {
-  const exceeded: HourSamples[] = [];
-  let observedHours = 0;
-  for (let from = 0; from < week; from += hour) {
-    const own = past.slice(from, from + hour);
-    if (own.some((bytes) => bytes >= 0)) observedHours++;
-    if (!own.some((bytes) => bytes > request)) continue;
-    const read = own.filter((bytes, i) => bytes >= 0 && ((first + from + i) * stepMs) % usageStepMs < stepMs);
-    exceeded.push({ samples: read.length, over: read.filter((bytes) => bytes > request).length });
-  }
-  const { ratio, share } = overRequestThresholds;
-  return past.some((bytes) => bytes > ratio * request) && (shareOfTime(exceeded, observedHours) ?? 0) > share;
-}
-
 const alert = workloadAlerts(defaultRuleSettings).find((one) => one.alert === overRequestAlert);
 const above: Rule = (usage, request) => usage.slice(week).map((bytes) => bytes > request);
 
+/** The alert, as the service measures it. @param shareOf chooses the share that is compared with the threshold. */
+function ownRule(shareOf: (time: TimeOver) => number): Rule {
+  const { ratio, share, timeOver } = overRequestThresholds;
+  return (usage, request) => {
+    const hours = Array.from({ length: usage.length / hour }, (_, index) => {
+      const own = usage.slice(index * hour, (index + 1) * hour);
+      if (!own.some((bytes) => bytes > request))
+        return { exceeded: own.some((bytes) => bytes >= 0) ? Infinity : Number.NaN, samples: 0, over: 0 };
+      const read = own.filter(
+        (bytes, i) => bytes >= 0 && ((index * hour + i) * stepMs) % usageStepMs < stepMs,
+      );
+      return {
+        exceeded: request,
+        samples: read.length,
+        over: read.filter((bytes) => bytes > request).length,
+      };
+    });
+    const condition = byWeek(usage, (past, first) => {
+      if (!past.some((bytes) => bytes > ratio * request)) return false;
+      const ofWeek = hours.slice(first / hour, (first + week) / hour);
+      const requests = ofWeek.map(({ exceeded }) => exceeded);
+      const time = timeOverOf(requests, {
+        samples: ofWeek.map(({ samples }) => samples),
+        over: ofWeek.map(({ over }) => over),
+      });
+      return time ? shareOf(time) > share : excessOfHours([...requests, Number.NaN]).byHours.ratio > timeOver;
+    });
+    return firing(condition, alert?.for, alert?.keepFiringFor);
+  };
+}
+
 const rules: Readonly<Record<string, Rule>> = {
-  evictrank: (usage, request) =>
-    firing(
-      byWeek(usage, (past, first) => ownCondition(past, first, request)),
-      alert?.for,
-      alert?.keepFiringFor,
-    ),
+  evictrank: ownRule(({ lasting }) => lasting.ratio),
+  '20% of the week': ownRule(({ share }) => share),
   '7-day peak': (usage, request) => byWeek(usage, (past) => past.some((bytes) => bytes > request)),
   '15 minutes': (usage, request) => firing(above(usage, request), '15m'),
 };
@@ -87,6 +99,29 @@ function caught(excess: Timeline, fired: Timeline): boolean[] {
   return startsOf(excess).map((start) =>
     fired.slice(Math.max(0, start - day), [...excess, false].indexOf(false, start) + day).includes(true),
   );
+}
+
+/** Hours until the rule fires after usage has tripled, and until it ends after a week of that. */
+function delays(series: readonly (readonly number[])[], rule: Rule): Record<string, string> {
+  const runs = series.flatMap((usage) => {
+    const usual = usage.slice(0, week);
+    if (!usual.every((bytes) => bytes > 0)) return [];
+    // Only series that the release takes from always within this request to always over it.
+    const request = Math.max(...usual);
+    const tripled = usual.map((bytes) => 3 * bytes);
+    return tripled.every((bytes) => bytes > request)
+      ? [rule([usual, tripled, usual, usual].flat(), request)]
+      : [];
+  });
+  const longest = (stepsOf: (fired: Timeline) => number): string =>
+    (Math.max(...runs.map(stepsOf)) / hour).toFixed(1);
+  return runs.length === 0
+    ? {}
+    : {
+        'tripled series': String(runs.length),
+        'hours to fire': longest((fired) => [...fired, true].indexOf(true)),
+        'hours to end': longest((fired) => fired.lastIndexOf(true) + 1 - week),
+      };
 }
 
 function score(series: readonly (readonly number[])[], rule: Rule): Record<string, string> {
@@ -113,10 +148,11 @@ function score(series: readonly (readonly number[])[], rule: Rule): Record<strin
   });
   return {
     'notifications per 100 and week': ((100 * week * sum((fired) => startsOf(fired).length)) / steps).toFixed(
-      0,
+      1,
     ),
     'open, %': ((100 * sum((fired) => fired.filter(Boolean).length)) / steps).toFixed(0),
     ...Object.fromEntries(shares),
+    ...delays(series, rule),
   };
 }
 

@@ -1,6 +1,5 @@
 import { quietKinds } from '../cluster/problem.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
-import { enoughRatio } from '../ranking/snapshot.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { everyPod, nodeKey } from './promql.ts';
@@ -71,12 +70,12 @@ and on () ${metrics.buildInfo.name}`,
       // The refresh interval may be up to an hour. The last line keeps restarts from resetting the wait.
       expr: `min by (cluster) (${metrics.clusterUp.name} or (${withoutData(metrics.sourceUp.name)})) < 1
 or time() - min by (cluster) (${metrics.lastRefreshTimestamp.name}) > 4000
-or max by (cluster) (${metrics.peakCoverage.name}) < ${enoughRatio} and on (cluster) ${metrics.peakCoverage.name} offset 20m < ${enoughRatio}
+or max by (cluster) (${metrics.ratiosKnown.name}) < 1 and on (cluster) ${metrics.ratiosKnown.name} offset 20m < 1
 or group by (cluster) (last_over_time(${metrics.buildInfo.name}[10m])) unless on () ${metrics.clusterUp.name}`,
       for: '10m',
       keepFiringFor: '5m',
-      summary: 'evictrank gets no new data.',
-      description: `Ratios and other alerts${inCluster} may be missing or stale. The link shows why, and so does ${check}.`,
+      summary: 'evictrank has no new data, or no ratios.',
+      description: `Ratio alerts and others${inCluster} may be missing or stale. The link shows why, and so does ${check}.`,
       page: 'service',
     },
     {

@@ -1,6 +1,7 @@
 import { maxBy, select } from '../prometheus/promql.ts';
 import { overRequestThresholds } from '../review/excess.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
+import { holdHours } from '../sizing/lasting-excess.ts';
 import type { Alert } from './alert.ts';
 import {
   type RuleSettings,
@@ -24,8 +25,8 @@ export function workloadAlerts(
   watched: string = watchedNamespaces(settings),
 ): readonly Alert[] {
   const request = metrics.workloadMemoryRequest.name;
-  const share = metrics.workloadExcessTime.name;
-  const manyHours = `${metrics.workloadTimeOverRequest.name} > @timeOver@`;
+  const share = metrics.workloadLastingTime.name;
+  const manyHours = `${metrics.workloadLastingHours.name} > @timeOver@`;
   const unlessExempt = `unless on (${workloadKey}) ${metrics.workloadExempt.name}`;
   return [
     {
@@ -58,7 +59,7 @@ export function workloadAlerts(
         share: {
           kind: 'share',
           default: String(overRequestThresholds.share),
-          help: 'share of the time over the request is above this',
+          help: 'share of the week over the request is above this, while the excess continues',
         },
         timeOver: {
           kind: 'share',
@@ -77,8 +78,8 @@ export function workloadAlerts(
         },
       },
       for: '30m',
-      // One alert for an important workload that is over its request at each daily peak.
-      keepFiringFor: '24h',
+      // Bridges a weekend without load, and the time between the daily peaks of an important workload.
+      keepFiringFor: `${holdHours}h`,
       summary: `${theWorkload} exceeds its memory request.`,
       description: overRequestText,
       page: 'workload',

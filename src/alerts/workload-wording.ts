@@ -19,29 +19,32 @@ const advised = (verb: string): string =>
 const request = `${metrics.workloadMemoryRequest.name}{%[1]s}`;
 const amounts = `${inMebibytes(metrics.workloadMemoryPeak, '')}${inMebibytes(metrics.workloadMemoryRequest, ' of ')}`;
 const duration = lookUp(
-  `round(100 * ${own(metrics.workloadExcessTime)})`,
+  `round(100*${own(metrics.workloadExcessTime)})`,
   ', and was over it {{ or .Value "<1" }}% of the time',
 );
+
+const ratio = `round(100*${own(metrics.workloadMemoryPeak)}/(${request}>0))`;
+const peaked = ` peaked at {{ .Value }}% of its request (${amounts})`;
 
 export const overRequestText = [
   opening,
   lookUp(
-    `${own(metrics.workloadMemoryPeak)} / (${request} > 0)`,
-    ` peaked at {{ printf "%.3g" .Value }} times its request (${amounts})${duration}.`,
-    ` was up to ${bytes} over its request${lookUp(`${request} == 0`, ' of 0')}.`,
+    ratio,
+    `${peaked}${duration}.`,
+    ` was up to ${bytes} over its request${lookUp(`${request}==0`, ' of 0')}.`,
   ),
   lookUp(
-    `${own(metrics.workloadExcessPriority)} >= @priority@`,
-    ' Priority {{ printf "%.0f" .Value }} allows no excess.',
+    `${own(metrics.workloadExcessPriority)}>=@priority@`,
+    ' Its priority protects it only within its request.',
   ),
   inMebibytes(metrics.workloadNodeHeadroom, ' {{ title .Labels.place }} in line on a node with ', ' left.'),
-  lookUp(own(metrics.workloadMemoryLeak), ' It grows like a leak.'),
+  lookUp(own(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
   advised('Raise'),
   review,
 ].join('');
 
 export const belowRequestText = [
-  `${opening} could free ${manyBytes}, unless usage spikes.`,
+  `${opening}${lookUp(ratio, `${peaked}, and`)} could free ${manyBytes} in total.`,
   advised('Lower'),
   lookUp(own(metrics.workloadMemoryUnused), ' Confidence: {{ .Labels.confidence }}.'),
   review,

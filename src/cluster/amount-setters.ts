@@ -39,7 +39,7 @@ type ProviderSigns = Pick<Node, 'cluster' | 'distribution' | 'kubeletVersion'>;
 interface Provider {
   readonly runs: (node: ProviderSigns) => boolean;
   /** The names of its add-ons. The namespace is not enough, because users install their own programs in kube-system, too. */
-  readonly addOns: RegExp;
+  readonly addOns?: RegExp;
   /** The namespaces that hold nothing but its add-ons. */
   readonly namespaces: RegExp;
   readonly place: string;
@@ -67,6 +67,12 @@ const providers: readonly Provider[] = [
     namespaces: /^amazon-guardduty$/,
     place: 'the configuration values of the EKS add-on',
   },
+  {
+    // OpenShift reserves this prefix, so the name is evidence enough.
+    runs: () => true,
+    namespaces: /^openshift-.+$/,
+    place: 'the configuration of its OpenShift operator, if that has a setting for it',
+  },
 ];
 
 /** Finds the add-ons that a managed platform installs, and whose changes it reverts. */
@@ -79,7 +85,7 @@ export function providerLookup(nodes: readonly ProviderSigns[]): SetterLookup {
     const provider = found.find(
       ({ clusters, addOns, namespaces }) =>
         clusters.has(cluster) &&
-        (namespace === 'kube-system' ? addOns.test(name) : namespaces.test(namespace)),
+        (namespace === 'kube-system' ? addOns?.test(name) : namespaces.test(namespace)),
     );
     return provider && { kind: 'provider', place: provider.place };
   };

@@ -12,10 +12,14 @@ export interface PodPrefixes {
   readonly others: readonly string[];
 }
 
+export function isPodOf({ own, others }: PodPrefixes, podName: string): boolean {
+  return podName.startsWith(own) && !others.some((prefix) => podName.startsWith(prefix));
+}
+
 /** Undefined if the names of its running pods don't tell them from those of another workload. */
 export type PrefixLookup = (workload: WorkloadKey, podNames: readonly string[]) => PodPrefixes | undefined;
 
-const prefixOf = ({ name }: WorkloadKey): string => name.replace(':', '-').slice(0, longestPrefix);
+export const prefixOf = ({ name }: WorkloadKey): string => name.replace(':', '-').slice(0, longestPrefix);
 const namespaceOf = ({ cluster, namespace }: WorkloadKey): string => joinKey(cluster, namespace);
 
 /** @param all includes the workloads that are gone. */
@@ -30,8 +34,6 @@ export function prefixLookup(all: readonly WorkloadKey[]): PrefixLookup {
       (one) => one.prefix.startsWith(own) && workloadText(one.workload) !== workloadText(workload),
     );
     const others = [...new Set(rivals.map(({ prefix }) => prefix))];
-    const isOwn = (name: string): boolean =>
-      name.startsWith(own) && !others.some((one) => name.startsWith(one));
-    return podNames.every(isOwn) ? { own, others } : undefined;
+    return podNames.every((name) => isPodOf({ own, others }, name)) ? { own, others } : undefined;
   };
 }

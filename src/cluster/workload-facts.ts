@@ -14,10 +14,10 @@ import { PrometheusError } from '../prometheus/failures.ts';
 import { settersFromSeries } from './amount-setters.ts';
 import type { Node } from './cluster.ts';
 import { clusterOf, generationKey, joinKey } from './keys.ts';
+import { existenceLookup } from './lasting-owners.ts';
 import { boundsFromSeries } from './namespace-bounds.ts';
 import type { Pod, WorkloadKey } from './pod.ts';
 import { podSpecOf } from './pod-detail.ts';
-import { workloadText } from './workload.ts';
 
 /** A pod that is not scheduled. */
 export interface WaitingPod extends Pick<Pod, 'cluster' | 'namespace' | 'name'> {
@@ -55,7 +55,8 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
         requestBytes: sample.value,
       }),
     ),
-    stillExists: existenceLookup(collected),
+    stillExists:
+      collected.lasting instanceof PrometheusError ? () => false : existenceLookup(collected.lasting),
     gaps: gapsOf(collected, neededFor(collected, pods)),
   };
 }
@@ -93,23 +94,6 @@ function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefin
     const key = joinKey(cluster, namespace, name, uid);
     return podSpecOf((id: ContainerInputId) => samples.get(id)?.get(key) ?? [], keys.container);
   };
-}
-
-/** Whether a workload without pods still exists, such as a CronJob between runs or a workload that is scaled to zero. */
-function existenceLookup({ lasting }: CollectedReview): (workload: WorkloadKey) => boolean {
-  if (lasting instanceof PrometheusError) return () => false;
-  const { keys, owners } = lasting;
-  const existing = new Set(
-    owners.map((one) => {
-      const { owner_kind, owner_name, [keys.namespace]: namespace } = one.labels;
-      return joinKey(clusterOf(one, keys), namespace, owner_kind, owner_name);
-    }),
-  );
-  const listsStatefulSets = owners.some(({ labels }) => labels.owner_kind === 'StatefulSet');
-  return (workload) =>
-    workload.kind === 'CronJob' ||
-    (workload.kind === 'StatefulSet' && !listsStatefulSets) ||
-    existing.has(workloadText(workload));
 }
 
 /** One sentence for each query that failed or lacks needed series, with the effect on the review. */

@@ -26,6 +26,23 @@ export interface HourlyPeaks {
   readonly peakRequestRatio?: number | undefined;
 }
 
+/** A share over the request that counts only while the excess continues. See sizing/lasting-excess.ts. */
+export interface LastingShare {
+  readonly ratio: number;
+  /** Its highest value in the last day, for which an alert may still be held. */
+  readonly heldRatio: number;
+}
+
+/** How long a workload has been over its request. */
+export interface Excess {
+  /** Counts each hour with a peak over the request as a whole. */
+  readonly byHours: LastingShare;
+  /** Undefined until the time within those hours is measured. */
+  readonly byTime?: LastingShare | undefined;
+  /** Hours since the last one with such a peak. */
+  readonly quietHours: number;
+}
+
 /** A pod whose memory grows until it restarts. */
 export interface LeakTrend {
   readonly growthBytesPerHour: number;
@@ -136,4 +153,6 @@ export interface PlanEntry {
   readonly changeBytes: number;
   /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
   readonly isRefused?: true;
+  /** Only in a snapshot's plan. As text, a patch takes a fraction of the memory. */
+  readonly patchJson?: string;
 }

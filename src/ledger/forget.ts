@@ -25,7 +25,14 @@ const exactKillHours = 3;
 export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<string>): void {
   const { first } = windowAt(ledger, timeMs);
   const { peaks, usage, kills } = ledger.cursors;
-  for (const hours of [peaks.hours, usage.hours, kills.hours, ledger.summaryHours, ledger.totals])
+  for (const hours of [
+    peaks.hours,
+    usage.hours,
+    kills.hours,
+    ledger.summaryHours,
+    ledger.partialHours,
+    ledger.totals,
+  ])
     for (const hour of hours.keys()) if (hour < first) hours.delete(hour);
   recordKills(ledger, { afterMs: -Infinity, untilMs: (first - 1) * hourMs }, []);
   countOldKillsByHour(ledger, (hourAt(timeMs) - 1 - exactKillHours) * hourMs);

@@ -134,6 +134,8 @@ export interface Ledger {
   readonly unlistedPods: Map<string, UnlistedPod>;
   /** Hours whose peaks come from a window file of format 1. They count as covered, but are read again. */
   readonly summaryHours: Set<number>;
+  /** Hours of `usage` that lack the peaks of containers or a column, because that query failed. They are stored as unread. */
+  readonly partialHours: Set<number>;
 }
 
 export function createLedger(windowMs: number): Ledger {
@@ -154,6 +156,7 @@ export function createLedger(windowMs: number): Ledger {
     totals: new Map(),
     unlistedPods: new Map(),
     summaryHours: new Set(),
+    partialHours: new Set(),
   };
 }
 

@@ -7,6 +7,7 @@ import type { OwnerLabels } from '../cluster/teams.ts';
 import type {
   Abstention,
   Confidence,
+  Excess,
   KilledContainer,
   LeakTrend,
   Margin,
@@ -131,6 +132,14 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;
   readonly exception?: WorkloadException | undefined;
+  /** Only if it has a request, and peaked over it. Never stored. */
+  readonly excess?: Excess | undefined;
+}
+
+/** A workload that exists without pods: a CronJob between runs, or one that is scaled to zero. */
+export interface RestingWorkload extends WorkloadSummary {
+  /** The last hour in which it had usage. */
+  readonly lastHour: number;
 }
 
 export interface InputState {
@@ -174,6 +183,8 @@ export interface Snapshot extends OwnerLabels {
   readonly hasClusterLabel: boolean;
   readonly nodes: readonly RankedNode[];
   readonly workloads: readonly WorkloadSummary[];
+  /** They keep their ratio and their alerts, but are in no sum or count. Never stored. */
+  readonly resting?: readonly RestingWorkload[] | undefined;
   /** By `workloadText`, for the workloads that need a change. Only the service has it, and it is never stored. */
   readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
   /** The workloads that are new or have changed since the plan was made, so that it says nothing about them. */
@@ -183,6 +194,14 @@ export interface Snapshot extends OwnerLabels {
   readonly priorities: readonly PriorityCount[];
   readonly inputs: readonly InputState[];
   readonly problems: readonly InputProblem[];
+}
+
+/** With and without pods. */
+export function allWorkloads({
+  workloads,
+  resting,
+}: Pick<Snapshot, 'workloads' | 'resting'>): readonly WorkloadSummary[] {
+  return resting === undefined ? workloads : workloads.concat(resting);
 }
 
 export function clustersIn(nodes: readonly RankedNode[]): readonly (string | undefined)[] {

@@ -7,9 +7,11 @@ import { lastingKinds } from '../cluster/role.ts';
 import { isOptedOut, teamOf } from '../cluster/teams.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
 import { isEvictionOff } from '../ranking/memory-eviction.ts';
 import { tightAmount } from '../ranking/signal-state.ts';
 import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import { wholeDayShare } from '../sizing/lasting-excess.ts';
 import { peaksOverRequest } from '../sizing/time-over.ts';
 
 /** The default thresholds of EvictrankWorkloadOverRequest. */
@@ -50,6 +52,21 @@ export function judgeExcesses(snapshot: Snapshot, workloads: readonly WorkloadWi
     judged.filter(({ isExposed }) => isExposed !== undefined),
   );
   return judged;
+}
+
+export function isNeverEvicted(pods: readonly RankedPod[]): boolean {
+  return pods.length > 0 && pods.every(({ pod }) => isCriticalPod(pod));
+}
+
+/** What the receiver of the alert must know in addition to the amounts. */
+export function excessNote(summary: WorkloadSummary): string | undefined {
+  const { leak, hasMemoryAutoscaler, excess, hourly } = summary;
+  if (!peaksOverRequest(summary)) return undefined;
+  if (leak !== undefined) return 'It grows like a leak.';
+  if (hasMemoryAutoscaler)
+    return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
+  const isRecent = (excess?.byTime?.ratio ?? 0) > wholeDayShare && (hourly?.excessTimeRatio ?? 1) < 0.5;
+  return isRecent ? 'In the last day, it was almost always over its request.' : undefined;
 }
 
 const isAmongFirst = (rank = Infinity): boolean => rank <= firstPlaces.length;
@@ -113,8 +130,8 @@ const ratioOf = ({ summary: { peakBytes = 0, requestBytes = 0 } }: WorkloadWithP
 
 function urgencyOf(one: WorkloadWithPods): number {
   const { ratio, share, timeOver } = overRequestThresholds;
-  const { excessTimeRatio, timeOverRequestRatio = 0 } = one.summary.hourly ?? {};
-  const lasts = excessTimeRatio === undefined ? timeOverRequestRatio > timeOver : excessTimeRatio > share;
+  const { byTime, byHours } = one.summary.excess ?? {};
+  const lasts = byTime === undefined ? (byHours?.ratio ?? 0) > timeOver : byTime.ratio > share;
   return lasts && ratioOf(one) > ratio
     ? 2
     : Number(one.pods.some(({ now }) => now.group === 'exceeds_request'));

@@ -4,13 +4,21 @@ import { rankCluster, type SnapshotParts, type SnapshotSettings } from '../ranki
 import { coverageOf, peakCoverageOf, type Snapshot, type WindowCoverage } from '../ranking/snapshot.ts';
 import { type SizingParts, summarizeWorkloads } from './workload-summary.ts';
 
-export type Sizes = Pick<Snapshot, 'workloads'> & WindowCoverage;
+export type Sizes = Pick<Snapshot, 'workloads' | 'resting'> & WindowCoverage;
 
 export const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
 
-export function* sizesOf({ nodes, requestMargin, exceptions }: Snapshot, parts: SizingParts): Steps<Sizes> {
-  const workloads = yield* summarizeWorkloads(nodes, parts, { margin: requestMargin, exceptions });
-  return { workloads: Object.freeze(workloads), ...coverageOf(parts.history) };
+export function* sizesOf(
+  { nodes, requestMargin, exceptions, evaluatedAtMs }: Snapshot,
+  parts: SizingParts,
+): Steps<Sizes> {
+  const rule = { margin: requestMargin, exceptions };
+  const { workloads, resting } = yield* summarizeWorkloads({ nodes, evaluatedAtMs }, parts, rule);
+  return {
+    workloads: Object.freeze(workloads),
+    ...(resting.length > 0 && { resting }),
+    ...coverageOf(parts.history),
+  };
 }
 
 /** The window counts as read only as far as the sizes had it. */

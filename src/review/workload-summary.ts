@@ -6,11 +6,14 @@ import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
+import { hourAt } from '../inputs/queries/hours.ts';
 import {
+  clustersIn,
   coverageOf,
   isHistoryKnown,
-  type RankedNode,
   type RankedPod,
+  type RestingWorkload,
+  type Snapshot,
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
 import { exceptionLookup, recommendWithException } from '../sizing/exceptions.ts';
@@ -20,12 +23,13 @@ import { type Margin, marginShare } from '../sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { recommendRequest } from '../sizing/recommendation.ts';
+import { exceededRequests, excessOfHours, peaksOverRequest } from '../sizing/time-over.ts';
 
 interface Tally {
   readonly workload: WorkloadKey;
   readonly isStatic: boolean;
   isDoubted?: true;
-  exception?: WorkloadException;
+  exception?: WorkloadException | undefined;
   readonly pods: Pod[];
   seenReplicas: number;
   requestBytes: number | undefined;
@@ -46,7 +50,9 @@ export interface SizingParts {
 }
 
 /** What follows from the hours of a workload. */
-interface Week extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes'> {
+interface Week extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'requestBytes' | 'excess'> {
+  /** Hours since the last one with usage. */
+  readonly idleHours: number;
   readonly version: string | undefined;
   readonly facts: PastFacts;
 }
@@ -57,12 +63,17 @@ export type KnownWeeks = Map<string, Week>;
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 1_000;
 
-/** One row per workload with live pods, sorted by cluster, namespace, kind, name. */
+/** Both are sorted by cluster, namespace, kind and name. */
+export interface Summaries {
+  readonly workloads: WorkloadSummary[];
+  readonly resting: RestingWorkload[];
+}
+
 export function* summarizeWorkloads(
-  nodes: readonly RankedNode[],
+  { nodes, evaluatedAtMs }: Pick<Snapshot, 'nodes' | 'evaluatedAtMs'>,
   known: SizingParts,
   rule: SizingRule,
-): Steps<WorkloadSummary[]> {
+): Steps<Summaries> {
   const tallies = new Map<string, Tally>();
   const keyOf = ownerTextLookup();
   for (const { pods } of nodes) {
@@ -71,21 +82,39 @@ export function* summarizeWorkloads(
       count(tally, ranked);
     }
   }
+  const clusters = clustersIn(nodes);
+  for (const owner of known.history.lastingOwners?.() ?? []) {
+    if (clusters.includes(owner.cluster))
+      valueAt(tallies, workloadText(owner), () => emptyTally({ ...owner, workload: owner, isStatic: false }));
+  }
   const boundsOf = nodeBoundsLookup(nodes);
+  let restingBoundsOf: typeof boundsOf | undefined;
   const exceptionOf = exceptionLookup(rule.exceptions);
-  const summaries: WorkloadSummary[] = [];
+  const { workloads, resting }: Summaries = { workloads: [], resting: [] };
+  let done = 0;
   for (const tally of tallies.values()) {
-    if (summaries.length % workloadsAtOnce === 0) yield;
-    const exception = exceptionOf(tally.workload);
-    if (exception !== undefined) tally.exception = exception;
-    summaries.push(summarize(tally, known, rule, boundsOf(tally.workload)));
+    if (done++ % workloadsAtOnce === 0) yield;
+    tally.exception = exceptionOf(tally.workload);
+    const week = weekOf(tally, known, rule);
+    if (tally.pods.length > 0)
+      workloads.push(summarize({ tally, week }, known, rule, boundsOf(tally.workload)));
+    else if (week.hourly !== undefined) {
+      restingBoundsOf ??= nodeBoundsLookup(nodes, { isResting: true });
+      const summary = summarize({ tally, week }, known, rule, restingBoundsOf(tally.workload));
+      resting.push(Object.assign(summary, { lastHour: hourAt(evaluatedAtMs) - week.idleHours }));
+    }
   }
   for (const key of known.weeks?.keys() ?? []) if (!tallies.has(key)) known.weeks?.delete(key);
   yield;
-  return summaries.sort((a, b) => compareWorkloads(a.workload, b.workload));
+  return { workloads: workloads.sort(compareWorkloads), resting: resting.sort(compareWorkloads) };
 }
 
-function emptyTally({ cluster, namespace, workload, isStatic }: Pod): Tally {
+function emptyTally({
+  cluster,
+  namespace,
+  workload,
+  isStatic,
+}: Pick<Pod, 'cluster' | 'namespace' | 'workload' | 'isStatic'>): Tally {
   return {
     workload: { cluster, namespace, ...workload },
     isStatic,
@@ -110,20 +139,28 @@ function count(tally: Tally, { pod, peak }: RankedPod): void {
 }
 
 function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule): Week {
-  const { workload, requestBytes, pods, podPeaks } = tally;
+  const { workload, pods, podPeaks } = tally;
   const hasPeaks = isHistoryKnown(coverageOf(history)) && !pods.some(({ hasTwoValues }) => hasTwoValues);
   const ofLedger = weeks && hasPeaks ? history.versionOf?.(workload, pods) : undefined;
-  const version = ofLedger && [ofLedger, requestBytes, podPeaks].join(' ');
+  const version = ofLedger && [ofLedger, tally.requestBytes, podPeaks].join(' ');
   const key = workloadText(workload);
   const known = weeks?.get(key);
   const isAbovePeak = pods.some(({ usageBytes = 0 }) => usageBytes > (known?.hourly?.peakBytes ?? 0));
   if (version !== undefined && known?.version === version && !isAbovePeak) return known;
-  const { facts, hours, requestRatios } = history.ofWorkload(workload, pods);
+  const past = history.ofWorkload(workload, pods);
+  const { facts, hours, requestRatios } = past;
+  const requestBytes = pods.length > 0 ? tally.requestBytes : past.lastRequestBytes;
   const hourly = hours && hasPeaks ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
   const week = {
     version,
     facts,
+    requestBytes,
     hourly,
+    excess:
+      requestBytes && peaksOverRequest({ requestBytes, hourly })
+        ? excessOfHours(exceededRequests(past, requestBytes))
+        : undefined,
+    idleHours: hours ? hours.length - 1 - hours.findLastIndex((bytes) => bytes >= 0) : 0,
     usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, tally, rule),
   };
   weeks?.set(key, week);
@@ -131,15 +168,15 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
 }
 
 function summarize(
-  tally: Tally,
+  { tally, week }: { readonly tally: Tally; readonly week: Week },
   known: SizingParts,
   rule: SizingRule,
   { largestNodeBytes, nodeRoomBytes }: NodeBounds,
 ): WorkloadSummary {
-  const { workload, requestBytes } = tally;
+  const { workload } = tally;
   const { history, initNeedBytes } = known;
   const isHistoryRead = isHistoryKnown(coverageOf(history));
-  const { facts, hourly, usualPeakBytes } = weekOf(tally, known, rule);
+  const { facts, hourly, usualPeakBytes, requestBytes, excess } = week;
   // Built field by field: V8 would store a spread copy of this many fields as a hash table, which is ten times as large.
   const summary: WorkloadSummary = {
     workload,
@@ -150,6 +187,7 @@ function summarize(
     seenReplicas: tally.seenReplicas,
     requestBytes,
     hourly,
+    excess,
     limitBytes: facts.limitBytes,
     usualPeakBytes,
     oomKills: facts.oomKills,
@@ -222,7 +260,7 @@ function peakWithoutSpike(
   return above > 0 && above <= observedHours * SPIKE_HOURS_RATIO ? nextBytes : undefined;
 }
 
-function compareWorkloads(a: WorkloadKey, b: WorkloadKey): number {
+function compareWorkloads({ workload: a }: WorkloadSummary, { workload: b }: WorkloadSummary): number {
   return (
     compareText(a.cluster ?? '', b.cluster ?? '') ||
     compareText(a.namespace, b.namespace) ||

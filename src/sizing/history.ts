@@ -66,6 +66,8 @@ export interface History extends PodHistory {
   versionOf?(workload: WorkloadKey, running: readonly Pod[]): string | undefined;
   /** The top controllers of all pods in the window. */
   owners(): readonly WorkloadKey[];
+  /** Those of them that are known to still exist, and would get pods again from the same template. */
+  lastingOwners?(): readonly WorkloadKey[];
 }
 
 export const noWorkloadHistory: WorkloadHistory = { facts: {} };

@@ -1,8 +1,12 @@
 /** How much of its time a workload is over its request. Only hours with a peak over the request need to be looked into. */
 
+import type { Excess, LastingShare } from '../cluster/workload-figures.ts';
 import { percentText } from '../foundation/percent-text.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
+import { usageStepMs } from '../inputs/workloads/usage-steps.ts';
 import type { WorkloadHistory } from './history.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';
+import { type ExcessHours, lastingShare, sumsOf } from './lasting-excess.ts';
 
 export interface Sized {
   readonly requestBytes?: number | undefined;
@@ -13,34 +17,87 @@ export function peaksOverRequest({ requestBytes, hourly }: Sized): boolean {
   return requestBytes !== undefined && hourly !== undefined && hourly.peakBytes > requestBytes;
 }
 
-/** For each hour, the higher of its request and today's if the peak exceeded both, else NaN. */
+/** For each hour, the higher of its request and today's if the peak exceeded both. Otherwise Infinity, or NaN without data. */
 export function exceededRequests(
   { hours = [], measuredHours, requestRatios }: WorkloadHistory,
   requestBytes: number,
 ): number[] {
   return hours.map((peakBytes, i) => {
     const ratio = requestRatios?.[i] ?? Number.NaN;
-    if (!(peakBytes > requestBytes) || ratio <= 1) return Number.NaN;
+    if (Number.isNaN(peakBytes)) return Number.NaN;
+    if (peakBytes <= requestBytes || ratio <= 1) return Infinity;
     return Math.max(requestBytes, (measuredHours?.[i] ?? peakBytes) / ratio || 0);
   });
 }
 
+function wholeHours(requests: readonly number[]): ExcessHours {
+  const observed = sumsOf(requests.map((bytes) => Number(!Number.isNaN(bytes))));
+  const exceeded = sumsOf(requests.map((bytes) => Number(Number.isFinite(bytes))));
+  return {
+    length: requests.length,
+    observed,
+    share: (from, to) => exceeded(from, to) / observed(from, to) || 0,
+  };
+}
+
+/** @param requests from `exceededRequests`. The last hour is the running one. */
+export function excessOfHours(requests: readonly number[]): Excess {
+  return {
+    byHours: lastingShare(wholeHours(requests.slice(0, -1))),
+    quietHours: requests.length - 1 - requests.findLastIndex(Number.isFinite),
+  };
+}
+
+/** One entry for each hour. */
 export interface HourSamples {
-  readonly samples: number;
-  /** Those that were over the request. */
-  readonly over: number;
+  /** The steps at which a pod ran; 0 = not read. */
+  readonly samples: ArrayLike<number>;
+  /** The steps at which the hour's worst pod was over the request. */
+  readonly over: ArrayLike<number>;
+}
+
+export interface TimeOver {
+  /** Of the time in which the workload ran. */
+  readonly share: number;
+  readonly lasting: LastingShare;
 }
 
 /**
- * Undefined if most of these hours have no samples, as in downsampled data.
- * @param exceeded one entry for each hour with a peak over the request.
+ * Undefined if most hours with a peak over the request have no samples, as in downsampled data.
+ * @param requests from `exceededRequests`, for the complete hours.
  */
-export function shareOfTime(exceeded: readonly HourSamples[], observedHours: number): number | undefined {
-  const read = exceeded.filter(({ samples }) => samples > 0);
-  if (read.length === 0 || read.length < exceeded.length / 2) return undefined;
-  const sum = (field: keyof HourSamples): number => read.reduce((total, hour) => total + hour[field], 0);
+export function timeOverOf(
+  requests: readonly number[],
+  { samples, over }: HourSamples,
+): TimeOver | undefined {
+  const isExceeded = requests.map(Number.isFinite);
+  const exceeded = sumsOf(isExceeded.map(Number));
+  const read = sumsOf(isExceeded.map((is, i) => Number(is && Boolean(samples[i]))));
+  const overSteps = sumsOf(isExceeded.map((is, i) => (is && over[i]) || 0));
+  const readSteps = sumsOf(isExceeded.map((is, i) => (is && samples[i]) || 0));
+  const otherSteps = sumsOf(
+    requests.map((bytes, i) => (bytes === Infinity ? samples[i] || hourMs / usageStepMs : 0)),
+  );
+  function measured(from: number, to: number, leastSteps = 0): number | undefined {
+    const readShare = read(from, to) / exceeded(from, to);
+    if (!(readShare >= 0.5)) return undefined;
+    return (
+      Math.max(leastSteps, overSteps(from, to)) / (readSteps(from, to) + readShare * otherSteps(from, to))
+    );
+  }
   // There was a peak, even if it fell between two samples.
-  return Math.min(1, exceeded.length / observedHours) * (Math.max(0.5, sum('over')) / sum('samples'));
+  const share = measured(0, requests.length, 0.5);
+  if (share === undefined) return undefined;
+  const hours = wholeHours(requests);
+  // Hours without samples are taken to be like the others.
+  const shareOfHour = overSteps(0, hours.length) / readSteps(0, hours.length);
+  return {
+    share,
+    lasting: lastingShare({
+      ...hours,
+      share: (from, to) => measured(from, to) ?? shareOfHour * hours.share(from, to),
+    }),
+  };
 }
 
 /** `3% of the time`, or else `in 33% of the hours`. Undefined if it never was over its request. */

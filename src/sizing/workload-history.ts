@@ -1,5 +1,6 @@
 /** Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours. */
 
+import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
@@ -38,6 +39,8 @@ export interface Circumstances {
   readonly hasUsageOfNow: boolean;
   /** By the key of a pod. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
+  /** Undefined = not read. */
+  readonly stillExists?: ExistenceLookup | undefined;
   hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
 }
 
@@ -50,7 +53,7 @@ interface IndexedLedger extends Circumstances {
 }
 
 export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<History, keyof PodHistory> {
-  const { window } = circumstances;
+  const { window, stillExists } = circumstances;
   const index = indexWorkloads(ledger, window);
   const kills = killsByTemplate(ledger, (window.first - 1) * hourMs);
   const reading = {
@@ -65,6 +68,7 @@ export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<H
     versionOf: (workload, running) => versionOf(workload, running, reading),
     ofWorkload: (workload, running) => historyOf(workload, running, reading),
     owners: index.owners,
+    lastingOwners: () => (stillExists ? index.owners().filter(stillExists) : []),
   };
 }
 

@@ -31,7 +31,7 @@ function podOver(namespace: string, ratio: number): Series {
     [`evictrank_workload_memory_peak_bytes{${labels}}`]: 100 * ratio * MiB,
     [`evictrank_workload_memory_request_bytes{${labels}}`]: 100 * MiB,
     [`evictrank_workload_memory_peak_request_ratio{${labels}}`]: ratio,
-    [`evictrank_workload_time_over_request_ratio{${labels}}`]: 0.5,
+    [`evictrank_workload_lasting_hours_ratio{${labels}}`]: 0.5,
   };
 }
 
@@ -154,21 +154,25 @@ test.each<[string, Series, string]>([
   [
     'the priority',
     { [ofShop('excess_time_ratio')]: 0.001, [ofShop('excess_priority')]: 1e9 },
-    ', and was over it <1% of the time. Priority 1000000000 allows no excess.',
+    ', and was over it <1% of the time. Its priority protects it only within its request.',
   ],
   [
     'the place',
     { [ofShop('node_headroom_bytes').replace('}', ',place="first"}')]: 140 * MiB },
     '. First in line on a node with 140Mi left.',
   ],
-  ['a leak', { [ofShop('memory_leak_bytes')]: MiB }, '. It grows like a leak.'],
+  [
+    'a leak',
+    { [ofShop('excess_info').replace('}', ',note="It grows like a leak."}')]: 1 },
+    '. It grows like a leak.',
+  ],
 ])('the alert about an exceeded request names %s', (_, series, text) =>
   expectAlerts(
     over,
     [],
     { ...podOver('shop', 1.5), ...series },
     [{ ...workload('shop'), severity: 'warning' }],
-    `shop/api peaked at 1.5 times its request (150Mi of 100Mi)${text} ${review}`,
+    `shop/api peaked at 150% of its request (150Mi of 100Mi)${text} ${review}`,
   ),
 );
 
@@ -192,7 +196,7 @@ test.each([
         [ofShop('window_coverage_ratio')]: 0.5,
       },
       [{ ...workload('shop'), severity: 'info' }],
-      `shop/api could free ${freed}, unless usage spikes. Lower the request to 200Mi. Confidence: low. ${review}`,
+      `shop/api peaked at 60% of its request (150Mi of 250Mi), and could free ${freed} in total. Lower the request to 200Mi. Confidence: low. ${review}`,
     ),
 );
 

@@ -79,6 +79,7 @@ export const extraQueries: readonly string[] = [
   'pool_week',
   'quotas',
   'resized_limits',
+  'resting_workloads',
   'silent_node',
   'termination_reasons',
   'time_over',

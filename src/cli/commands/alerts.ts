@@ -51,7 +51,7 @@ export function define(command: Command, context: CommandContext): void {
     .option('--team-label <LABEL>', 'label of pods or namespaces with the team, as in evictrank serve')
     .addOption(
       repeatable(
-        '--namespace <NAME>',
+        '-n, --namespace <NAME>',
         'only alerts about the pods of this namespace and the nodes they run on; may be repeated',
       ),
     )

@@ -1,7 +1,10 @@
 import { count } from '../../advice/words/wording.ts';
-import type { PreviewedAlert, TeamPreview } from '../../alerts/preview.ts';
-import { otherRatios } from '../../alerts/preview.ts';
+import type { PreviewedAlert, PreviewedWorkload, TeamPreview } from '../../alerts/preview.ts';
+import { highestFirst, otherRatios } from '../../alerts/preview.ts';
+import type { Silence } from '../../alerts/ratio-conditions.ts';
 import { fullName } from '../../cluster/names.ts';
+import { percentText } from '../../foundation/percent-text.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import { timeOverText } from '../../sizing/time-over.ts';
 import type { Column } from '../terminal/table.ts';
 import { mebibytes, table, wrap } from '../terminal/table.ts';
@@ -10,24 +13,66 @@ import type { Layout } from '../terminal/terminal.ts';
 type Row = PreviewedAlert & Pick<TeamPreview, 'team'>;
 
 const reasons: Readonly<Record<Row['reason'], (row: Row) => string>> = {
-  time: (row) => `over its request ${timeOverText(row)}`,
+  time: ({ lastingRatio = 0, excessTimeRatio = 0 }) =>
+    lastingRatio > 2 * excessTimeRatio
+      ? `over its request ${percentText(lastingRatio)} of the last day`
+      : `over its request ${timeOverText({ excessTimeRatio })}`,
   hours: ({ timeOverRequestRatio }) => `over its request ${timeOverText({ timeOverRequestRatio })}`,
   priority: ({ priority }) => `over its request with priority ${priority}`,
   no_request: () => 'exposed without a request',
   unused: (row) => `far below: needs ${mebibytes(row.advisedRequestBytes)} of ${mebibytes(row.requestBytes)}`,
 };
 
+const marks = {
+  wait: { sign: '*', meaning: 'Fires only if the excess lasts for the whole wait of the alert.' },
+  hold: { sign: '**', meaning: 'The excess has ended or paused, but its alert may still continue.' },
+} as const;
+
+/** In the order in which they are listed: those that need attention first. */
+const silences: Readonly<Record<Silence, string>> = {
+  no_request: 'No request',
+  leak: 'A leak, which the alerts about OOM kills report',
+  label: 'Opted out',
+  ignored: 'Ignored in the settings',
+  disabled: 'The alert is turned off',
+  not_exposed: 'Not among the first on a tight node',
+  young: 'Too few hours of data',
+  sibling: 'Shares the alert of a similar workload',
+  provider: 'Managed by the provider',
+  never_evicted: 'Never evicted',
+  brief: 'Over the request only briefly',
+  ended: 'Not over the request in the last day',
+  small: 'Ratio within the threshold',
+};
+
+const mostNames = 5;
+
+const nameOf = ({ cluster, namespace, workload }: PreviewedWorkload): string =>
+  fullName({ cluster, name: `${namespace}/${workload}` });
+
 const team: Column<Pick<TeamPreview, 'team'>> = { title: 'TEAM', text: (row) => row.team ?? '(none)' };
 
-const alertColumns: readonly Column<Row>[] = [
-  {
-    title: 'WORKLOAD',
-    text: ({ cluster, namespace, workload }) => fullName({ cluster, name: `${namespace}/${workload}` }),
-  },
-  { title: 'RATIO', align: 'right', text: ({ ratio }) => ratio?.toFixed(2) ?? '-' },
-  { title: 'THRESHOLD', align: 'right', dropOrder: 1, text: ({ threshold }) => String(threshold) },
-  { title: 'WHY', text: (row) => reasons[row.reason](row) },
-];
+/** Programs that read a piped table get ratios as factors. */
+function alertColumns(isTerminal: boolean): readonly Column<Row>[] {
+  return [
+    { title: 'WORKLOAD', text: nameOf },
+    {
+      title: 'RATIO',
+      align: 'right',
+      text: ({ ratio }) => (isTerminal && ratio ? percentText(ratio) : (ratio?.toFixed(2) ?? '-')),
+    },
+    {
+      title: 'THRESHOLD',
+      align: 'right',
+      dropOrder: 1,
+      text: ({ threshold }) => (isTerminal ? percentText(threshold) : String(threshold)),
+    },
+    {
+      title: 'WHY',
+      text: (row) => `${reasons[row.reason](row)}${row.dependsOn ? ` ${marks[row.dependsOn].sign}` : ''}`,
+    },
+  ];
+}
 
 const counted = (title: string, amountOf: (row: TeamPreview) => number | undefined): Column<TeamPreview> => ({
   title,
@@ -36,6 +81,7 @@ const counted = (title: string, amountOf: (row: TeamPreview) => number | undefin
 });
 const below = ({ alerts }: TeamPreview): number => alerts.filter(({ reason }) => reason === 'unused').length;
 
+/** Only in a pipe. A terminal has a sentence instead. */
 const countColumns: readonly Column<TeamPreview>[] = [
   counted('WORKLOADS', ({ workloads }) => workloads),
   counted('FAR BELOW', below),
@@ -45,15 +91,57 @@ const countColumns: readonly Column<TeamPreview>[] = [
   ),
 ];
 
+function headline(rows: readonly Row[]): string {
+  const certain = rows.filter(({ dependsOn }) => dependsOn === undefined).length;
+  const others = rows.length - certain;
+  if (certain === 0)
+    return others === 0 ? 'No ratio alert would fire.' : `${count(others, 'ratio alert')} may fire.`;
+  return `${count(certain, 'ratio alert')} would fire${others === 0 ? '' : `, and ${others} more may`}.`;
+}
+
+function otherThresholds(teams: readonly TeamPreview[], rows: readonly Row[]): string[] {
+  const over = rows.filter(({ reason }) => reason !== 'unused').length;
+  const counts = otherRatios.map((_, i) =>
+    teams.reduce((sum, { atOtherRatios }) => sum + (atOtherRatios[i]?.alerts ?? 0), 0),
+  );
+  const either = (items: readonly (string | number)[]): string =>
+    `${items.slice(0, -1).join(', ')} or ${items.at(-1)}`;
+  const isSame = counts.every((alerts) => alerts === over);
+  if (isSame && over === 0) return [];
+  const result = isSame
+    ? 'the same alerts would fire'
+    : `${either(counts)} workloads would be reported as over their request, instead of ${over}`;
+  return [`With a threshold of ${either(otherRatios.map((ratio) => percentText(ratio)))}, ${result}.`];
+}
+
+function notAlertedLines(teams: readonly TeamPreview[]): string[] {
+  const silent = sortBy(
+    teams.flatMap(({ notAlerted }) => notAlerted),
+    highestFirst,
+  );
+  const lines = Object.entries(silences).flatMap(([silence, text]) => {
+    const names = silent.filter(({ reason }) => reason === silence).map(nameOf);
+    const rest = names.length > mostNames ? ` and ${names.length - mostNames} more (-o yaml lists all)` : '';
+    return names.length === 0 ? [] : `- ${text}: ${names.slice(0, mostNames).join(', ')}${rest}`;
+  });
+  return lines.length === 0 ? [] : ['These peaked over their request, but raise no ratio alert:', ...lines];
+}
+
 export function previewText(teams: readonly TeamPreview[], layout: Layout): string {
   const rows = teams.flatMap((one) => one.alerts.map((alert) => ({ ...alert, team: one.team })));
   const first = teams.some((one) => one.team !== undefined) ? [team] : [];
-  const head =
-    rows.length === 0 ? 'No ratio alert would fire.' : `${count(rows.length, 'ratio alert')} would fire.`;
+  const legend = Object.entries(marks)
+    .filter(([name]) => rows.some(({ dependsOn }) => dependsOn === name))
+    .map(([, { sign, meaning }]) => `${sign} ${meaning}`);
+  const isTerminal = layout.width !== undefined;
+  const wrapped = (lines: readonly string[], hang = 0): string[] =>
+    lines.flatMap((line) => wrap(line, layout, { hang }));
   const parts = [
-    wrap(head, layout).map(layout.colors.bold),
-    table([...first, ...alertColumns], rows, layout),
-    table([...first, ...countColumns], teams, layout),
+    wrap(headline(rows), layout).map(layout.colors.bold),
+    table([...first, ...alertColumns(isTerminal)], rows, layout),
+    wrapped(legend),
+    isTerminal ? wrapped(otherThresholds(teams, rows)) : table([...first, ...countColumns], teams, layout),
+    wrapped(notAlertedLines(teams), 2),
   ];
   return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
 }

@@ -177,8 +177,8 @@ export const stagedInputs = {
     cost: 'Leaks are not judged on anonymous memory.',
   },
   resting_workloads: {
-    metric: 'kube_replicaset_owner, kube_statefulset_replicas',
-    cost: 'Workloads that are scaled to zero are not reviewed.',
+    metric: 'kube_replicaset_owner, kube_statefulset_replicas, kube_cronjob_info',
+    cost: 'Workloads that are scaled to zero are not reviewed, and a deleted CronJob counts until it leaves the window.',
   },
   node_pools: { metric: 'kube_node_labels, kube_node_role', cost: 'Pools are named by taints and size.' },
   cpu_requests: {

@@ -115,6 +115,17 @@ export const schedule = {
     intervalMs: 15 * minuteMs,
     retry: 'back_off',
   },
+  lastingOwners: {
+    reads: 'Which workloads exist without pods',
+    intervalMs: 15 * minuteMs,
+    retry: 'back_off',
+  },
+  usageDetails: {
+    reads: 'Peaks of containers and restarts, again',
+    intervalMs: Infinity,
+    trigger: 'their query failed',
+    retry: 'back_off',
+  },
   leaks: { reads: 'Leaks', intervalMs: Infinity, trigger: 'an hour was read', retry: 'back_off' },
   nodeLives: {
     reads: 'Earlier nodes',

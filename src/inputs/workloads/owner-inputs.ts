@@ -106,9 +106,15 @@ export async function collectOwners(
 /** The owners that still exist, of the kinds that are reviewed even while they have no pods. */
 export interface LastingOwners {
   readonly keys: LabelKeys;
-  /** With the labels `owner_kind` and `owner_name`. */
+  /** With the labels `owner_kind` and `owner_name`. One without a name shows that its kind was listed in the last week. */
   readonly owners: readonly Sample[];
 }
+
+/** The kinds that are found by a series of their own, and the label with their name. */
+export const selfListedKinds = {
+  StatefulSet: { metric: 'kube_statefulset_replicas', label: 'statefulset' },
+  CronJob: { metric: 'kube_cronjob_info', label: 'cronjob' },
+} as const;
 
 /**
  * Finds Deployments through their ReplicaSets, some of which Kubernetes keeps until the Deployment is deleted.
@@ -119,9 +125,28 @@ export async function collectLastingOwners(question: Question): Promise<LastingO
   const keys = scope.labels.ksm;
   const by = [keys.cluster, keys.namespace, 'owner_kind', 'owner_name'];
   const revisions = revisionOwnerQuery(narrow(scope, ['owner_kind=~"Deployment|DeploymentConfig|Rollout"']));
-  const sets = `label_replace(${series(scope, 'kube_statefulset_replicas')}, "owner_name", "$1", "statefulset", "(.*)")`;
-  const query = groupBy(by, `${revisions} or ${withLabel('owner_kind', 'StatefulSet', sets)}`);
-  return { keys, owners: await askSamples('resting_workloads', query, question) };
+  const kinds = Object.entries(selfListedKinds);
+  const listed = kinds.map(([kind, { metric, label }]) =>
+    withLabel(
+      'owner_kind',
+      kind,
+      `label_replace(${series(scope, metric)}, "owner_name", "$1", "${label}", "(.*)")`,
+    ),
+  );
+  const owners = await askSamples(
+    'resting_workloads',
+    groupBy(by, [revisions, ...listed].join(' or ')),
+    question,
+  );
+  // A kind without series is either not exported, or its last workload was deleted.
+  const earlier = kinds
+    .filter(([kind]) => !owners.some(({ labels }) => labels.owner_kind === kind))
+    .map(([kind, { metric }]) =>
+      withLabel('owner_kind', kind, `last_over_time(${series(scope, metric)}[7d:3h])`),
+    );
+  if (earlier.length === 0) return { keys, owners };
+  const query = groupBy([keys.cluster, 'owner_kind'], earlier.join(' or '));
+  return { keys, owners: owners.concat(await askSamples('resting_workloads', query, question)) };
 }
 
 /**

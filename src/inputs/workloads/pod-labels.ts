@@ -3,6 +3,7 @@ import type { Sample } from '../../prometheus/client.ts';
 import { groupBy, labelList, labelMatcher, oneOf, overRange, quoteRegex } from '../../prometheus/promql.ts';
 import { askByName, askInParts, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { series } from '../queries/scope.ts';
+import { startingWith } from './usage-steps.ts';
 
 /**
  * The pods that meet all requirements. In Prometheus, an empty label is the same as none.
@@ -60,6 +61,30 @@ export async function collectLabelValues(
     ask('kube_namespace_labels', [namespace], []),
   ]);
   return { pods, namespaces };
+}
+
+/** The pods that had a label within a PromQL duration, and whose names start with one of the prefixes. @throws PrometheusError */
+export function askPastLabels(
+  key: string,
+  prefixes: readonly string[],
+  question: Question & { readonly range: string },
+): Promise<readonly Sample[]> {
+  const { scope, range } = question;
+  const { cluster, namespace, pod } = scope.labels.ksm;
+  const name = exportedName(key);
+  return askByName(prefixes, (some) => {
+    const labeled = series(
+      scope,
+      'kube_pod_labels',
+      labelMatcher(name, '!=', ''),
+      labelMatcher(pod, '=~', startingWith(some)),
+    );
+    return askSamples(
+      'pod_labels',
+      groupBy([cluster, name, namespace, pod], overRange(labeled, range)),
+      question,
+    );
+  });
 }
 
 const matchOperators = { In: '=~', NotIn: '!~', Exists: '!=', DoesNotExist: '=' } as const;

@@ -1,5 +1,5 @@
 import type { Series } from '../../prometheus/client.ts';
-import { labelMatcher, maxBy, quoteRegex, quoteString } from '../../prometheus/promql.ts';
+import { labelMatcher, quoteRegex } from '../../prometheus/promql.ts';
 import type { Backend } from '../queries/ask-in-parts.ts';
 import type { HourRange } from '../queries/hours.ts';
 import { hourMs } from '../queries/hours.ts';
@@ -9,16 +9,20 @@ import type { UsageSource } from '../queries/usage-sources.ts';
 /** Seven minutes divide neither an hour nor a day, so a scheduled spike is hit as often as its length deserves. */
 export const usageStepMs = 7 * 60_000;
 
+export const startingWith = (prefixes: readonly string[]): string =>
+  `(${[...new Set(prefixes)].map(quoteRegex).join('|')}).*`;
+
 export interface StepsQuestion extends Backend {
   readonly usage: UsageSource;
   readonly cluster: string | undefined;
   readonly namespace: string;
-  /** A pod belongs to the longest of these that its name starts with. */
+  /** The names of the pods start with one of `prefixes`, and with none of `excluded`. */
   readonly prefixes: readonly string[];
+  readonly excluded: readonly string[];
   readonly hours: HourRange;
 }
 
-/** The highest usage among the pods of each prefix, which is in the label `prefix`. @throws PrometheusError */
+/** The usage of each pod. @throws PrometheusError */
 export async function askUsageSteps({
   client,
   scope,
@@ -26,26 +30,21 @@ export async function askUsageSteps({
   cluster,
   namespace,
   prefixes,
+  excluded,
   hours,
 }: StepsQuestion): Promise<readonly Series[]> {
   const keys = scope.labels.cadvisor;
-  const pattern = `(${[...new Set(prefixes)]
-    .sort((a, b) => b.length - a.length)
-    .map(quoteRegex)
-    .join('|')}).*`;
   const ofPods = usage.query(
     narrow(inCluster(scope, cluster), [
       labelMatcher(keys.namespace, '=', namespace),
-      labelMatcher(keys.pod, '=~', pattern),
+      labelMatcher(keys.pod, '=~', startingWith(prefixes)),
+      ...(excluded.length === 0 ? [] : [labelMatcher(keys.pod, '!~', startingWith(excluded))]),
     ]),
   );
   const firstStepAfter = (hour: number): number => Math.ceil((hour * hourMs) / usageStepMs) * usageStepMs;
   const { rows } = await client.range({
     id: 'time_over',
-    query: maxBy(
-      'prefix',
-      `label_replace(${ofPods}, "prefix", "$1", "${keys.pod}", ${quoteString(pattern)})`,
-    ),
+    query: ofPods,
     startMs: firstStepAfter(hours.first - 1),
     endMs: firstStepAfter(hours.last) - usageStepMs,
     stepMs: usageStepMs,

@@ -11,7 +11,7 @@ import { totalGauges } from './cluster-gauges.ts';
 import { compactGauges } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { dangerListGauges } from './danger-list-gauges.ts';
-import { excessGauges } from './excess-gauges.ts';
+import { excessGauges, readinessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
@@ -40,6 +40,7 @@ export const metrics = {
   ...workloadGauges,
   ...planGauges,
   ...excessGauges,
+  ...readinessGauges,
   ...workloadTeamGauges,
   ...podTeamGauges,
   ...killGauges,

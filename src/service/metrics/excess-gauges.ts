@@ -1,8 +1,8 @@
 /** What the alert about exceeded requests needs in addition to the peak and the request of a workload. */
 
-import { isCriticalPod } from '../../kubelet/critical.ts';
+import { arePeaksKnown, isHistoryKnown, type Snapshot } from '../../ranking/snapshot.ts';
 import type { JudgedWorkload } from '../../review/excess.ts';
-import { firstPlaces } from '../../review/excess.ts';
+import { excessNote, firstPlaces, isNeverEvicted } from '../../review/excess.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 import { peakRequestRatio } from './workload-gauges.ts';
 
@@ -16,7 +16,7 @@ export const excessGauges = {
       const { peakBytes = 0, requestBytes, exception } = summary;
       if (!requestBytes || peakBytes <= requestBytes) return;
       const today = peakBytes / requestBytes;
-      if (exception?.isIgnored || pods.every(({ pod }) => isCriticalPod(pod))) add(0);
+      if (exception?.isIgnored || isNeverEvicted(pods)) add(0);
       else if (today < (peakRequestRatio(summary) ?? Number.POSITIVE_INFINITY)) add(shortened(today));
     },
   }),
@@ -40,8 +40,27 @@ export const excessGauges = {
   }),
   workloadExcessTime: workload({
     name: 'evictrank_workload_excess_time_ratio',
-    help: "Share of the time in which a pod exceeded both its request of that hour and today's. Only if the peak is above today's request.",
+    help: "Share of the workload's running time in which each hour's worst pod exceeded both its request of that hour and today's. Only if the peak is above today's request.",
     samples: ({ summary }, add) => add(shortened(summary.hourly?.excessTimeRatio)),
+  }),
+  workloadLastingTime: workload({
+    name: 'evictrank_workload_lasting_time_ratio',
+    help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full. It is 0 with less than five hours of data.',
+    samples: ({ summary }, add) => add(shortened(summary.excess?.byTime?.ratio)),
+  }),
+  workloadLastingHours: workload({
+    name: 'evictrank_workload_lasting_hours_ratio',
+    help: 'Like evictrank_workload_lasting_time_ratio, but each hour with a peak over the request counts as a whole. Absent if it is 0.',
+    samples: ({ summary }, add) => add(shortened(summary.excess?.byHours.ratio || undefined)),
+  }),
+  workloadExcessNote: workload({
+    name: 'evictrank_workload_excess_info',
+    labels: ['note'],
+    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, is autoscaled on memory, or has got worse in the last day.',
+    samples({ summary }, add) {
+      const note = excessNote(summary);
+      if (note !== undefined) add(1, note);
+    },
   }),
   workloadExposed: workload({
     name: 'evictrank_workload_exposed',
@@ -59,5 +78,23 @@ export const excessGauges = {
     labels: ['reason'],
     help: '1 if the workload gets no ratio alerts. The reason is label (its owner opted out), provider (the platform manages it) or sibling (a workload whose name differs only in a generated suffix alerts for both).',
     samples: ({ exemption }, add) => exemption && add(1, exemption),
+  }),
+} as const;
+
+export const readinessGauges = {
+  ratiosKnown: gaugesOf<{ readonly cluster: string | undefined; readonly snapshot: Snapshot }>()({
+    name: 'evictrank_ratios_known',
+    help: '1 if the pods and workloads of the cluster have their 7-day ratios, so that ratio alerts can fire. With --extras.disable, only pods count.',
+    samples({ cluster, snapshot }, add) {
+      const isSizingOn = snapshot.extras?.some(({ name }) => name === 'sizing') ?? true;
+      const hasPods = snapshot.nodes.some(({ node, pods }) => node.cluster === cluster && pods.length > 0);
+      const hasRatios =
+        isHistoryKnown(snapshot) &&
+        snapshot.workloads.some(
+          ({ workload, hourly }) =>
+            workload.cluster === cluster && hourly?.timeOverRequestRatio !== undefined,
+        );
+      add(Number(arePeaksKnown(snapshot) && (hasRatios || !isSizingOn || !hasPods)));
+    },
   }),
 } as const;

@@ -12,13 +12,19 @@ export interface PlannedWorkload {
   readonly isPending: boolean;
 }
 
-export function plannedWorkloads({ workloads, plan, unplanned }: Snapshot): readonly PlannedWorkload[] {
-  return workloads.flatMap((summary) => {
+export function plannedWorkloads({
+  workloads,
+  resting = [],
+  plan,
+  unplanned,
+}: Snapshot): readonly PlannedWorkload[] {
+  const running = workloads.flatMap((summary) => {
     const key = workloadText(summary.workload);
     const entry = plan?.get(key);
     const isPending = unplanned?.has(key) ?? false;
     return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
   });
+  return running.concat(resting.map((summary) => ({ summary, entry: undefined, isPending: false })));
 }
 
 /** The request that alerts advise. Undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */

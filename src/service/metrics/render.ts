@@ -10,9 +10,8 @@ import type { PodEnd } from '../../history/pod-end.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
-import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
+import { allWorkloads, clustersIn, type RankedNode, type RankedPod } from '../../ranking/snapshot.ts';
 import type { JudgedWorkload } from '../../review/excess.ts';
-import { judgeExcesses } from '../../review/excess.ts';
 import {
   countdownGauges,
   evictionGauges,
@@ -27,7 +26,7 @@ import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart 
 import { containerGauges } from './container-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { classic, enabledGauges } from './disabled.ts';
-import { excessGauges } from './excess-gauges.ts';
+import { excessGauges, readinessGauges } from './excess-gauges.ts';
 import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -36,7 +35,7 @@ import { type PackedText, packText } from './packed-text.ts';
 import { planGauges, plannedWorkloads } from './plan-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
-import { clusterSumGauges, workloadSumGauges, workloadsWithPods } from './sum-gauges.ts';
+import { clusterSumGauges, judgedWorkloads, workloadSumGauges } from './sum-gauges.ts';
 import { podTeamGauges, podTeams, workloadTeamGauges, workloadTeams } from './team-gauges.ts';
 import { TextWriter } from './text-writer.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './threat-gauges.ts';
@@ -67,7 +66,7 @@ export function* renderSnapshot(
   choosePods?: ChoosePods,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
-  const { nodes, workloads, hasClusterLabel, alertState = noAlertState } = snapshot;
+  const { nodes, hasClusterLabel, alertState = noAlertState } = snapshot;
   const within = (cluster: string | undefined, labels: Labels = {}): Labels =>
     hasClusterLabel ? { cluster: cluster ?? '', ...labels } : labels;
   const labelsOfPod = ({ pod: { cluster, namespace, name, node } }: Pick<RankedPod, 'pod'>): Labels =>
@@ -141,7 +140,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
-    workloads,
+    allWorkloads(snapshot),
     ({ workload }) => labelsOfWorkload(workload),
     text,
   );
@@ -184,7 +183,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges<JudgedWorkload>({ ...workloadSumGauges, ...excessGauges }, disabled),
-    judgeExcesses(snapshot, workloadsWithPods(snapshot)),
+    judgedWorkloads(snapshot),
     ({ summary }) => labelsOfWorkload(summary.workload),
     text,
   );
@@ -213,6 +212,12 @@ export function* renderSnapshot(
     enabledGauges(namespaceGauges, disabled),
     namespaceFits(snapshot),
     ({ cluster, namespace }) => within(cluster, { namespace }),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(readinessGauges, disabled),
+    clustersIn(nodes).map((cluster) => ({ cluster, snapshot })),
+    ({ cluster }) => within(cluster),
     text,
   );
   yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);

@@ -5,7 +5,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { countQosInversions } from '../../ranking/qos-classes.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
-import type { WorkloadWithPods } from '../../review/excess.ts';
+import { type JudgedWorkload, judgeExcesses, type WorkloadWithPods } from '../../review/excess.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 export function workloadsWithPods({ nodes, workloads }: Snapshot): readonly WorkloadWithPods[] {
@@ -15,6 +15,12 @@ export function workloadsWithPods({ nodes, workloads }: Snapshot): readonly Work
     ({ pod }) => keyOf(pod),
   );
   return workloads.map((summary) => ({ summary, pods: podsOf.get(workloadText(summary.workload)) ?? [] }));
+}
+
+/** Includes the workloads without pods. */
+export function judgedWorkloads(snapshot: Snapshot): readonly JudgedWorkload[] {
+  const resting = snapshot.resting?.map((summary) => ({ summary, pods: [] })) ?? [];
+  return judgeExcesses(snapshot, workloadsWithPods(snapshot).concat(resting));
 }
 
 /** Of the values that are known, as `sum` in PromQL. */

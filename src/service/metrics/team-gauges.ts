@@ -6,6 +6,7 @@ import { teamOf } from '../../cluster/teams.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import type { ServedSnapshot } from '../../dangers/alert-state.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import { allWorkloads } from '../../ranking/snapshot.ts';
 import { gaugesOf } from './gauge.ts';
 
 export interface Owned<Subject> {
@@ -19,7 +20,7 @@ export function workloadTeams(
   killed: readonly WorkloadKey[],
 ): Owned<WorkloadKey>[] {
   if (snapshot.teams === undefined) return [];
-  const all = [...snapshot.workloads.map(({ workload }) => workload), ...killed];
+  const all = [...allWorkloads(snapshot).map(({ workload }) => workload), ...killed];
   return [...new Map(all.map((one) => [workloadText(one), one])).values()].map((subject) => ({
     subject,
     team: teamOf(snapshot, subject),

@@ -35,13 +35,13 @@ export const workloadGauges = {
   }),
   workloadMemoryRequest: workload({
     name: 'evictrank_workload_memory_request_bytes',
-    help: 'Largest effective memory request of the current pods.',
+    help: 'Largest effective memory request of the current pods, or of the last pod while the workload has none.',
     samples: ({ requestBytes }, add) => add(requestBytes),
   }),
   workloadMemoryRecommendedRequest: workload({
     name: 'evictrank_workload_memory_recommended_request_bytes',
     help: 'Recommended request per pod: the peak plus a margin.',
-    samples: ({ recommendedRequestBytes }, add) => add(recommendedRequestBytes),
+    samples: ({ recommendedRequestBytes, replicas }, add) => replicas > 0 && add(recommendedRequestBytes),
   }),
   workloadMemoryUnused: workload({
     name: 'evictrank_workload_memory_unused_bytes',
@@ -86,7 +86,7 @@ export const workloadGauges = {
   }),
   workloadReplicas: workload({
     name: 'evictrank_workload_replicas',
-    help: 'Current pods of the workload.',
-    samples: ({ replicas }, add) => add(replicas),
+    help: 'Current pods of the workload. Absent while it has none.',
+    samples: ({ replicas }, add) => add(replicas || undefined),
   }),
 } as const;

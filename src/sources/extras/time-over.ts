@@ -14,6 +14,7 @@ export const timeOver: SnapshotExtra<TimeShares, CoreFacts, TimeOverReader> = {
   what: 'the time over requests',
   cost: 'Hours with a peak count instead.',
   keptMinutes: 360,
+  isHeavy: true,
   needs: [sizing],
   interval: every(
     60,

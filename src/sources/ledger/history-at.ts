@@ -93,6 +93,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
     timeMs - Math.max(peaks.untilMs, usage.untilMs) > slackMs ||
     isBehind(usage, reading.usageIntervalMs) ||
     isBehind(kills, 0) ||
+    ledger.partialHours.size > 0 ||
     hours.some((hour) => backlog.doubted.has(hour)) ||
     !facts.autoscaled ||
     !facts.leaks;
@@ -106,6 +107,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
       isLate: (cluster) =>
         isLate || backlog.returned.has(cluster ?? '') || (lag !== undefined && isLagging(lag, cluster)),
       hasUsageOfNow: usage.untilMs === timeMs,
+      stillExists: facts.stillExists,
       leaks: facts.leaks ?? new Map(),
       hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
     }),

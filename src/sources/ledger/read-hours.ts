@@ -1,5 +1,6 @@
 /** Reads some hours of all pods in question, and notes that they were read. */
 
+import { roomForHeavyWork } from '../../foundation/background.ts';
 import { type HourRange, hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
@@ -24,23 +25,37 @@ export function markRead(
   return complete;
 }
 
-/** @throws PrometheusError */
+/**
+ * @param needsDetails true to fail without the peaks of containers or a column. Otherwise the hours are noted as partial.
+ * @throws PrometheusError
+ */
 export async function readUsageHours(
   reading: LedgerReading,
   target: ReadTarget,
   hours: HourRange,
+  { needsDetails = false } = {},
 ): Promise<void> {
   const { ledger, backlog, change } = reading;
-  const question = { ...usageQuestion(reading, target, hours), totals: createUsageTotals() };
+  const markPartial = (): void => {
+    for (const hour of hoursIn(hours)) ledger.partialHours.add(hour);
+  };
+  const question = {
+    ...usageQuestion(reading, target, hours),
+    totals: createUsageTotals(),
+    onPartial: needsDetails ? undefined : markPartial,
+  };
   await change(() => noteCreations(ledger, target.pods));
-  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
+  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1))) {
+    await roomForHeavyWork();
     await readUsage(question, part);
+  }
   if (reading.isKept) await confirmIfEmpty(question, question.totals.podPeaks);
   await change(() => {
     forgetCauses(
       reading,
       hoursIn(hours).filter((hour) => backlog.rereads.usage.has(hour)),
     );
+    for (const hour of needsDetails ? hoursIn(hours) : []) ledger.partialHours.delete(hour);
     const complete = markRead(reading, target, { what: 'usage', hours });
     if (hours.last === hourAt(target.evaluatedAtMs)) {
       for (const [key, { atMs }] of backlog.higherPeaks)

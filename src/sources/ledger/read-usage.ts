@@ -32,6 +32,7 @@ import {
 } from '../../ledger/record-peaks.ts';
 import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
 import { ownerOfTemplate } from '../../ledger/workloads.ts';
+import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import { oneOf } from '../../prometheus/promql.ts';
 import { type Part, scopeOfPart } from './selection.ts';
 
@@ -47,6 +48,8 @@ export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly running: ReadonlySet<string>;
   /** If given, each query result is added to these hourly totals, which check-hours.ts later compares with the store. */
   readonly totals?: UsageTotals;
+  /** If given, it is called instead of failing if a query fails that the ratio of a workload doesn't need. */
+  readonly onPartial?: (() => void) | undefined;
 }
 
 export type UsageTotals = Readonly<Record<'podPeaks' | 'containerPeaks' | 'pods', HourlyTotal>>;
@@ -69,11 +72,16 @@ export function noteCreations(ledger: Ledger, pods: readonly Pod[]): void {
 
 /** @throws PrometheusError */
 export async function readUsage(question: UsageQuestion, part: Part): Promise<void> {
-  const { ledger, change, scope, timeMs, usage, running, totals } = question;
+  const { ledger, change, scope, timeMs, usage, running, totals, onPartial } = question;
+  function doWithout(error: unknown): [] {
+    if (onPartial === undefined || !(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    onPartial();
+    return [];
+  }
   const ofUsage = { ...question, scope: scopeOfPart(scope, 'cadvisor', part) };
   const [podPeaks, containerPeaks] = await allOrFirstError([
     askPodPeaks(ofUsage, usage),
-    part.isOnlyPeaks ? [] : askContainerPeaks(ofUsage),
+    part.isOnlyPeaks ? [] : askContainerPeaks(ofUsage).catch(doWithout),
     part.isOnlyPeaks ? undefined : askSpecsOfPart(question, part).then((specs) => addSpecs(question, specs)),
   ]);
   const answers = {
@@ -88,7 +96,7 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
   await readCreationTimes(question, answers);
   const slices = await askSlicePeaks(question, usage, slicesOf(ledger, answers));
   await change(() => recordPeaks(ledger, answers, { slices, running }));
-  if (!part.isOnlyPeaks) await readColumns(question, part, shortRuns(ledger, answers));
+  if (!part.isOnlyPeaks) await readColumns(question, part, shortRuns(ledger, answers)).catch(doWithout);
 }
 
 async function readColumns(

@@ -1,4 +1,5 @@
 /** What the steps of the ledger's reader share. */
+import type { ExistenceLookup } from '../../cluster/lasting-owners.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { StoreLag } from '../../cluster/store-lag.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
@@ -36,6 +37,7 @@ export interface ReadTarget extends LedgerRefresh {
 export interface SideFacts {
   /** The workloads that are autoscaled on memory, by `workloadText`. */
   autoscaled?: ReadonlySet<string>;
+  stillExists?: ExistenceLookup;
   areKillsExported?: boolean;
   /** By the key of a pod. */
   leaks?: ReadonlyMap<string, LeakTrend>;

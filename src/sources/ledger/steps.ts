@@ -1,8 +1,12 @@
 /** What the reader has to do for the extras. The intervals are in inputs/refresh/schedule.ts. */
+
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { existenceLookup } from '../../cluster/lasting-owners.ts';
+import { roomForHeavyWork } from '../../foundation/background.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
 import { type HourRange, hourAt } from '../../inputs/queries/hours.ts';
 import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
+import { collectLastingOwners } from '../../inputs/workloads/owner-inputs.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';
@@ -79,6 +83,20 @@ export const ledgerTasks = {
         : [];
     },
   },
+  usageDetails: {
+    what: 'the peaks of containers and restarts',
+    followsHours: true,
+    steps(reading, target, timer) {
+      const { ledger } = reading;
+      const partial = hoursIn(windowAt(ledger, target.evaluatedAtMs)).filter((hour) =>
+        ledger.partialHours.has(hour),
+      );
+      if (!timer.isDue(target.evaluatedAtMs, partial.length > 0)) return [];
+      return rangesOf(partial, target.selection.hoursAtOnce).map(
+        (hours) => () => readUsageHours(reading, target, hours, { needsDetails: true }),
+      );
+    },
+  },
   changedPods: {
     what: 'the latest peaks and limits',
     isUrgent: isBeforeFirstUsage,
@@ -113,6 +131,12 @@ export const ledgerTasks = {
         ? ranges.map((hours) => killStep(reading, target, hours))
         : [];
     },
+  },
+  lastingOwners: {
+    what: 'workloads without pods',
+    cost: 'They may have no ratio.',
+    steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
+      timer.isDue(timeMs) && reading.subject === 'all' ? [() => readLastingOwners(reading, timeMs)] : [],
   },
   settings: {
     what: 'autoscalers on memory and termination reasons',
@@ -244,7 +268,12 @@ function isRead(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kil
 }
 
 function canCheck(reading: LedgerReading, target: ReadTarget): boolean {
-  return reading.isKept && isRead(reading, target, 'usage') && isRead(reading, target, 'kills');
+  return (
+    reading.isKept &&
+    reading.ledger.partialHours.size === 0 &&
+    isRead(reading, target, 'usage') &&
+    isRead(reading, target, 'kills')
+  );
 }
 
 function killStep(reading: LedgerReading, target: ReadTarget, hours: HourRange): Step {
@@ -279,6 +308,10 @@ function afterHours(
   ];
 }
 
+async function readLastingOwners(reading: LedgerReading, timeMs: number): Promise<void> {
+  reading.facts.stillExists = existenceLookup(await collectLastingOwners({ ...reading, timeMs }));
+}
+
 async function readSettings(reading: LedgerReading, timeMs: number): Promise<void> {
   const { scope, windowMs, facts } = reading;
   const keys = scope.labels.ksm;
@@ -301,6 +334,7 @@ async function readRevisions(reading: LedgerReading, target: ReadTarget): Promis
   const { first } = windowAt(ledger, target.evaluatedAtMs);
   const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
   for (const part of target.selection.partsFor(leastHours)) {
+    await roomForHeavyWork();
     if (!part.isOnlyPeaks) await readEarlierSpecs(question, part);
   }
   // Only the templates of these pods are needed.

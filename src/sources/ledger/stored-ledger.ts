@@ -133,7 +133,7 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     }),
     cursors: {
       peaks: { ...peaks, hours: [...peaks.hours] },
-      usage: { ...usage, hours: [...usage.hours] },
+      usage: { ...usage, hours: [...usage.hours].filter((read) => !ledger.partialHours.has(read)) },
       kills: { ...kills, hours: [...kills.hours] },
     },
     summaryHours: [...ledger.summaryHours],

@@ -2,15 +2,18 @@ import { allowListRemedy } from '../../cluster/allow-list.ts';
 import { clusterOf, joinKey, podKey } from '../../cluster/keys.ts';
 import type { LabelValues } from '../../cluster/teams.ts';
 import { commonestValue } from '../../cluster/teams.ts';
-import { ownerTextLookup } from '../../cluster/workload.ts';
+import { ownerTextLookup, workloadText } from '../../cluster/workload.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
 import { mostByName } from '../../inputs/queries/ask-in-parts.ts';
+import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { LabelQuestion } from '../../inputs/workloads/pod-labels.ts';
 import { collectLabelValues, exportedName } from '../../inputs/workloads/pod-labels.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
+import type { LedgerReader } from '../ledger/reader.ts';
+import { createPastLabelReader, type PastWorkload } from './past-labels.ts';
 
 /** @throws PrometheusError */
 async function readLabelValues(
@@ -42,7 +45,7 @@ const isUnused = ({ workloads, namespaces }: LabelValues): boolean => workloads.
 export async function readTeams(key: string, snapshot: Snapshot, backend: Backend): Promise<LabelValues> {
   return requireTeams(
     key,
-    await readLabelValues(key, snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs }),
+    await createLabelReader(key).read(snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs }),
   );
 }
 
@@ -56,8 +59,12 @@ export function requireTeams(key: string, teams: LabelValues): LabelValues {
 
 export interface LabelReader {
   isBehind(snapshot: Snapshot): boolean;
-  /** Don't call it concurrently. @throws PrometheusError */
-  read(snapshot: Snapshot, question: Question): Promise<LabelValues>;
+  /**
+   * Don't call it concurrently.
+   * @param reportGap is called instead of failing if only the workloads without pods can't be read.
+   * @throws PrometheusError
+   */
+  read(snapshot: Snapshot, question: Question, reportGap?: (error: Error) => void): Promise<LabelValues>;
 }
 
 /** Between two reads of all pods. */
@@ -65,8 +72,42 @@ export const labelMinutes = 15;
 /** A label that vanishes still counts for this long, because its series may only have a gap. */
 const vanishingMinutes = 60;
 
+/** Only the service's ledger lists kills. */
+type Kills = Pick<LedgerReader, 'read'> & Partial<Pick<LedgerReader, 'killsSince'>>;
+
+/** Reads a label of the workloads with pods, and of those without that an alert can be about. */
+export function createLabelReader(key: string, ledger?: Kills): LabelReader {
+  const [ofPods, ofPast] = [createCurrentReader(key), createPastLabelReader(key)];
+  // Bridges the time from the start of the next run until its pods are read.
+  const keepPast = createMemory();
+  let current: LabelValues | undefined;
+  const pastIn = ({ resting = [], evaluatedAtMs }: Snapshot): PastWorkload[] =>
+    [...killedWorkloads(ledger, evaluatedAtMs), ...resting].filter(
+      ({ workload }) => !current?.workloads.has(workloadText(workload)),
+    );
+  return {
+    isBehind: (snapshot) => ofPods.isBehind(snapshot) || ofPast.isBehind(pastIn(snapshot)),
+    async read(snapshot, question, reportGap) {
+      if (current === undefined || ofPods.isBehind(snapshot)) current = await ofPods.read(snapshot, question);
+      await ofPast.read(pastIn(snapshot), question).catch(reportGap);
+      const past = keepPast(ofPast.values(), question.timeMs);
+      return past.size === 0 ? current : { ...current, workloads: new Map([...past, ...current.workloads]) };
+    },
+  };
+}
+
+/** A pod can start and be killed between two refreshes. */
+function killedWorkloads(ledger: Kills | undefined, timeMs: number): PastWorkload[] {
+  return (ledger?.killsSince?.(timeMs - hourMs) ?? []).flatMap(
+    ({ cluster, namespace, workload, name, beforeMs }) =>
+      workload
+        ? { workload: { cluster, namespace, ...workload }, lastHour: hourAt(beforeMs), podName: name }
+        : [],
+  );
+}
+
 /** Reads a label of all pods at its interval, and in between only for new workloads. */
-export function createLabelReader(key: string): LabelReader {
+function createCurrentReader(key: string): LabelReader {
   const [keepWorkloads, keepNamespaces] = [createMemory(), createMemory()];
   let values: LabelValues | undefined;
   let known: ReadonlySet<string> = new Set();

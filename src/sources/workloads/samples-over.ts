@@ -1,7 +1,7 @@
 /** Counts the samples over a request in each hour, for many workloads in few queries. */
 import { joinKey } from '../../cluster/keys.ts';
-import type { PodPrefixes } from '../../cluster/pod-prefixes.ts';
-import { groupBy } from '../../foundation/maps.ts';
+import { isPodOf, type PodPrefixes } from '../../cluster/pod-prefixes.ts';
+import { groupBy, valueAt } from '../../foundation/maps.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
@@ -9,7 +9,6 @@ import type { StepsQuestion } from '../../inputs/workloads/usage-steps.ts';
 import { askUsageSteps } from '../../inputs/workloads/usage-steps.ts';
 import type { Series } from '../../prometheus/client.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
-import { shareOfTime } from '../../sizing/time-over.ts';
 
 /** One entry for each hour of the window. */
 export interface Counts {
@@ -62,7 +61,7 @@ export async function readBatch(
   batch: readonly Subject[],
   question: Backend & Pick<StepsQuestion, 'usage'>,
 ): Promise<void> {
-  const pods = batch.reduce((sum, { summary }) => sum + summary.replicas, 0);
+  const pods = batch.reduce((sum, { summary }) => sum + Math.max(1, summary.replicas), 0);
   const hoursAtOnce = Math.ceil(mostPodHours / pods);
   const unread = [...new Set(batch.flatMap(({ unreadHours }) => unreadHours))];
   const newest = Math.max(...unread);
@@ -70,36 +69,56 @@ export async function readBatch(
     const asked = batch.filter(({ unreadHours }) => unreadHours.some((hour) => some.includes(hour)));
     const { cluster, namespace } = (asked[0] as Subject).summary.workload;
     const hours = { first: Math.min(...some), last: Math.max(...some) };
+    const owns = asked.map(({ prefixes }) => prefixes.own);
     const rows = await askUsageSteps({
       ...question,
       cluster,
       namespace,
-      prefixes: asked.flatMap(prefixesOf),
+      prefixes: owns,
+      excluded: asked
+        .flatMap(({ prefixes }) => prefixes.others)
+        .filter((other) => !owns.some((own) => own.startsWith(other))),
       hours,
     });
-    for (const series of rows) {
-      const subject = asked.find(({ prefixes }) => prefixes.own === series.labels.prefix);
-      if (subject !== undefined) count(subject, series);
-    }
+    const podLabel = question.scope.labels.cadvisor.pod;
+    for (const subject of asked)
+      count(
+        subject,
+        rows.filter(({ labels }) => isPodOf(subject.prefixes, labels[podLabel] ?? '')),
+      );
   }
 }
 
+/**
+ * An hour counts as its worst pod, so that brief spikes of many replicas don't add up. Pods that follow each other within the hour
+ * do add up, so it counts at least as the average of the pods at each step.
+ */
 function count(
   { counts: { firstHour, samples, over }, requests, unreadHours }: Subject,
-  { timesMs, values }: Series,
+  pods: readonly Series[],
 ): void {
   const unread = new Set(unreadHours);
-  for (const [step, timeMs] of timesMs.entries()) {
-    if (!unread.has(hourAt(timeMs))) continue;
+  const steps = new Map<number, { pods: number; podsOver: number }>();
+  const sums = new Float64Array(over.length);
+  function keepHigher(i: number, added: number): void {
+    sums[i] = (sums[i] ?? 0) + added;
+    over[i] = Math.max(over[i] ?? 0, Math.round(sums[i]));
+  }
+  for (const { timesMs, values } of pods) {
+    for (const [position, timeMs] of timesMs.entries()) {
+      if (!unread.has(hourAt(timeMs))) continue;
+      const i = hourAt(timeMs) - firstHour;
+      const step = valueAt(steps, timeMs, () => ({ pods: 0, podsOver: 0 }));
+      step.pods++;
+      if (!((values[position] ?? 0) > (requests[i] ?? 0))) continue;
+      step.podsOver++;
+      keepHigher(i, 1);
+    }
+    sums.fill(0);
+  }
+  for (const [timeMs, step] of steps) {
     const i = hourAt(timeMs) - firstHour;
     samples[i] = (samples[i] ?? 0) + 1;
-    if ((values[step] ?? 0) > (requests[i] ?? 0)) over[i] = (over[i] ?? 0) + 1;
+    keepHigher(i, step.podsOver / step.pods);
   }
-}
-
-export function shareOf({ requests, counts: { samples, over }, summary }: Subject): number | undefined {
-  const exceeded = requests.flatMap((bytes, i) =>
-    bytes > 0 ? { samples: samples[i] ?? 0, over: over[i] ?? 0 } : [],
-  );
-  return shareOfTime(exceeded, summary.hourly?.observedHours ?? 0);
 }

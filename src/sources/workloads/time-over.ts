@@ -4,31 +4,22 @@ import { joinKey } from '../../cluster/keys.ts';
 import { prefixLookup } from '../../cluster/pod-prefixes.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
-import { extend } from '../../foundation/objects.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
 import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
-import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { allWorkloads, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import type { History } from '../../sizing/history.ts';
-import { exceededRequests, peaksOverRequest } from '../../sizing/time-over.ts';
+import { exceededRequests, type TimeOver, timeOverOf } from '../../sizing/time-over.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
-import {
-  batchesOf,
-  type Counts,
-  movedTo,
-  prefixesOf,
-  readBatch,
-  type Subject,
-  shareOf,
-} from './samples-over.ts';
+import { batchesOf, type Counts, movedTo, prefixesOf, readBatch, type Subject } from './samples-over.ts';
 
 /** By workload and request. */
-export type TimeShares = ReadonlyMap<string, number | undefined>;
+export type TimeShares = ReadonlyMap<string, TimeOver | undefined>;
 
 export interface TimeOverReader {
   isBehind(snapshot: Snapshot): boolean;
@@ -43,11 +34,11 @@ const retriedHours = 3;
 
 const keyOf = ({ workload, requestBytes }: WorkloadSummary): string =>
   joinKey(workloadText(workload), String(requestBytes));
-const needsShare = (one: WorkloadSummary): boolean => Boolean(one.requestBytes) && peaksOverRequest(one);
+const needsShare = ({ excess }: WorkloadSummary): boolean => excess !== undefined;
 
 interface Known {
   readonly counts?: Counts;
-  readonly share?: number | undefined;
+  readonly share?: TimeOver | undefined;
   /** The last complete hour at that read. */
   readonly lastHour: number;
 }
@@ -64,23 +55,26 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     const lastHour = lastCompleteHour(question.timeMs);
     for (const batch of batchesOf(await subjects)) {
       await readBatch(batch, question);
-      for (const one of batch)
-        known.set(keyOf(one.summary), { counts: one.counts, share: shareOf(one), lastHour });
+      for (const { summary, requests, counts } of batch) {
+        const share = timeOverOf(requests.slice(0, lastHour - counts.firstHour + 1), counts);
+        known.set(keyOf(summary), { counts, share, lastHour });
+      }
     }
     for (const key of keys) if (known.get(key)?.lastHour !== lastHour) known.set(key, { lastHour });
     return new Map([...known].map(([key, { share }]) => [key, share]));
   }
 
-  const dueIn = ({ workloads, evaluatedAtMs }: Snapshot): WorkloadSummary[] =>
-    workloads.filter(
+  const dueIn = (snapshot: Snapshot): WorkloadSummary[] =>
+    allWorkloads(snapshot).filter(
       (summary) =>
-        needsShare(summary) && known.get(keyOf(summary))?.lastHour !== lastCompleteHour(evaluatedAtMs),
+        needsShare(summary) &&
+        known.get(keyOf(summary))?.lastHour !== lastCompleteHour(snapshot.evaluatedAtMs),
     );
 
   return {
     isBehind: (snapshot) => dueIn(snapshot).length > 0,
     read(snapshot, question) {
-      const over = new Set(snapshot.workloads.filter(needsShare).map(keyOf));
+      const over = new Set(allWorkloads(snapshot).filter(needsShare).map(keyOf));
       const [due, lastHour] = [dueIn(snapshot), lastCompleteHour(question.timeMs)];
       // A workload may be without pods for a while.
       for (const [key, one] of known)
@@ -118,8 +112,10 @@ function* subjectsOf(
     const before = known.get(keyOf(summary));
     const counts = movedTo(hourAt(evaluatedAtMs) - requests.length + 1, requests.length, before?.counts);
     const settledHour = before?.share === undefined ? 0 : before.lastHour - retriedHours;
+    // The other hours of a job are read too, because it runs only for a part of them.
+    const isNeeded = summary.workload.kind === 'CronJob' ? (bytes: number) => bytes > 0 : Number.isFinite;
     const unreadHours = requests
-      .flatMap((bytes, i) => (bytes > 0 && counts.samples[i] === 0 ? counts.firstHour + i : []))
+      .flatMap((bytes, i) => (isNeeded(bytes) && counts.samples[i] === 0 ? counts.firstHour + i : []))
       .filter((hour) => hour > settledHour && hour <= lastCompleteHour(evaluatedAtMs));
     subjects.push({ summary, prefixes, requests, counts, unreadHours });
   }
@@ -127,11 +123,21 @@ function* subjectsOf(
 }
 
 export function withTimeOver(snapshot: Snapshot, shares: TimeShares | undefined): Snapshot {
-  const workloads = snapshot.workloads.map((one) => {
-    const excessTimeRatio = needsShare(one) ? shares?.get(keyOf(one)) : undefined;
-    return one.hourly && excessTimeRatio !== undefined
-      ? extend(one, { hourly: { ...one.hourly, excessTimeRatio } })
-      : one;
-  });
-  return { ...snapshot, workloads: Object.freeze(workloads) };
+  function measured<Summary extends WorkloadSummary>(summary: Summary): Summary {
+    const { hourly, excess } = summary;
+    const time = excess && shares?.get(keyOf(summary));
+    return hourly && time
+      ? {
+          ...summary,
+          hourly: { ...hourly, excessTimeRatio: time.share },
+          excess: { ...excess, byTime: time.lasting },
+        }
+      : summary;
+  }
+  const { workloads, resting } = snapshot;
+  return {
+    ...snapshot,
+    workloads: Object.freeze(workloads.map(measured)),
+    ...(resting && { resting: resting.map(measured) }),
+  };
 }

@@ -1,0 +1,48 @@
+/** Whether an excess over a request has lasted, and still continues. Like alerts on burn rates, it takes a long and a short window. */
+
+import type { LastingShare } from '../cluster/workload-figures.ts';
+
+/** With fewer hours of data, one start of a pod would be a large share. */
+export const leastHours = 5;
+/** How long the alert continues by default after its condition has ended. */
+export const holdHours = 24;
+
+const recentHours = 48;
+/**
+ * The last two days need a third of the window's threshold. With half of it, the condition would pause for longer than the hold
+ * between Friday's office hours and Monday's.
+ */
+const recentWeight = 3;
+const dayHours = 24;
+/** Above this share of the last day, the rest of the window doesn't matter. */
+export const wholeDayShare = 0.9;
+
+/** A figure of the hours from the index `from` until before `to`. Hours before the first count as empty. */
+export type OfHours<Figure = number> = (from: number, to: number) => Figure;
+
+export function sumsOf(amounts: readonly number[]): OfHours {
+  const sums = new Float64Array(amounts.length + 1);
+  for (let i = 0; i < amounts.length; i++) sums[i + 1] = (sums[i] ?? 0) + (amounts[i] ?? 0);
+  return (from, to) => (sums[Math.max(0, to)] ?? 0) - (sums[Math.max(0, from)] ?? 0);
+}
+
+export interface ExcessHours {
+  /** The number of complete hours in the window. */
+  readonly length: number;
+  /** The number of hours in which the workload ran. */
+  readonly observed: OfHours;
+  /** The share of those in which it was over its request. */
+  readonly share: OfHours;
+}
+
+export function lastingShare({ length, observed, share }: ExcessHours): LastingShare {
+  const neededHours = Math.min(leastHours, length);
+  function ratioUntil(end: number): number {
+    if (observed(0, end) < neededHours) return 0;
+    const ofDay = observed(end - dayHours, end) < neededHours ? 0 : share(end - dayHours, end);
+    const ofWindow = Math.min(share(0, end), recentWeight * share(end - recentHours, end));
+    return ofDay > wholeDayShare ? Math.max(ofDay, ofWindow) : ofWindow;
+  }
+  const ofHold = Array.from({ length: holdHours + 1 }, (_, hoursAgo) => ratioUntil(length - hoursAgo));
+  return { ratio: ratioUntil(length), heldRatio: Math.max(...ofHold) };
+}

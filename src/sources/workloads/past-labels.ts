@@ -1,0 +1,88 @@
+/** A workload without pods has the labels of its last pods. */
+import { clusterOf, podKey } from '../../cluster/keys.ts';
+import type { WorkloadKey } from '../../cluster/pod.ts';
+import { prefixOf } from '../../cluster/pod-prefixes.ts';
+import { commonestValue } from '../../cluster/teams.ts';
+import { workloadLookup, workloadText } from '../../cluster/workload.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { sortBy } from '../../foundation/sort.ts';
+import type { Question } from '../../inputs/queries/ask-in-parts.ts';
+import { hourMs } from '../../inputs/queries/hours.ts';
+import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
+import { askPastLabels, exportedName } from '../../inputs/workloads/pod-labels.ts';
+
+export interface PastWorkload {
+  readonly workload: WorkloadKey;
+  /** The last hour in which it had a pod. */
+  readonly lastHour: number;
+  /** That pod, if it is known. */
+  readonly podName?: string;
+}
+
+export interface PastLabelReader {
+  isBehind(workloads: readonly PastWorkload[]): boolean;
+  /** Forgets all other workloads. @throws PrometheusError */
+  read(workloads: readonly PastWorkload[], question: Question): Promise<void>;
+  /** By `workloadText`. */
+  values(): ReadonlyMap<string, string>;
+}
+
+const byText = (workloads: readonly PastWorkload[]): ReadonlyMap<string, PastWorkload> =>
+  new Map(workloads.map((past) => [workloadText(past.workload), past]));
+
+/** The last sample of a pod's usage can fall into the hour after that of its labels. */
+const range = '70m';
+
+/** Reads a workload again only after it has run in another hour. */
+export function createPastLabelReader(key: string): PastLabelReader {
+  const known = new Map<string, { readonly lastHour: number; readonly value: string | undefined }>();
+  const dueOf = (workloads: readonly PastWorkload[]): PastWorkload[] =>
+    [...byText(workloads)].flatMap(([text, past]) =>
+      known.get(text)?.lastHour === past.lastHour ? [] : past,
+    );
+  return {
+    isBehind: (workloads) => dueOf(workloads).length > 0,
+    async read(workloads, question) {
+      const wanted = byText(workloads);
+      for (const text of known.keys()) if (!wanted.has(text)) known.delete(text);
+      for (const [hour, sameHour] of groupBy(dueOf(workloads), ({ lastHour }) => String(lastHour))) {
+        const timeMs = Math.min(question.timeMs, Number(hour) * hourMs);
+        const values = await readHour(key, sameHour, { ...question, timeMs });
+        for (const [i, { workload, lastHour }] of sameHour.entries())
+          known.set(workloadText(workload), { lastHour, value: values[i] });
+      }
+    },
+    values: () =>
+      new Map([...known].flatMap(([text, { value }]) => (value === undefined ? [] : [[text, value]]))),
+  };
+}
+
+async function readHour(
+  key: string,
+  workloads: readonly PastWorkload[],
+  question: Question,
+): Promise<(string | undefined)[]> {
+  const keys = question.scope.labels.ksm;
+  const prefixes = workloads.map(({ workload, podName }) => podName ?? prefixOf(workload));
+  const labeled = await askPastLabels(key, prefixes, { ...question, range });
+  if (labeled.length === 0) return [];
+  const ofPod = new Map(labeled.map((pod) => [podKey(pod, keys), pod.labels[exportedName(key)]]));
+  const podNames = [...new Set(labeled.flatMap(({ labels }) => labels[keys.pod] ?? []))];
+  const owners = await collectOwners({ ...question, range, podNames });
+  const ownerOf = workloadLookup(owners);
+  const podsOf = groupBy(
+    sortBy(owners.rows.pods.samples, ({ labels }) => labels[keys.pod]),
+    (pod) =>
+      workloadText({
+        cluster: clusterOf(pod, keys),
+        namespace: pod.labels[keys.namespace] ?? '',
+        ...ownerOf(pod),
+      }),
+  );
+  return workloads.map(({ workload }) => {
+    const values =
+      podsOf.get(workloadText(workload))?.flatMap((pod) => ofPod.get(podKey(pod, keys)) ?? []) ?? [];
+    // The finished pods of earlier runs are still listed. Their names have the time of the run.
+    return workload.kind === 'CronJob' ? values.at(-1) : commonestValue(values);
+  });
+}

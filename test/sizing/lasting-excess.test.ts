@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import { excessOfHours, timeOverOf } from '../../src/sizing/time-over.ts';
+
+const week = 168;
+const steps = 60 / 7;
+const hoursFrom = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
+
+/** The share of an hour that is over the request; NaN = no pod. */
+type Load = (hour: number) => number;
+
+function lastingAt(hour: number, load: Load) {
+  const shares = hoursFrom(hour - week, week).map(load);
+  const requests = shares.map((share) => (share === 0 ? Infinity : share && 100));
+  const counts = {
+    samples: shares.map((share) => (share ? steps : 0)),
+    over: shares.map((share) => steps * share),
+  };
+  return timeOverOf(requests, counts)?.lasting ?? { ratio: 0, heldRatio: 0 };
+}
+
+function firingHours(load: Load, threshold = 0.2): number[] {
+  const hours = hoursFrom(0, 3 * week);
+  const holds = hours.map((hour) => lastingAt(hour, load).ratio > threshold);
+  return hours.filter((hour) => holds.slice(Math.max(0, hour - 24), hour + 1).includes(true));
+}
+
+it('fires within a day of an excess without a break, and ends within three days of the fix', () => {
+  const hours = firingHours((hour) => Number(hour >= 0 && hour < week));
+  expect(hours).toEqual(hoursFrom(22, week - 22 + 69));
+});
+
+it.each([
+  [9, 0],
+  [9, 0.5],
+  [8, 0.25],
+  [7, 0.75],
+])('%s office hours that start %s hours past the hour stay one alert', (length, start) => {
+  const hours = firingHours((hour) =>
+    hour < 0 || hour % week >= 120
+      ? 0
+      : Math.max(0, Math.min((hour % 24) + 1, start + length) - Math.max(hour % 24, start)),
+  );
+  const [first = Infinity] = hours;
+  expect(first).toBeLessThan(120);
+  expect(hours).toEqual(hoursFrom(first, 3 * week - first));
+});
+
+it('knows for a day that the alert may be held', () => {
+  const isHeld = (hoursAfterFix: number) =>
+    lastingAt(hoursAfterFix, (hour) => Number(hour < 0)).heldRatio > 0.2;
+  expect([68, 69].map(isHeld)).toEqual([true, false]);
+});
+
+it('waits for five hours of data', () => {
+  expect(firingHours((hour) => (hour < 0 ? Number.NaN : 1))[0]).toBe(5);
+});
+
+it('does not take one bad run of a nightly job for a whole day', () => {
+  expect(firingHours((hour) => (hour % 24 === 0 ? Number(hour === 48) : Number.NaN))).toEqual([]);
+});
+
+it.each([
+  [0.03, 0.02, 0.04],
+  [0.6, 0.5, 0.7],
+  [0.93, 0.9, 0.95],
+])('a steady share of %s fires at a threshold of %s, and not at %s', (share, lower, higher) => {
+  expect([lower, higher].map((threshold) => firingHours(() => share, threshold).length)).toEqual([
+    3 * week,
+    0,
+  ]);
+});
+
+it('ends as soon if only hourly peaks are known', () => {
+  const fixed = (hoursAgo: number) =>
+    excessOfHours(hoursFrom(0, week + 1).map((hour) => (hour < week - hoursAgo ? 100 : Infinity))).byHours
+      .ratio;
+  expect([fixed(0), fixed(44), fixed(48)]).toEqual([1, 0.25, 0]);
+});

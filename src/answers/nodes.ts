@@ -7,6 +7,7 @@ import { describeDiskCulprit, describeWorstSignal } from '../advice/nodes/signal
 import { nodeActions, signalActions } from '../advice/planner/actions.ts';
 import type { Action } from '../advice/remedies/commands.ts';
 import { nearLimits } from '../advice/threats/own-limits.ts';
+import { joinKey } from '../cluster/keys.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../foundation/steps.ts';
 import { kernelRankLookup } from '../ranking/kernel-order.ts';
@@ -29,6 +30,7 @@ import {
 } from './memory-order.ts';
 import { nodeDangerFacts, nodeDangerField } from './nearest-threat.ts';
 import { outlookFacts, outlookFields } from './node-outlook.ts';
+import { type PoolNames, poolNamesOf } from './pool-rows.ts';
 import {
   answerSchemas,
   bytes,
@@ -47,6 +49,7 @@ import { signalFacts, signalFields } from './signals.ts';
 const verdictFields = {
   ...signalFields,
   ...outlookFields,
+  pool: z.string().nullable().describe('Null until the pools are read from Prometheus.'),
   danger: nodeDangerField,
   nearLimits: z
     .array(storageLimit)
@@ -59,12 +62,16 @@ const verdictFields = {
 
 type Verdict = Unwritten<Pick<NodeRow, keyof typeof verdictFields>>;
 
-function verdictsOn({ nodes, isPast }: Snapshot): (ranked: RankedNode) => Verdict {
+function verdictsOn(
+  { nodes, isPast, capacity }: Snapshot,
+  pools: PoolNames = poolNamesOf(capacity),
+): (ranked: RankedNode) => Verdict {
   const systemUseOf = findSystemUse(nodes);
   return (ranked: RankedNode) =>
     extend(signalFacts(ranked), {
       ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
       ...outlookFacts(ranked),
+      pool: pools.get(joinKey(ranked.node.cluster, ranked.node.name)),
       danger: nodeDangerFacts(ranked),
       nearLimits: nearLimits([ranked]),
       outsideUse: unusualUseText(systemUseOf(ranked)),
@@ -119,8 +126,12 @@ export interface ListedNode extends NodeRow {
   readonly actions: readonly Action[];
 }
 
-export function listNodes(snapshot: Snapshot, choice?: SignalChoice): readonly ListedNode[] {
-  const verdictOn = verdictsOn(snapshot);
+export function listNodes(
+  snapshot: Snapshot,
+  choice?: SignalChoice,
+  pools?: PoolNames,
+): readonly ListedNode[] {
+  const verdictOn = verdictsOn(snapshot, pools);
   return nodesInOrder(snapshot.nodes, choice).map((ranked) => {
     const row = written<NodeRow>(nodeRowOf(ranked, verdictOn(ranked), choice, snapshot));
     const actions =

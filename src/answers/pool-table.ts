@@ -1,12 +1,16 @@
-/** The table of pools, in the words that the terminal, the report and the page share. */
-import { sentences, windowName } from '../advice/words/wording.ts';
+/** The table of pools, in the words that the terminal, the report and the web UI share. */
+import { enumerate, sentences, windowName } from '../advice/words/wording.ts';
 import { mostSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
-import type { CapacityFields, PoolList } from './pools.ts';
+import { wholePercent } from './pool-wording.ts';
+import type { CapacityFields, Clusters } from './pools.ts';
 import type { Unwritten } from './schema.ts';
 
-export type Clusters = Unwritten<NonNullable<PoolList['capacity']>>;
-export type PoolRow = Unwritten<CapacityFields> & { readonly name: string; readonly isTotal?: true };
+export interface PoolRow extends Unwritten<CapacityFields> {
+  readonly name: string;
+  readonly advice?: string | null | undefined;
+  readonly isGuessed?: boolean;
+}
 
 export interface PoolColumn {
   readonly title: string;
@@ -20,88 +24,136 @@ export interface PoolTable {
   readonly rows: readonly PoolRow[];
 }
 
-/** Each pool, and a total for each cluster that has several. */
-export function poolTable(clusters: Clusters, windowSeconds: number): PoolTable {
-  const rows = clusters.flatMap((one): PoolRow[] => {
-    const prefix = clusters.length > 1 ? `${one.cluster}/` : '';
-    const pools = one.pools.map((pool) => ({ ...pool, name: prefix + pool.pool }));
-    const open = pools.filter(({ verdict }) => verdict !== 'reserved');
-    if (pools.length > 0 && open.length <= 1) return pools;
-    return [
-      ...open,
-      { ...one, name: `${prefix}total`, isTotal: true },
-      ...pools.filter((pool) => !open.includes(pool)),
-    ];
-  });
-  return { columns: columnsOf('Pool', windowSeconds, verdictText), rows };
+type Cluster = Clusters[number];
+
+const prefixOf = ({ cluster }: Cluster, all: Clusters): string => (all.length > 1 ? `${cluster}/` : '');
+
+function rowsOf(cluster: Cluster, all: Clusters): PoolRow[] {
+  return cluster.pools.map((pool) => ({ ...pool, name: prefixOf(cluster, all) + pool.pool }));
 }
 
-/** Each cluster. Those with a pool that is short of memory come first and name it, because a sum would hide it. */
-export function clusterTable(clusters: Clusters, windowSeconds: number): PoolTable {
-  const shortages = new Map(
-    clusters.flatMap(({ cluster = '', pools }) => {
-      const short = pools.find(({ verdict }) => verdict === 'under_requested' || verdict === 'full');
-      return short?.verdict ? [[cluster, `${short.pool}: ${poolVerdicts[short.verdict]}`] as const] : [];
-    }),
-  );
-  const rows = clusters.map((one) => ({ ...one, name: one.cluster ?? '' }));
+/** For people. The summary has the totals, and each pool's advice has its verdict, with the reason. */
+export function poolTable(clusters: Clusters): PoolTable {
+  return { columns: columnsOf('Pool'), rows: clusters.flatMap((cluster) => rowsOf(cluster, clusters)) };
+}
+
+/** Each cluster, those without a spare node first. */
+export function clusterTable(clusters: Clusters): PoolTable {
+  const rows = clusters.map((row) => ({ ...row, name: row.cluster ?? '', advice: row.summary.join(' ') }));
   return {
-    columns: columnsOf('Cluster', windowSeconds, (row) => shortages.get(row.name) ?? verdictText(row)),
-    rows: rows.sort((a, b) => Number(shortages.has(b.name)) - Number(shortages.has(a.name))),
+    columns: columnsOf('Cluster'),
+    rows: rows.sort((a, b) => Number(b.spareNodes === 0) - Number(a.spareNodes === 0)),
   };
+}
+
+/** For a pipe, which keeps the released columns, and a total for each cluster that has several pools. */
+export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTable {
+  const rows = clusters.flatMap((cluster): PoolRow[] => {
+    const pools = rowsOf(cluster, clusters);
+    const open = pools.filter(({ verdict }) => verdict !== 'reserved');
+    if (pools.length > 0 && open.length <= 1) return pools;
+    const total = { ...cluster, name: `${prefixOf(cluster, clusters)}total` };
+    return [...open, total, ...pools.filter((pool) => !open.includes(pool))];
+  });
+  const columns: readonly PoolColumn[] = [
+    { title: 'Pool', text: ({ name }) => name },
+    nodes,
+    allocatable,
+    { title: 'Requested', align: 'right', text: (row) => shareText(row.requestedBytes, row) },
+    { ...peakUsed, title: `${windowName(windowSeconds)} peak` },
+    { title: 'After the plan', align: 'right', text: (row) => shareText(row.plannedBytes, row) },
+    { title: 'Spare nodes', align: 'right', text: (row) => spareText(row, row.plannedSpareNodes) },
+    evictions,
+    { title: 'Verdict', text: ({ verdict }) => (verdict ? poolVerdicts[verdict] : '?') },
+    peakRequested,
+  ];
+  return { columns, rows };
 }
 
 type Amount = number | null | undefined;
 
-const percent = (ratio: number): string => `${Math.round(100 * ratio)}%`;
 const peakSigns = { measured: '', estimated: '~', at_least: '≥ ' } as const;
 
 function shareText(bytes: Amount, { allocatableBytes, unknownRequests }: PoolRow): string {
   if (typeof bytes !== 'number' || !allocatableBytes) return '?';
-  return `${unknownRequests > 0 ? '≥ ' : ''}${percent(bytes / allocatableBytes)}`;
+  return `${unknownRequests > 0 ? '≥ ' : ''}${wholePercent(bytes / allocatableBytes)}`;
 }
 
-function spareText({ spareNodes, plannedSpareNodes, isAutoscaled }: PoolRow): string {
+function spareText({ spareNodes, isAutoscaled }: PoolRow, planned?: Amount): string {
   if (typeof spareNodes !== 'number') return isAutoscaled ? 'scales' : '-';
-  const counts = [...new Set([spareNodes, plannedSpareNodes ?? spareNodes])];
+  const counts = [...new Set([spareNodes, planned ?? spareNodes])];
   return counts.map((count) => `${count}${count === mostSpareNodes ? '+' : ''}`).join(' → ');
 }
 
-function verdictText({ verdict, fillsFirst }: PoolRow): string {
-  if (verdict === 'reserved') return poolVerdicts[verdict];
-  return sentences(
-    verdict ? poolVerdicts[verdict] : '?',
-    fillsFirst === 'cpu' && 'CPU fills first',
-    fillsFirst === 'pods' && 'pods fill first',
-  ).join(', ');
-}
+const nodes: PoolColumn = { title: 'Nodes', align: 'right', dropOrder: 3, text: (row) => String(row.nodes) };
+const allocatable: PoolColumn = {
+  title: 'Allocatable',
+  align: 'right',
+  dropOrder: 2,
+  text: ({ allocatableBytes: bytes }) => (bytes ? readableBytes(bytes) : '?'),
+};
+const peakRequested: PoolColumn = {
+  title: 'Peak requested',
+  align: 'right',
+  dropOrder: 4,
+  text: (row) =>
+    typeof row.peakRequestedRatio === 'number'
+      ? wholePercent(row.peakRequestedRatio)
+      : // Without a history, the present is a lower bound.
+        shareText(row.requestedBytes, row).replace(/^\d/, '≥ $&'),
+};
+const peakUsed: PoolColumn = {
+  title: 'Peak used',
+  align: 'right',
+  text: ({ peakRatio, peakAccuracy }) =>
+    peakAccuracy ? peakSigns[peakAccuracy] + wholePercent(peakRatio ?? 0) : '?',
+};
+const evictions: PoolColumn = {
+  title: 'Evictions',
+  align: 'right',
+  dropOrder: 1,
+  text: (row) => String(row.evictions ?? '?'),
+};
 
-function columnsOf(
-  subject: string,
-  windowSeconds: number,
-  verdictOf: PoolColumn['text'],
-): readonly PoolColumn[] {
-  const figures: readonly PoolColumn[] = [
-    { title: 'Nodes', dropOrder: 2, text: ({ nodes }) => String(nodes) },
-    {
-      title: 'Allocatable',
-      dropOrder: 4,
-      text: ({ allocatableBytes: bytes }) => (bytes ? readableBytes(bytes) : '?'),
-    },
-    { title: 'Requested', text: (row) => shareText(row.requestedBytes, row) },
-    {
-      title: `${windowName(windowSeconds)} peak`,
-      dropOrder: 6,
-      text: ({ peakRatio, peakAccuracy }) =>
-        peakAccuracy ? peakSigns[peakAccuracy] + percent(peakRatio ?? 0) : '?',
-    },
-    { title: 'After the plan', dropOrder: 3, text: (row) => shareText(row.plannedBytes, row) },
-    { title: 'Spare nodes', dropOrder: 5, text: spareText },
-    { title: 'Evictions', dropOrder: 1, text: ({ evictions }) => String(evictions ?? '?') },
-  ];
+function columnsOf(subject: string): readonly PoolColumn[] {
   return [
     { title: subject, text: ({ name }) => name },
-    ...figures.map((one) => ({ ...one, align: 'right' as const })),
-    { title: 'Verdict', dropOrder: 7, text: verdictOf },
+    nodes,
+    allocatable,
+    peakRequested,
+    peakUsed,
+    { title: 'Spare nodes', align: 'right', text: (row) => spareText(row) },
+    evictions,
   ];
+}
+
+const symbols: readonly (readonly [cell: RegExp, meaning: string])[] = [
+  [/≥/, '"≥" is a lower bound'],
+  [/~/, '"~" is an estimate'],
+  [/→/, '"→" is the effect of the plan'],
+  [/^\?$/, '"?" is unknown'],
+  [/^-$/, '"-" is not counted'],
+];
+
+/** The legend of the symbols in a table, and what else its reader must know. */
+export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
+  const cells = columns.slice(1).flatMap(({ text }) => rows.map((row) => text(row)));
+  const meanings = symbols.flatMap(([cell, meaning]) =>
+    cells.some((text) => cell.test(text)) ? meaning : [],
+  );
+  const guessed = rows.filter(({ isGuessed, verdict }) => isGuessed && verdict !== 'reserved');
+  const subject =
+    guessed.length === rows.length
+      ? 'The pools are'
+      : `${enumerate(
+          guessed.map(({ name }) => name),
+          3,
+        )} ${guessed.length === 1 ? 'is' : 'are'}`;
+  return sentences(
+    meanings.length > 0 && `${enumerate(meanings)}.`,
+    rows.filter((row) => 'pool' in row && row.spareNodes).length > 1 &&
+      'Pools can share their room, so spare nodes do not add up.',
+    guessed.length > 0 &&
+      `${subject} guessed from node sizes, roles and taints. To export the pool labels, run evictrank check.`,
+  );
 }

@@ -1,10 +1,11 @@
 /** The capacity of pools in the API and in the review's JSON. */
 import { z } from 'zod';
-import { type PoolVerdict, poolVerdicts } from '../cluster/pool-figures.ts';
-import { answerSchemas, bytes, bytesOrNull, cluster, time } from './schema.ts';
+import { type PoolVerdict, poolVerdicts, spareLimitKinds } from '../cluster/pool-figures.ts';
+import { answerSchemas, bytes, bytesOrNull, cluster, sentences, time, type Unwritten } from './schema.ts';
 
 const capacity = z.object({
   nodes: z.int(),
+  cordonedNodes: z.int().nullable().describe('They are part of `nodes`, but take no pods.'),
   allocatableBytes: bytesOrNull,
   requestedBytes: bytes.describe('A lower bound if some requests are unknown.'),
   unknownRequests: z.int().describe('Pods whose request is unknown.'),
@@ -15,15 +16,60 @@ const capacity = z.object({
     .nullable()
     .describe('The highest usage at one time, divided by what was allocatable then.'),
   peakAccuracy: z.enum(['measured', 'estimated', 'at_least']).nullable(),
+  peakRequestedRatio: z
+    .number()
+    .nullable()
+    .describe('The highest share of the allocatable memory that was requested in the window.'),
+  busiest: z
+    .object({ at: time, nodes: z.int(), allocatableBytes: bytes, requestedBytes: bytes, usageBytes: bytes })
+    .nullable()
+    .describe('The moment of the window at which requests and usage together were highest.'),
+  since: time.nullable().describe('When the history begins, if it is shorter than the window.'),
   spareNodes: z
     .int()
     .nullable()
-    .describe('At most 10. Null if nodes are added on demand, no pod can move, or taints are unread.'),
+    .describe(
+      'Nodes that can be lost at once, now and at the busiest time. At most 10. If it is null, `spareLimit` says why.',
+    ),
   plannedSpareNodes: z.int().nullable(),
+  spareNodesNow: z.int().nullable().describe('The same for the present alone, as the alert counts them.'),
+  plannedSpareNodesNow: z.int().nullable(),
+  spareLimit: z
+    .object({
+      kind: z.enum(spareLimitKinds),
+      resource: z.string().nullable().describe('The device that would run out.'),
+      node: z.string().nullable().describe('The node that would be overloaded.'),
+    })
+    .nullable()
+    .describe('Why no more nodes are spare, or why they are not counted.'),
   evictions: z.int().nullable().describe('Known evictions for memory in the window.'),
   fillsFirst: z.enum(['memory', 'cpu', 'pods', 'devices']).nullable(),
   isAutoscaled: z.boolean().describe('True if nodes are known to be added on demand.'),
   verdict: z.enum(Object.keys(poolVerdicts) as PoolVerdict[]).nullable(),
+});
+
+const week = z
+  .object({
+    startsAt: time,
+    stepSeconds: z.number(),
+    allocatableBytes: z.array(bytesOrNull),
+    requestedBytes: z.array(bytesOrNull),
+    usageBytes: z.array(bytesOrNull),
+  })
+  .describe('The busiest moment of each step of the window, oldest first.');
+
+const pool = capacity.extend({
+  pool: z.string(),
+  advice: z.string().nullable().describe('What the pool can give up or needs, for people.'),
+  isGuessed: z.boolean().describe('True if no label names the pool, so that it may be several pools.'),
+  week: week.nullable(),
+});
+
+const clusterCapacity = capacity.extend({
+  cluster,
+  summary: sentences.describe('Whether there is enough memory and where nodes can be removed, for people.'),
+  tightestPool: z.string().nullable().describe('The pool that limits `spareNodes`.'),
+  pools: z.array(pool),
 });
 
 export const poolList = z
@@ -31,7 +77,7 @@ export const poolList = z
     evaluatedAt: time,
     windowSeconds: z.number(),
     capacity: z
-      .array(capacity.extend({ cluster, pools: z.array(capacity.extend({ pool: z.string() })) }))
+      .array(clusterCapacity)
       .nullable()
       .describe(
         'For each cluster, its pools and their sums without the reserved pools. Null until it is computed.',
@@ -40,4 +86,6 @@ export const poolList = z
   .register(answerSchemas, { id: 'PoolList' });
 
 export type PoolList = z.infer<typeof poolList>;
+export type Clusters = Unwritten<z.infer<typeof clusterCapacity>[]>;
+export type PoolWeek = Unwritten<z.infer<typeof week>>;
 export type CapacityFields = z.infer<typeof capacity>;

@@ -95,7 +95,19 @@ export interface Capacity {
   readonly verdict: PoolVerdict | undefined;
 }
 
-export interface PoolCapacity extends Capacity {
+/** What the plan changes for the pods of a workload in one pool. Negative = freed. */
+export interface PoolChange {
+  readonly namespace: string;
+  readonly workload: string;
+  readonly changeBytes: number;
+}
+
+export interface LargestChanges {
+  readonly largestDecrease?: PoolChange | undefined;
+  readonly largestIncrease?: PoolChange | undefined;
+}
+
+export interface PoolCapacity extends Capacity, LargestChanges {
   readonly pool: string;
   /** True if no label names it, so that it may be several pools of similar nodes. */
   readonly isGuessed?: boolean | undefined;

@@ -66,8 +66,8 @@ function RequestChange({
 
 const parts = [
   { name: 'stays', style: 'fill-within' },
-  { name: 'freed', style: 'fill-rest' },
-  { name: 'added', style: 'fill-over' },
+  { name: 'can be freed', style: 'fill-rest' },
+  { name: 'to add', style: 'fill-over' },
 ] as const;
 
 /** In the order of `parts`. An unknown amount has no length. */
@@ -108,6 +108,9 @@ function GroupBars({ title, rows }: { readonly title: string; readonly rows: rea
           </li>
         ))}
       </ul>
+      <p class="minor">
+        Less can be freed than is unused, because each request keeps a margin above its peak.
+      </p>
     </section>
   );
 }

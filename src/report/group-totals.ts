@@ -131,12 +131,12 @@ export function groupTable(report: Report, mostRows?: number): GroupTable | unde
   const bytes = (amount: number | null): string => (amount === 0 ? '0' : totalText(amount ?? undefined));
   const bound = ({ unknownRequests, requestedBytes }: Totals): string =>
     unknownRequests > 0 && requestedBytes !== null ? '≥ ' : '';
-  const columns = [
+  const columns: Column<GroupTotals>[] = [
     { title: teamLabel ? 'Team' : 'Namespace', text: ({ name }: GroupTotals) => name ?? '(no label)' },
     number('Workloads', ({ workloads }) => String(workloads), 1),
     number('Requested', (row) => bound(row) + bytes(row.requestedBytes)),
-    number('Too much', ({ freedBytes }) => bytes(freedBytes)),
-    number('Too little', ({ addedBytes }) => bytes(addedBytes)),
+    { ...number('Too much', ({ freedBytes }) => bytes(freedBytes)), plainTitle: 'Can be freed' },
+    { ...number('Too little', ({ addedBytes }) => bytes(addedBytes)), plainTitle: 'To add' },
     number('Evictions', ({ evictions }) => String(evictions ?? '?'), 4),
     number('OOM kills', ({ oomKills }) => String(oomKills ?? '?'), 3),
   ];

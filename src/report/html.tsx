@@ -81,7 +81,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
           Incomplete: {gap}
         </p>
       ))}
-      <Pools clusters={openingCapacity(review)} windowSeconds={review.windowSeconds ?? 0} />
+      <Pools clusters={openingCapacity(review)} />
       <p>
         <strong>{gain}</strong>
       </p>
@@ -252,8 +252,8 @@ function mostUrgentFirst<Found extends { readonly findings: readonly Finding[] }
 }
 
 function htmlColumns<Row>(columns: readonly TextColumn<Row>[]): readonly Column<Row>[] {
-  return columns.map(({ title, text, align }, i) => {
+  return columns.map(({ title, plainTitle = title, text, align }, i) => {
     const kind = i === 0 ? 'name' : align && 'number';
-    return { label: title, cell: text, ...(kind && { kind }) };
+    return { label: plainTitle, cell: text, ...(kind && { kind }) };
   });
 }

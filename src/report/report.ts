@@ -1,5 +1,7 @@
 /** A review with what else its report shows. Without one of these facts, its part is unknown or left out. */
 
+import { capacityRows } from '../answers/pool-rows.ts';
+import type { Clusters } from '../answers/pools.ts';
 import type { ClusterCapacity } from '../cluster/pool-figures.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
 import type { ScopedReview } from '../review/choice.ts';
@@ -22,8 +24,15 @@ export interface Report extends ScopedReview {
 }
 
 /** Empty for a review of some workloads, which opens with those. */
-export function openingCapacity({ filters, capacity = [] }: Report): readonly ClusterCapacity[] {
-  return filters === undefined ? capacity : [];
+export function openingCapacity({ filters, capacity = [], windowSeconds = 0 }: Report): Clusters {
+  return filters === undefined ? capacityRows(capacity, windowSeconds) : [];
+}
+
+/** Several clusters get a line each. */
+export function summaryLines(clusters: Clusters): readonly string[] {
+  return clusters.flatMap(({ cluster, summary }) =>
+    clusters.length > 1 ? `Cluster ${cluster}: ${summary.join(' ')}` : summary,
+  );
 }
 
 /** A part of the first screen. */

@@ -17,6 +17,8 @@ import { requestSetters } from '../sizing/recommendation.ts';
 
 export interface Column<Row> {
   readonly title: string;
+  /** Replaces a released title for people. */
+  readonly plainTitle?: string;
   readonly text: (row: Row) => string;
   readonly align?: 'right';
   /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */

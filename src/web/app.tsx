@@ -4,6 +4,7 @@ import type { Status } from '../answers/status.ts';
 import { historyProgress, isHistoryKnown } from '../ranking/snapshot.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
 import { currentAddress } from './older-addresses.ts';
+import { CapacityPage } from './pages/capacity.tsx';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage } from './pages/eviction.tsx';
 import { HistoryPage } from './pages/history.tsx';
@@ -28,6 +29,7 @@ const tabs = {
   nodes: 'Nodes',
   pods: 'Pods',
   workloads: 'Workloads',
+  capacity: 'Capacity',
   evictions: 'History',
 };
 
@@ -41,6 +43,7 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['pods/*/*', PodPage],
   ['workloads', WorkloadsPage],
   ['workloads/*/*', WorkloadPage],
+  ['capacity', CapacityPage],
   ['protect', ProtectPage],
   ['evictions', HistoryPage],
   ['evictions/*/*', EvictionPage],

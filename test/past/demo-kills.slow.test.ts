@@ -123,7 +123,7 @@ it.each([[[]], [['--raise-limits']]])(
     const patched = parseAllDocuments((await screen('review', '--patch', ...flags)).stdout).flatMap(
       (one) => one.toJS() ?? [],
     );
-    expect(stdout).toMatch(new RegExp(`^POOL .*\\n.*\\n\\nChange ${patched.length} of 3 workloads\\.`));
+    expect(stdout).toMatch(new RegExp(`\\nPOOL [^]*\\n\\nChange ${patched.length} of 3 workloads\\.`));
     for (const { metadata, spec } of patched) {
       const { memory } = spec.template.spec.containers[0].resources.requests;
       const mebibytes = quantityToNumber(parseQuantity(memory)) / 2 ** 20;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
-import { poolTable } from '../../src/answers/pool-table.ts';
+import { capacityRows } from '../../src/answers/pool-rows.ts';
+import { widePoolTable } from '../../src/answers/pool-table.ts';
 import { type NodeTraits, poolNameOf } from '../../src/cluster/pools.ts';
 import { workloadText } from '../../src/cluster/workload.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
@@ -58,9 +59,12 @@ test('the table shows what the plan changes, and what is unknown', () => {
   const { nodes, workloads } = clusterOf([9, 9, 9]);
   const entry = { status: 'ready', note: undefined, requestBytes: gi(4), changeBytes: -gi(5) } as const;
   const plan = new Map(workloads.map(({ workload }) => [workloadText(workload), entry]));
-  const { columns, rows } = poolTable(finishAtOnce(capacityInSteps({ nodes, plan }, {})), 86_400);
+  const { columns, rows } = widePoolTable(
+    capacityRows(finishAtOnce(capacityInSteps({ nodes, plan }, {})), 86_400),
+    86_400,
+  );
   expect(rows.map((row) => columns.map(({ text }) => text(row)))).toEqual([
-    ['worker-12Gi', '3', '30 GiB', '90%', '?', '40%', '0 → 1', '?', 'full'],
+    ['worker-12Gi', '3', '30 GiB', '90%', '?', '40%', '0 → 1', '?', 'full', '≥ 90%'],
   ]);
 });
 

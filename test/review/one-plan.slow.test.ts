@@ -160,21 +160,32 @@ describe('the pools of the demo cluster', () => {
   });
 
   test('open the terminal, Markdown, the report and the page with the same figures', async () => {
-    const { columns, rows } = poolTable(review.capacity ?? [], 7 * 86_400);
+    const { columns, rows } = poolTable(review.capacity ?? []);
     const bare = (text: string): string => shortUnits(text).replaceAll(/<[^>]*>|[\s|\\]/g, '');
-    const page = await pageWith('#/workloads', 'Spare nodes');
+    const page = await pageWith('#/capacity', 'Spare nodes');
     const views = [
       await screen('review'),
       await output('--output=markdown'),
       (await output('--output=html')).split('<body>')[1],
       await page.locator('main').textContent(),
     ];
+    const words = [...(review.capacity?.[0]?.summary ?? []), ...rows.flatMap(({ advice }) => advice ?? [])];
+    expect(words.length).toBeGreaterThan(3);
     for (const view of views)
-      for (const row of rows)
-        expect(bare(view ?? '').slice(0, 700)).toContain(
-          bare(columns.map(({ text }) => text({ ...row, fillsFirst: null })).join(' ')),
-        );
+      for (const part of [...words, ...rows.map((row) => columns.map(({ text }) => text(row)).join(' '))])
+        expect(bare(view ?? '').slice(0, 1600)).toContain(bare(part));
     expect(await screen('review', '-n', 'media')).not.toContain('POOL');
+  });
+
+  test('have the same nodes in the CLI and behind their link in the web UI', async () => {
+    const { stdout } = await run(['nodes', '--output=csv']);
+    const names = stdout.match(/^[^,\n]+(?=,.*,system$)/gm) ?? [];
+    expect(names).toHaveLength(3);
+    const page = await pageWith('#/capacity', 'Spare nodes');
+    await page.getByRole('link', { name: 'Nodes of system' }).click();
+    await expect
+      .poll(async () => new Set(await page.locator('tbody th a').allTextContents()))
+      .toEqual(new Set(names));
   });
 });
 

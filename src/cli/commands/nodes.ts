@@ -4,6 +4,7 @@ import { UsageError } from '../../foundation/errors.ts';
 import { withRecentEnds } from '../../sources/history/recent-ends.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { loadPoolNames } from '../load-pools.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
@@ -53,9 +54,11 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       const snapshot = await withRecentEnds(loaded, source, sourceContext(context));
       // A snapshot of a running cluster has no history.
       const showsHistory = given.history ?? (readsHistory && snapshot.windowCoverageRatio > 0);
+      const showsPools = source.kind === 'prometheus' && given.output !== 'table' && given.output !== 'name';
       const formats = nodeFormats(snapshot, {
         choice: given.signal && signalChoice(given.signal),
         hasHistory: showsHistory,
+        pools: showsPools ? await loadPoolNames({ snapshot, source, context }) : undefined,
         isOverview: given.overview === true && !showsHistory && given.signal === undefined,
       });
       print(terminal, given.output, asScreen(given.verbose, formats), !given.headers);

@@ -16,13 +16,13 @@ import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { ownTarget } from '../command-target.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { loadPools } from '../load-pools.ts';
 import { loadReview } from '../load-review.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
 import {
   addReportOptions,
-  loadPools,
   loadReport,
   loadTeams,
   type ReportOptions,

@@ -1,6 +1,7 @@
 /** The review as JSON, YAML and CSV. */
 
 import { planFields } from '../../answers/plan.ts';
+import { capacityRows } from '../../answers/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { compareText } from '../../foundation/text.ts';
 import type { NodePool } from '../../placement/node-pools.ts';
@@ -70,7 +71,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     changeFirst: firstChanges(review),
     window: windowEventsOf(review),
     spareNodes: spareNodesOf(review),
-    capacity: review.capacity ?? null,
+    capacity: review.capacity ? capacityRows(review.capacity, review.windowSeconds ?? 0) : null,
     teamLabel: review.teamLabel ?? null,
     groups: groupTotals(review),
     costs: price === undefined ? null : { ...price, ...costsOf(totals, price, review) },

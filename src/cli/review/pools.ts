@@ -1,49 +1,58 @@
-/** The table of pools in a terminal. */
-import { enumerate, sentences } from '../../advice/words/wording.ts';
-import { clusterTable, poolTable } from '../../answers/pool-table.ts';
-import { openingCapacity, type Report } from '../../report/report.ts';
+/** The opening of a review in a terminal: the answer, the table of pools, and what each pool needs. */
+import { sentences } from '../../advice/words/wording.ts';
+import {
+  clusterTable,
+  type PoolRow,
+  poolTable,
+  tableNotes,
+  widePoolTable,
+} from '../../answers/pool-table.ts';
+import { printable } from '../../foundation/text.ts';
+import { openingCapacity, type Report, summaryLines } from '../../report/report.ts';
 import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
-import { wrap } from '../terminal/table.ts';
+import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 /** More would push the plan off the screen. */
 const mostRows = 8;
-/** A narrower terminal gets short titles. */
-const fullWidth = 110;
-const shortTitles: Readonly<Record<string, string>> = {
-  Allocatable: 'Memory',
-  'After the plan': 'Plan',
-  'Spare nodes': 'Spare',
-};
+/** A longer name gets its own line. */
+const longestName = 20;
 
-export function poolLines(report: Report, layout: Layout): Block {
-  const [clusters, { windowSeconds = 0 }] = [openingCapacity(report), report];
+export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
+  const clusters = openingCapacity(report);
   if (clusters.length === 0) return [];
-  const all = poolTable(clusters, windowSeconds);
+  const all = layout.isFolded ? poolTable(clusters) : widePoolTable(clusters, report.windowSeconds ?? 0);
   const isCut = !showsDetails(layout) && all.rows.length > mostRows;
-  const { columns, rows } = isCut && clusters.length > 1 ? clusterTable(clusters, windowSeconds) : all;
-  const shown = rows.filter(({ isTotal }, i) => !isCut || i < mostRows || isTotal);
-  const isNarrow = (layout.width ?? fullWidth) < fullWidth;
-  const titled = columns.map((one) =>
-    isNarrow ? { ...one, title: shortTitles[one.title] ?? one.title.replace(/.* peak/, 'Peak') } : one,
+  const isByCluster = isCut && clusters.length > 1;
+  const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
+  const shown = rows.filter(
+    ({ spareNodes }, i) => !isCut || i < mostRows || (!isByCluster && spareNodes === 0),
   );
-  const filledBy = (resource: string, subject: string): string | false => {
-    const own = shown.filter(
-      (one) => one.fillsFirst === resource && !one.isTotal && one.verdict !== 'reserved',
-    );
-    return own.length > 0 && `${subject} ${enumerate(own.map(({ name }) => name))} before memory does.`;
-  };
   const notes = sentences(
     shown.length < rows.length && `${rows.length - shown.length} more with --verbose.`,
-    filledBy('cpu', 'CPU fills'),
-    filledBy('pods', 'The number of pods fills'),
+    ...tableNotes({ columns, rows: shown }),
   );
   return [
-    ...screenTable(
-      titled,
-      shown.map((one) => ({ ...one, fillsFirst: undefined })),
+    isByCluster ? [] : summaryLines(clusters).flatMap((line) => wrap(line, layout).map(layout.colors.bold)),
+    [
+      ...screenTable(columns, shown, layout),
+      ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : []),
+    ],
+    adviceLines(
+      shown.filter(({ advice }) => advice),
       layout,
     ),
-    ...(notes.length > 0 ? wrap(notes.join(' '), layout) : []),
   ];
+}
+
+function adviceLines(rows: readonly PoolRow[], layout: Layout): Block {
+  // A script that selects a row by its first word must not find a second line.
+  if (!layout.isFolded) return rows.flatMap(({ name, advice }) => wrap(`Pool ${name}: ${advice}`, layout));
+  const indent =
+    2 + Math.max(0, ...rows.map(({ name }) => name.length).filter((length) => length <= longestName));
+  return rows.flatMap(({ name, advice }) => {
+    const label = layout.colors.cyan(printable(name));
+    const [first = '', ...more] = wrap(advice ?? '', layout, { indent });
+    return name.length > longestName ? [label, first, ...more] : [label + first.slice(name.length), ...more];
+  });
 }

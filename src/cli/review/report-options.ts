@@ -2,13 +2,11 @@
 
 import type { Command } from 'commander';
 import { enumerate } from '../../advice/words/wording.ts';
-import { extraProblems } from '../../cluster/extra-problems.ts';
 import { teamOf } from '../../cluster/teams.ts';
 import { teamLabelKey } from '../../config/workload-labels.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
 import { compareText } from '../../foundation/text.ts';
-import { type NodePool, nodePools } from '../../placement/node-pools.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
 import type { Report } from '../../report/report.ts';
@@ -16,8 +14,6 @@ import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
 import type { ScopedReview, TeamLookup } from '../../review/choice.ts';
 import { planEntries, planOf } from '../../review/plan.ts';
-import { applyExtrasOnce } from '../../sources/extras/snapshot-extra.ts';
-import { poolNames } from '../../sources/pools/pool-extras.ts';
 import { readReportFacts } from '../../sources/review/report-facts.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
 import { readTeams } from '../../sources/workloads/owner-labels.ts';
@@ -68,7 +64,7 @@ export async function reportWishes(given: ReportOptions, { clock }: CommandConte
   };
 }
 
-interface ReviewedSource {
+export interface ReviewedSource {
   readonly snapshot: Snapshot;
   readonly source: Exclude<Source, SourceOfNow>;
   readonly context: CommandContext;
@@ -113,15 +109,4 @@ export async function loadReport(
     trend: earlier && trendOf(review, earlier),
     tradeOff: finishAtOnce(tradeOffInSteps(review, snapshot, { includesSmall: includeSmall === true })),
   };
-}
-
-/** Empty if they are unknown. A snapshot has no labels of nodes. */
-export async function loadPools({ snapshot, source, context }: ReviewedSource): Promise<readonly NodePool[]> {
-  if (source.kind === 'snapshot') return [];
-  const { runner } = await withBackend(source, context, (backend) =>
-    applyExtrasOnce([poolNames], backend, { snapshot }),
-  );
-  const read = runner.resultOf(poolNames);
-  for (const { message } of extraProblems(runner.states())) context.note(message);
-  return read ? nodePools(snapshot.nodes, read.traits) : [];
 }

@@ -22,7 +22,7 @@ import { bar, fills } from '../terminal/charts.ts';
 import { type Block, commandField, field, screenTable } from '../terminal/screen.ts';
 import { type Column, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { poolLines } from './pools.ts';
+import { poolBlocks } from './pools.ts';
 
 interface Row {
   readonly review: WorkloadReview;
@@ -40,12 +40,12 @@ interface Group {
 export function reviewBlocks(report: Report, command: string | undefined, layout: Layout): readonly Block[] {
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
   const { requestedBytes } = reviewTotals(report);
-  const pools = poolLines(report, layout);
+  const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
   const isBindingAsked =
     freed > 0 && ((report.filters === undefined && pools.length === 0) || report.price !== undefined);
   return [
-    pools,
+    ...pools,
     [
       ...wrap(headlineOf(report), layout).map(layout.colors.bold),
       ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),

@@ -1,12 +1,12 @@
 /** The review in a terminal and in Markdown. */
 
 import { count, sentences } from '../../advice/words/wording.ts';
-import { poolTable } from '../../answers/pool-table.ts';
+import { poolTable, tableNotes } from '../../answers/pool-table.ts';
 import { printable } from '../../foundation/text.ts';
 import { firstChangesTitle } from '../../report/first-changes.ts';
 import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
-import { openingCapacity, type Report, type Section } from '../../report/report.ts';
+import { openingCapacity, type Report, type Section, summaryLines } from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
 import { reviewTitle } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
@@ -95,7 +95,8 @@ function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: Workl
 export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const { gain, state, gaps, sections } = reviewHead(report);
   const groups = groupTable(report);
-  const pools = poolTable(openingCapacity(report), report.windowSeconds ?? 0);
+  const clusters = openingCapacity(report);
+  const pools = poolTable(clusters);
   const findingLine = ([subject, finding]: readonly [string, Finding]): string =>
     `- **${escapeMarkdown(finding.title)}**: ${escapeMarkdown(`${subject}: ${finding.numbers}. ${remedyText(finding)}`)}`;
   const headed = (title: string, lines: readonly string[]): readonly string[] =>
@@ -105,12 +106,23 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
     [`As of ${new Date(evaluatedAtMs).toISOString()}.`],
+    ...summaryLines(clusters).map((line) => [`**${escapeMarkdown(line)}**`]),
     pools.rows.length === 0 ? [] : markdownTable(pools.columns, pools.rows),
+    tableNotes(pools).map(escapeMarkdown),
+    items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
     [`**${escapeMarkdown(gain)}**`],
     items(state),
     ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
     ...sections.map(({ title, lines, isOrdered }) => headed(title, items(lines, isOrdered))),
-    groups === undefined ? [] : headed(groups.title, markdownTable(groups.columns, groups.rows)),
+    groups === undefined
+      ? []
+      : headed(
+          groups.title,
+          markdownTable(
+            groups.columns.map((column) => ({ ...column, title: column.plainTitle ?? column.title })),
+            groups.rows,
+          ),
+        ),
     headed('Findings', foundIn(report).map(findingLine)),
     headed('Workloads', markdownTable(columnsOf(report), report.workloads)),
     headed('Notes', items(reviewNotes(report))),

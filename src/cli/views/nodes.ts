@@ -3,6 +3,7 @@ import { causeName } from '../../advice/threats/threat-names.ts';
 import { sentences } from '../../advice/words/wording.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
 import { listNodes, type NodeRow } from '../../answers/nodes.ts';
+import type { PoolNames } from '../../answers/pool-rows.ts';
 import type { SignalChoice } from '../../answers/signal-choice.ts';
 import { fullName } from '../../cluster/names.ts';
 import type { WatchedSnapshot } from '../../dangers/danger.ts';
@@ -24,17 +25,25 @@ export const limitHelp =
 interface NodesView {
   readonly choice?: SignalChoice | undefined;
   readonly hasHistory: boolean;
+  /** Only a Prometheus names pools. */
+  readonly pools?: PoolNames | undefined;
   /** A terminal then gets the dangers instead of the table. */
   readonly isOverview: boolean;
 }
 
 export function nodeFormats(
   snapshot: WatchedSnapshot,
-  { choice, hasHistory, isOverview }: NodesView,
+  { choice, hasHistory, isOverview, pools }: NodesView,
 ): Answer {
   const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
-  const rows = listNodes(snapshot, choice);
-  const columns = [nodeColumn, stateColumn(snapshot.isPast), ...amountColumns(rows), ...memoryColumns];
+  const rows = listNodes(snapshot, choice, pools);
+  const columns = [
+    nodeColumn,
+    stateColumn(snapshot.isPast),
+    ...amountColumns(rows),
+    ...memoryColumns,
+    ...(pools ? [poolColumn] : []),
+  ];
   return {
     table(layout: Layout) {
       if (layout.isFolded && isOverview)
@@ -64,6 +73,7 @@ export function nodeFormats(
           ...csvFields,
           ...(snapshot.hasClusterLabel ? ['cluster'] : []),
           ...(hasHistory ? historyFields : []),
+          ...(pools ? ['pool'] : []),
         ],
         rows.map((row) => ({
           ...row,
@@ -106,6 +116,8 @@ export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
   title: 'NODE',
   text: ({ cluster, node }) => fullName({ cluster, name: node }),
 };
+
+const poolColumn: Column<NodeRow> = { title: 'POOL', isWide: true, text: ({ pool }) => pool ?? '?' };
 
 const limitCells: Readonly<Record<MemorySignal, string>> = {
   'memory.available': 'node',

@@ -1,3 +1,4 @@
+import { capacityRows } from '../../answers/pool-rows.ts';
 import { poolList } from '../../answers/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
 import { operation, snapshotOf } from './operation.ts';
@@ -12,10 +13,11 @@ export const listPools = operation({
   isOfSnapshotAlone: true,
   answerTo({ cluster }, deps) {
     const { evaluatedAtMs, windowSeconds, capacity } = snapshotOf(deps);
+    const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
     return {
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,
-      capacity: capacity?.filter((one) => cluster === undefined || one.cluster === cluster),
+      capacity: chosen && capacityRows(chosen, windowSeconds),
     };
   },
 });

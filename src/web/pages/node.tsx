@@ -202,6 +202,9 @@ function Memory({ node }: { readonly node: NodeDetail }) {
       <Facts
         facts={{
           [threshold]: node.thresholdBytes === 0 ? 'Off' : <Bytes value={node.thresholdBytes} />,
+          Pool: node.pool !== null && (
+            <a href={formatAddress(['nodes'], { cluster: node.cluster, pool: node.pool })}>{node.pool}</a>
+          ),
           Capacity: <Bytes value={node.capacityBytes} />,
           Allocatable: <Bytes value={node.allocatableBytes} />,
           [`First at ${windowName(node.windowSeconds)} peaks`]: node.history !== null &&

@@ -2,13 +2,14 @@ import { describeDays } from '../../advice/nodes/node-outlook.ts';
 import { resourceTitles } from '../../advice/words/signal-wording.ts';
 import { count } from '../../advice/words/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
+import { compareText } from '../../foundation/text.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
-import { SearchField } from '../parts/fields.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Answer, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
@@ -18,6 +19,7 @@ import { bytesColumn, type Column } from '../parts/table.tsx';
 export function NodesPage({ address }: { readonly address: Address }) {
   const cluster = useCluster(address);
   const search = address.parameters.get('search') ?? '';
+  const pool = address.parameters.get('pool') ?? '';
   return (
     <>
       <PageHead title="Nodes">
@@ -25,7 +27,10 @@ export function NodesPage({ address }: { readonly address: Address }) {
       </PageHead>
       <Answer to={apiPath(['nodes'], { cluster })} what="nodes">
         {({ nodes }: NodeList) => {
-          const rows = nodes.filter((row) => matches(row, search));
+          const rows = nodes.filter((row) => matches(row, search) && (pool === '' || row.pool === pool));
+          const pools = [...new Set([pool, ...nodes.map((row) => row.pool ?? '')])]
+            .filter(Boolean)
+            .sort(compareText);
           return (
             <>
               <div class="toolbar">
@@ -34,6 +39,14 @@ export function NodesPage({ address }: { readonly address: Address }) {
                   value={search}
                   onChange={(text) => replaceParameters(address, { search: text })}
                 />
+                {pools.length > 0 && (
+                  <SelectField
+                    label="Pool"
+                    value={pool}
+                    options={[['', 'All pools'], ...pools.map((name) => [name, name] as const)]}
+                    onChange={(name) => replaceParameters(address, { pool: name })}
+                  />
+                )}
                 <p role="status">
                   {rows.length < nodes.length && `${wholeText(rows.length)} of `}
                   {wholeText(nodes.length)} nodes
@@ -138,7 +151,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Node',
     kind: 'name',
-    width: '17%',
+    width: '15%',
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
@@ -166,7 +179,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Next eviction',
     kind: 'long',
-    width: '22%',
+    width: '18%',
     value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
     cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
       nextPod === null ? (
@@ -187,6 +200,7 @@ const columns: readonly Column<NodeRow>[] = [
         </>
       ),
   },
+  { label: 'Pool', width: '9%', value: ({ pool }) => pool },
   { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },
   ...memoryColumns.map(withMemoryLabel),
 ];

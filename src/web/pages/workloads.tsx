@@ -1,5 +1,4 @@
 import { count } from '../../advice/words/wording.ts';
-import type { PoolList } from '../../answers/pools.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatMebibyteDifference, formatMebibytes } from '../../foundation/byte-text.ts';
@@ -17,7 +16,6 @@ import { TotalFigures } from '../parts/figure.tsx';
 import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
-import { Pools } from '../parts/pools.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 
@@ -28,13 +26,6 @@ export function WorkloadsPage({ address }: { readonly address: Address }) {
   return (
     <>
       <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />
-      {!['namespace', 'team'].some((name) => address.parameters.get(name)) && (
-        <Answer to={apiPath(['pools'], { cluster })} what="pools">
-          {({ capacity, windowSeconds }: PoolList) => (
-            <Pools clusters={capacity ?? []} windowSeconds={windowSeconds} />
-          )}
-        </Answer>
-      )}
       <Answer to={apiPath(['workloads'], { cluster })} what="workloads">
         {(list: WorkloadList) => <Workloads list={list} address={address} />}
       </Answer>

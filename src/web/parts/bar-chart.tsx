@@ -10,6 +10,8 @@ export function BarChart({
   layers,
   line,
   limitBytes,
+  curve = [],
+  isSolid,
   marks,
   killedSteps = [],
   words,
@@ -22,6 +24,10 @@ export function BarChart({
   readonly line: { readonly bytes: number; readonly text: string; readonly isFloor?: true } | undefined;
   /** A second line, at which the kernel kills. */
   readonly limitBytes?: number | undefined;
+  /** A line with an amount for each step. It has a gap at an unknown amount. */
+  readonly curve?: readonly (number | null | undefined)[];
+  /** Without gaps between the bars. */
+  readonly isSolid?: true;
   readonly marks: readonly (string | undefined)[];
   readonly killedSteps?: readonly number[];
   readonly words: string;
@@ -30,7 +36,14 @@ export function BarChart({
   readonly children: ComponentChildren;
 }) {
   const amounts = Object.values(layers).flatMap((reaches) => reaches.map(([, to]) => to));
-  const topBytes = roundTop(Math.max(line?.bytes ?? 0, limitBytes ?? 0, ...amounts.filter(Number.isFinite)));
+  const topBytes = roundTop(
+    Math.max(
+      line?.bytes ?? 0,
+      limitBytes ?? 0,
+      ...curve.map((bytes) => bytes ?? 0),
+      ...amounts.filter(Number.isFinite),
+    ),
+  );
   const y = (bytes: number) => Math.round(1000 * (1 - Math.min(1, bytes / topBytes))) / 10;
   return (
     <figure class="chart">
@@ -46,10 +59,22 @@ export function BarChart({
               key={name}
               class={`tone-${name}`}
               d={reaches
-                .map(([from, to], step) => (to > from ? `M${step} ${y(from)}V${y(to)}h.9V${y(from)}z` : ''))
+                .map(([from, to], step) =>
+                  to > from ? `M${step} ${y(from)}V${y(to)}h${isSolid ? 1 : '.9'}V${y(from)}z` : '',
+                )
                 .join('')}
             />
           ))}
+          {curve.length > 0 && (
+            <path
+              class="chart__curve"
+              d={curve
+                .map((bytes, step) =>
+                  bytes == null ? '' : `${curve[step - 1] == null ? 'M' : 'L'}${step} ${y(bytes)}h1`,
+                )
+                .join('')}
+            />
+          )}
         </svg>
         {line !== undefined && (
           <span

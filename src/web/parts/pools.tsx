@@ -1,41 +1,91 @@
+import type { JSX } from 'preact';
 import {
-  type Clusters,
   clusterTable,
   type PoolRow,
   type PoolTable,
   poolTable,
+  tableNotes,
 } from '../../answers/pool-table.ts';
+import type { Clusters } from '../../answers/pools.ts';
+import { PoolChart } from './pool-chart.tsx';
 import { type Column, Table } from './table.tsx';
+
+interface PoolLinks {
+  /** The address of a pool's nodes. A report has none. */
+  readonly nodesAddress?: ((pool: string, cluster: string | undefined) => string) | undefined;
+}
 
 /** Several clusters get a row each, and their pools are behind a click. */
 export function Pools({
   clusters,
-  windowSeconds,
-}: {
-  readonly clusters: Clusters;
-  readonly windowSeconds: number;
-}) {
-  if (clusters.length === 0) return null;
-  const pools = <CapacityTable label="Pools" {...poolTable(clusters, windowSeconds)} />;
-  if (clusters.length === 1) return pools;
+  nodesAddress,
+}: PoolLinks & { readonly clusters: Clusters }): JSX.Element | null {
+  const [first] = clusters;
+  if (first === undefined) return null;
+  if (clusters.length === 1) return <ClusterPools cluster={first} nodesAddress={nodesAddress} />;
   return (
     <>
-      <CapacityTable label="Clusters" {...clusterTable(clusters, windowSeconds)} />
-      <details>
-        <summary>Pools of each cluster</summary>
-        {pools}
-      </details>
+      <CapacityTable label="Clusters" {...clusterTable(clusters)} />
+      {clusters.map((cluster) => (
+        <details key={cluster.cluster}>
+          <summary>
+            <strong>{cluster.cluster}</strong>: {cluster.summary.at(-1)}
+          </summary>
+          <ClusterPools cluster={cluster} nodesAddress={nodesAddress} />
+        </details>
+      ))}
     </>
   );
 }
 
-function CapacityTable({ label, columns, rows }: PoolTable & { readonly label: string }) {
+function ClusterPools({
+  cluster,
+  nodesAddress,
+}: PoolLinks & { readonly cluster: Clusters[number] }): JSX.Element {
+  const shown = cluster.pools.filter(({ advice, week }) => advice || week);
+  return (
+    <div class="pools">
+      <div>
+        {cluster.summary.map((line) => (
+          <p key={line} class="lead">
+            {line}
+          </p>
+        ))}
+      </div>
+      <CapacityTable label="Pools" {...poolTable([cluster])} />
+      <div class="pools__cards">
+        {shown.map(({ pool, advice, week }) => (
+          <article key={pool} class="card">
+            <header>
+              <h2>{pool}</h2>
+              {nodesAddress && (
+                <a href={nodesAddress(pool, cluster.cluster)} aria-label={`Nodes of ${pool}`}>
+                  Nodes
+                </a>
+              )}
+            </header>
+            <p>{advice}</p>
+            {week && <PoolChart pool={pool} week={week} />}
+          </article>
+        ))}
+      </div>
+    </div>
+  );
+}
+
+function CapacityTable({ label, columns, rows }: PoolTable & { readonly label: string }): JSX.Element {
   const shown = columns.map(
-    ({ title, text, align }, i): Column<PoolRow> => ({
+    ({ title, text, align }): Column<PoolRow> => ({
       label: title,
-      kind: i === 0 ? 'name' : align ? 'number' : 'long',
-      cell: (row) => (row.isTotal ? <strong>{text(row)}</strong> : text(row)),
+      kind: align ? 'number' : 'name',
+      cell: text,
     }),
   );
-  return <Table label={label} columns={shown} rows={rows} />;
+  const notes = tableNotes({ columns, rows });
+  return (
+    <>
+      <Table label={label} columns={shown} rows={rows} />
+      {notes.length > 0 && <p class="minor">{notes.join(' ')}</p>}
+    </>
+  );
 }

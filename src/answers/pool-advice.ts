@@ -1,0 +1,143 @@
+/** What a pool can give up or needs, in words. */
+import { count, ordinalWord, sentences, size } from '../advice/words/wording.ts';
+import { mostSpareNodes, type PoolCapacity, type SpareLimit } from '../cluster/pool-figures.ts';
+import { dayAndTime, isNearlyUsedUp } from './pool-wording.ts';
+
+/** Undefined if the pool's row says everything. @param clusterSinceMs the summary already names this start of the history. */
+export function poolAdvice(
+  pool: PoolCapacity,
+  windowSeconds: number,
+  clusterSinceMs?: number,
+): string | undefined {
+  if (pool.verdict === 'reserved') return evictionText(pool);
+  const { cordonedNodes, sinceMs } = pool;
+  const parts = sentences(
+    spareText(pool, windowSeconds),
+    !!cordonedNodes && `Its ${count(cordonedNodes, 'cordoned node')} cannot take pods.`,
+    requestsText(pool),
+    plannedText(pool),
+    evictionText(pool),
+    sinceMs !== undefined &&
+      sinceMs !== clusterSinceMs &&
+      `Its history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`,
+  );
+  return parts.join(' ') || undefined;
+}
+
+const fillingResources = {
+  cpu: 'CPU fills',
+  pods: 'The number of pods fills',
+  devices: 'Devices fill',
+} as const;
+
+function spareText(pool: PoolCapacity, windowSeconds: number): string | undefined {
+  const { spareNodes, spareLimit, nodes } = pool;
+  if (spareNodes === undefined) return uncountedText(pool);
+  const effect = spareLimit && effectOf(spareLimit, windowSeconds);
+  if (spareNodes === 0) return `Cannot lose a node${effect ? `: that would ${effect}` : ''}.`;
+  if (spareNodes === nodes) return 'Its pods also fit on the nodes of other pools.';
+  if (spareNodes === mostSpareNodes) return `Can lose at least ${spareNodes} of ${nodes} nodes.`;
+  const next = ordinalWord(spareNodes + 1).toLowerCase();
+  return `Can lose ${spareNodes} of ${nodes} nodes.${effect ? ` Losing ${next === 'eighth' ? 'an' : 'a'} ${next} would ${effect}.` : ''}`;
+}
+
+function uncountedText({
+  isAutoscaled,
+  spareLimit,
+  nodes,
+  busiest,
+  fillsFirst,
+}: PoolCapacity): string | undefined {
+  if (spareLimit?.kind === 'dedicated_node') return 'Is one dedicated node, so its pods stop if it fails.';
+  if (spareLimit?.kind === 'unknown') return 'Its spare nodes are unknown, because data is missing.';
+  if (!isAutoscaled) return undefined;
+  const range =
+    busiest && busiest.nodes !== nodes ? `, and had ${count(busiest.nodes, 'node')} at its busiest time` : '';
+  return sentences(
+    `Scales by itself${range}.`,
+    fillsFirst && fillsFirst !== 'memory' && `${fillingResources[fillsFirst]} its nodes before memory does.`,
+  ).join(' ');
+}
+
+/** Completes "Losing one more would". */
+function effectOf(
+  { kind, resource, node, systemBytes, atMs }: SpareLimit,
+  windowSeconds: number,
+): string | undefined {
+  const when = atMs === undefined ? '' : ` on ${dayAndTime(atMs, windowSeconds)}`;
+  switch (kind) {
+    case 'memory':
+      return `leave too little memory for the pods' requests${when}`;
+    case 'cpu':
+      return `leave too little CPU for the pods' requests${when}`;
+    case 'device':
+      return `leave too few devices${resource ? ` (${resource})` : ''} for the pods${when}`;
+    case 'pods':
+      return `exceed the number of pods that the other nodes allow${when}`;
+    case 'usage':
+      return `leave less memory than the pods used${when}`;
+    case 'no_host':
+      return 'leave no node that accepts its pods';
+    case 'overload':
+      return systemBytes === undefined
+        ? `overload ${node ?? 'another node'}, which would evict pods`
+        : `overload ${node}, where system services use ${size(systemBytes)}. Fix that before you add nodes`;
+    default:
+      return undefined;
+  }
+}
+
+function requestsText(pool: PoolCapacity): string | undefined {
+  const {
+    verdict,
+    mostOverRequests: over,
+    largestDecrease: lower,
+    largestIncrease: raise,
+    plannedBytes,
+  } = pool;
+  const lowering = lower && `Lowering ${lower.namespace}/${lower.workload} frees ${size(lower.changeBytes)}.`;
+  if (verdict === 'under_requested') {
+    const gapBytes = over ? over.usageBytes - over.requestedBytes : 0;
+    const addedBytes = (plannedBytes ?? Number.NaN) - pool.requestedBytes;
+    // If the plan closes little of the gap, its largest change would only seem to be the remedy.
+    const step =
+      addedBytes < gapBytes / 2
+        ? 'Most of that is in pods that the plan does not raise.'
+        : raise && `Raise ${raise.namespace}/${raise.workload} first.`;
+    return sentences(
+      `Pods used ${over ? `up to ${size(gapBytes)} ` : ''}more than they requested.`,
+      step,
+    ).join(' ');
+  }
+  if (verdict === 'over_requested')
+    return sentences(
+      'Pods request much more than they use.',
+      lowering ?? (plannedBytes !== undefined && 'The plan lowers none of their requests.'),
+    ).join(' ');
+  const isBoundByRequests = pool.isAutoscaled
+    ? pool.fillsFirst === 'memory'
+    : verdict === 'full' && pool.spareLimit?.kind === 'memory';
+  return isBoundByRequests ? lowering : undefined;
+}
+
+function plannedText({
+  spareNodes,
+  plannedSpareNodes: planned,
+  spareLimit,
+  cordonedNodes,
+}: PoolCapacity): string | undefined {
+  if (planned === undefined) return undefined;
+  if (planned !== spareNodes)
+    return `After the plan, it can lose ${planned === 0 ? 'no node' : count(planned, 'node')}.`;
+  if (planned > 0 || spareLimit?.systemBytes !== undefined) return undefined;
+  return `To survive a failure, ${cordonedNodes ? 'uncordon or add' : 'add'} a node.`;
+}
+
+function evictionText(pool: PoolCapacity): string | undefined {
+  const { evictions, nodes, peakRatio, peakAccuracy } = pool;
+  if (!evictions) return undefined;
+  const hadRoom =
+    nodes > 1 && peakRatio !== undefined && peakAccuracy !== 'at_least' && !isNearlyUsedUp(pool);
+  const reason = hadRoom ? ', because single nodes ran out of memory' : ' for memory';
+  return `It had ${count(evictions, 'eviction')}${reason}.`;
+}

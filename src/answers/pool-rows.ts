@@ -1,0 +1,76 @@
+/** The capacity of pools as every view gets it: the figures, with their words. */
+import { joinKey } from '../cluster/keys.ts';
+import type { Capacity, ClusterCapacity } from '../cluster/pool-figures.ts';
+import { poolAdvice } from './pool-advice.ts';
+import { capacitySummary } from './pool-summary.ts';
+import type { CapacityFields, Clusters } from './pools.ts';
+import { clusterField, type Unwritten } from './schema.ts';
+
+export function capacityRows(clusters: readonly ClusterCapacity[], windowSeconds: number): Clusters {
+  return clusters.map((cluster) => ({
+    ...clusterField(cluster.cluster),
+    summary: capacitySummary(cluster, windowSeconds),
+    tightestPool: cluster.tightestPool,
+    ...fieldsOf(cluster),
+    pools: cluster.pools.map((pool) => ({
+      pool: pool.pool,
+      advice: poolAdvice(pool, windowSeconds, cluster.sinceMs),
+      isGuessed: pool.isGuessed === true,
+      ...fieldsOf(pool),
+      week: pool.week && {
+        startsAt: timeText(pool.week.startMs),
+        stepSeconds: pool.week.stepMs / 1000,
+        allocatableBytes: pool.week.allocatableBytes,
+        requestedBytes: pool.week.requestedBytes,
+        usageBytes: pool.week.usageBytes,
+      },
+    })),
+  }));
+}
+
+const timeText = (timeMs: number): string => new Date(timeMs).toISOString();
+
+function fieldsOf({ busiest, spareLimit, sinceMs, ...figures }: Capacity): Unwritten<CapacityFields> {
+  return {
+    nodes: figures.nodes,
+    cordonedNodes: figures.cordonedNodes,
+    allocatableBytes: figures.allocatableBytes,
+    requestedBytes: figures.requestedBytes,
+    unknownRequests: figures.unknownRequests,
+    usageBytes: figures.usageBytes,
+    plannedBytes: figures.plannedBytes,
+    peakRatio: figures.peakRatio,
+    peakAccuracy: figures.peakAccuracy,
+    peakRequestedRatio: figures.peakRequestedRatio,
+    busiest: busiest && {
+      at: timeText(busiest.atMs),
+      nodes: busiest.nodes,
+      allocatableBytes: busiest.allocatableBytes,
+      requestedBytes: busiest.requestedBytes,
+      usageBytes: busiest.usageBytes,
+    },
+    since: sinceMs === undefined ? undefined : timeText(sinceMs),
+    spareNodes: figures.spareNodes,
+    plannedSpareNodes: figures.plannedSpareNodes,
+    spareNodesNow: figures.spareNodesNow,
+    plannedSpareNodesNow: figures.plannedSpareNodesNow,
+    spareLimit: spareLimit && { kind: spareLimit.kind, resource: spareLimit.resource, node: spareLimit.node },
+    evictions: figures.evictions,
+    fillsFirst: figures.fillsFirst,
+    isAutoscaled: figures.isAutoscaled,
+    verdict: figures.verdict,
+  };
+}
+
+/** By cluster and name of the node. */
+export type PoolNames = ReadonlyMap<string, string>;
+
+export function poolNamesOf(clusters: readonly ClusterCapacity[] = []): PoolNames {
+  return new Map(
+    clusters.flatMap(({ cluster, pools }) =>
+      pools.flatMap(({ pool, nodeNames = [] }) =>
+        nodeNames.map((node) => [joinKey(cluster, node), pool] as const),
+      ),
+    ),
+  );
+}

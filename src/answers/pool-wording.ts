@@ -1,0 +1,19 @@
+/** What the sentences and tables about pools share. */
+import type { Capacity } from '../cluster/pool-figures.ts';
+
+export const wholePercent = (ratio: number): string => `${Math.round(100 * ratio)}%`;
+
+const weekSeconds = 7 * 86_400;
+
+/** `Tue 14:10 UTC`, or `17 Dec 14:10 UTC` if the window has several Tuesdays. */
+export function dayAndTime(timeMs: number, windowSeconds: number): string {
+  const text = new Date(timeMs).toUTCString();
+  return `${windowSeconds > weekSeconds ? text.slice(5, 11) : text.slice(0, 3)} ${text.slice(17, 22)} UTC`;
+}
+
+/** Pods are never spread evenly, so single nodes are full before the pool is. */
+const nearlyAll = 0.9;
+
+export function isNearlyUsedUp({ peakRatio = 0 }: Capacity): boolean {
+  return peakRatio >= nearlyAll;
+}

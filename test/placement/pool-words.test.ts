@@ -1,0 +1,103 @@
+import { expect, test } from 'vitest';
+import { capacityRows } from '../../src/answers/pool-rows.ts';
+import { poolTable, tableNotes } from '../../src/answers/pool-table.ts';
+import { type Clusters, poolList } from '../../src/answers/pools.ts';
+import { written } from '../../src/answers/schema.ts';
+import type { PoolCapacity } from '../../src/cluster/pool-figures.ts';
+import { gibibyte } from '../../src/foundation/byte-units.ts';
+
+const atMs = Date.parse('2026-12-15T14:10:00Z');
+const amounts = {
+  nodes: 10,
+  allocatableBytes: 100 * gibibyte,
+  requestedBytes: 63 * gibibyte,
+  usageBytes: 44 * gibibyte,
+};
+const busiest = { ...amounts, atMs };
+const general: PoolCapacity = {
+  ...amounts,
+  pool: 'general',
+  busiest,
+  unknownRequests: 0,
+  plannedBytes: amounts.requestedBytes,
+  peakRatio: 0.44,
+  peakRequestedRatio: 0.63,
+  peakAccuracy: 'measured',
+  spareNodes: 2,
+  plannedSpareNodes: undefined,
+  evictions: 0,
+  fillsFirst: 'memory',
+  isAutoscaled: false,
+  verdict: 'balanced',
+};
+
+type Change = Partial<PoolCapacity>;
+
+/** The cluster has the figures of its first pool. */
+function answerFor(...changes: readonly Change[]): Clusters {
+  const pools = changes.map((change) => ({ ...general, ...change }));
+  return capacityRows([{ ...general, ...changes[0], pools }], 7 * 86_400);
+}
+
+test('opens with whether there is enough, and names a full pool next to a roomy one', () => {
+  expect(answerFor({}, { pool: 'db', spareNodes: 0 })[0]?.summary).toEqual([
+    'Enough memory: at the busiest time (Tue 14:10 UTC), pods used 44% of 100 GiB and requested 63%.',
+    'You can remove nodes from general, but keep one spare node for failures. There is no room for a node failure in db.',
+  ]);
+});
+
+test.each<[Change, string]>([
+  [{ busiest: undefined }, 'enough memory is unknown'],
+  [{ sinceMs: atMs }, 'too short to say'],
+  [{ spareNodes: 1 }, 'Keep all nodes'],
+  [{ spareNodes: 0, peakRatio: 0.95 }, 'Memory is short in general'],
+  [{ spareNodes: undefined, spareLimit: { kind: 'unknown' } }, 'can be removed is unknown'],
+  [{ spareNodes: undefined, isAutoscaled: true }, 'the autoscaler removes them'],
+])('does not advise removing nodes with %j', (change, words) => {
+  const summary = answerFor(change)[0]?.summary.join(' ');
+  expect(summary).toContain(words);
+  expect(summary).not.toContain('You can remove');
+});
+
+const workload = { namespace: 'shop', workload: 'api' };
+const underRequested: Change = {
+  verdict: 'under_requested',
+  mostOverRequests: { ...busiest, usageBytes: 73 * gibibyte },
+  largestIncrease: { ...workload, changeBytes: gibibyte },
+};
+
+test.each<[string, Change]>([
+  [
+    'a third would overload n1, where system services use 9 GiB',
+    { spareLimit: { kind: 'overload', node: 'n1', systemBytes: 9 * gibibyte } },
+  ],
+  ["too little memory for the pods' requests on Tue 14:10 UTC", { spareLimit: { kind: 'memory', atMs } }],
+  [
+    'Cannot lose a node: that would leave too few devices (gpu)',
+    { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
+  ],
+  ['uncordon or add a node', { spareNodes: 0, plannedSpareNodes: 0, cordonedNodes: 2 }],
+  ['11 evictions, because single nodes ran out of memory', { evictions: 11 }],
+  [
+    'Lowering shop/api frees 7 GiB',
+    { verdict: 'over_requested', largestDecrease: { ...workload, changeBytes: -7 * gibibyte } },
+  ],
+  ['pods that the plan does not raise', underRequested],
+  ['Raise shop/api first', { ...underRequested, plannedBytes: 75 * gibibyte }],
+])('gives the reason: %s', (words, change) => {
+  expect(answerFor(change)[0]?.pools[0]?.advice).toContain(words);
+});
+
+test('explains only the symbols that the table has, and says which pools are guessed', () => {
+  expect(tableNotes(poolTable(answerFor({})))).toEqual([]);
+  const guessed: Change = { pool: 'worker-16Gi', isGuessed: true, peakAccuracy: 'estimated', spareNodes: 0 };
+  expect(tableNotes(poolTable(answerFor({}, guessed)))).toEqual([
+    '"~" is an estimate.',
+    expect.stringMatching(/^worker-16Gi is guessed/),
+  ]);
+});
+
+test('has exactly the fields of the schema', () => {
+  const answer = written<unknown>(answerFor({ nodeNames: ['n1'], spareLimit: { kind: 'cpu', atMs } }));
+  expect(poolList.shape.capacity.parse(answer)).toEqual(answer);
+});

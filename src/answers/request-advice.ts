@@ -44,7 +44,13 @@ export function requestAdviceOf(summary: WorkloadSummary, snapshot: Snapshot): A
     nowBytes === 0
       ? `Set a request of ${to}`
       : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request from ${from} to ${to}`;
-  return { step, requestBytes: bytes, why: whyAmount(bytes, summary, snapshot), note };
+  const isOpen = entry?.status === 'needs_decision' && entry.requestBytes === undefined;
+  return {
+    step: isOpen ? `Decide whether to request ${to} instead of ${from}` : step,
+    requestBytes: bytes,
+    why: whyAmount(bytes, summary, snapshot),
+    note,
+  };
 }
 
 function stepWithoutAmount({ status }: PlanEntry): string {
@@ -76,11 +82,13 @@ function whyAmount(bytes: number, summary: WorkloadSummary, snapshot: Snapshot):
   const { recommendedRequestBytes: wantedBytes = bytes, limitBytes } = summary;
   const reason = recommendationReason(summary, snapshot);
   if (reason === undefined) return undefined;
-  const [amount, wanted] = [formatMebibytes(bytes), formatMebibytes(wantedBytes)];
-  if (bytes === wantedBytes) return `${amount} ${reason}.`;
+  if (bytes === wantedBytes) return `That amount ${reason}.`;
   const held = bytes === limitBytes ? 'its limit allows' : 'a patch of its containers reaches';
-  return `${amount} is what ${held}. The recommended ${wanted} ${reason}.`;
+  return `That amount is what ${held}. The recommended ${formatMebibytes(wantedBytes)} ${reason}.`;
 }
+
+/** If a typical hour reaches this share of the peak, swings explain little of the margin. */
+const steadyRatio = 0.9;
 
 /** Follows the recommended amount in a sentence. */
 function recommendationReason(
@@ -100,5 +108,6 @@ function recommendationReason(
   if (requestMargin !== 'auto') return sum;
   if (!coversDay(hourly))
     return `${sum}. The margin is wide because less than a day does not show how much its usage swings`;
-  return `${sum}. The margin grows with the swing of its usage, and a typical hour peaks at ${formatMebibytes(medianBytes)}`;
+  if (medianBytes >= steadyRatio * peakBytes) return sum;
+  return `${sum}. The margin allows for its swings: a typical hour peaks at only ${formatMebibytes(medianBytes)}`;
 }

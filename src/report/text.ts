@@ -1,5 +1,6 @@
 /** The words and columns that all formats of the review share. */
 
+import { requestRatioText, workloadRatio } from '../advice/words/ratio-wording.ts';
 import { sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
@@ -84,20 +85,41 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
 ];
 
-/** With the status last, so that the other columns keep their places. A pipe keeps the released "Ready". */
+const ratioColumn: Column<WorkloadReview> = {
+  title: 'Peak / request',
+  align: 'right',
+  dropOrder: 11,
+  text: ({ hourly, requestBytes }) =>
+    requestRatioText(workloadRatio({ peakBytes: hourly?.peakBytes, requestBytes })),
+};
+
+/** The share of the time, as in alerts. The share of the hours, which a pipe has, is its upper bound. */
+function timeOverCell({ hourly }: WorkloadReview): string {
+  if (hourly?.excessTimeRatio !== undefined) return ratioText(hourly.excessTimeRatio);
+  const ofHours = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio;
+  return `${ofHours ? '≤ ' : ''}${ratioText(ofHours)}`;
+}
+
+/** What its patch changes, so that the column adds up to the totals. A sum over pods needs no exact amount. */
+function changeCell(workload: WorkloadReview, review: ScopedReview): string {
+  const bytes = (review.source === 'snapshot' ? workload.effect : entryOf(workload, review))?.changeBytes;
+  return bytes ? `${bytes > 0 ? '+' : ''}${readableBytes(bytes)}` : '';
+}
+
+/** With the status last. A pipe keeps the released columns, and the status "Ready". */
 export function columnsOf(review: ScopedReview, isPiped = false): readonly Column<WorkloadReview>[] {
-  if (review.source === 'snapshot') return workloadColumns;
+  const forPeople = (column: Column<WorkloadReview>): readonly Column<WorkloadReview>[] => {
+    if (column.title === 'Peak') return [column, ratioColumn];
+    if (column.title === 'Time over') return [{ ...column, text: timeOverCell }];
+    return [column.title === 'Change' ? { ...column, text: (row) => changeCell(row, review) } : column];
+  };
+  const columns = isPiped ? workloadColumns : workloadColumns.flatMap(forPeople);
+  if (review.source === 'snapshot') return columns;
   const text = (one: WorkloadReview): string => {
     const entry = entryOf(one, review);
     if (entry === undefined) return '';
     return isPiped ? planStatuses[entry.status] : statusName(entry);
   };
-  // A sum over pods goes into no manifest, so it needs no exact amount.
-  const change = ({ effect }: WorkloadReview): string =>
-    effect?.changeBytes ? `${effect.changeBytes > 0 ? '+' : ''}${readableBytes(effect.changeBytes)}` : '';
-  const columns = workloadColumns.map((one) =>
-    one.title === 'Change' && !isPiped ? { ...one, text: change } : one,
-  );
   return [...columns, { title: 'Status', text }];
 }
 

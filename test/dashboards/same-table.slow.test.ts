@@ -67,7 +67,11 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
   const near = (ratio: number): unknown =>
     expect.toSatisfy((shown: number) => Math.abs(shown - 100 * ratio) < 0.6);
   const figureIn = (cell = ''): number | string | null =>
-    /no request/i.test(cell) ? 'no request' : /\d/.test(cell) ? Number.parseFloat(cell.replace('<1', '0.5')) : null;
+    /no request/i.test(cell)
+      ? 'no request'
+      : /\d/.test(cell)
+        ? Number.parseFloat(cell.replace('<1', '0.5'))
+        : null;
   const groupIn = (cell = ''): string | null =>
     ({ over: 'exceeds_request', within: 'within_request', no: 'no_stats', never: 'protected' })[
       cell.toLowerCase().replace(/ .*/, '')
@@ -161,7 +165,8 @@ describe('one answer', () => {
     } of advised) {
       expect.soft(await adviceOf(namespace, workload), workload).toMatchObject({
         requestBytes: values[0],
-        why: expect.stringContaining(formatMebibytes(Number(values[0]))),
+        why: expect.stringMatching(/^That amount /),
+        step: expect.stringContaining(formatMebibytes(Number(values[0]))),
       });
     }
     const patches = parseAllDocuments(await screen('review', '-n', 'shop', '--patch')).map((document) =>
@@ -179,7 +184,7 @@ describe('one answer', () => {
     expect(text).toContain(formatMebibytes(Number((await adviceOf(namespace, workload))?.requestBytes)));
     expect(text).toMatch(/^class +B\w+, group "\w+ request", rank \d+ for memory$/m);
     if (workload === 'profiler')
-      expect(text).toMatch(/^ratio .* \d\d% .* in its \d h, and its workload at 59\d%/m);
+      expect(text).toMatch(/^ratio .* \d\d% .* \(\d h of data\), and its workload at 59\d%/m);
     if (workload === 'checkout') expect(text).toMatch(/[▁-▄].*▇|▇.*[▁-▄]/);
   });
 
@@ -194,7 +199,7 @@ describe('one answer', () => {
 
   test('the list of evictions fits 80 columns', async () => {
     const text = await screen('evictions');
-    expect(text).toMatch(/profiler.*\(probable\)/);
+    expect(text).toMatch(/profiler.* ip-\S+ +memory\*\n[\s\S]*\* marks a probable eviction/);
     expect(tooWide(text)).toEqual([]);
   });
 });

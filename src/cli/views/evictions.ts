@@ -40,7 +40,7 @@ export const evictionColumns: readonly Column<EvictionRow>[] = [
     // An inference stays marked if EVIDENCE is omitted.
     shortText: (row) => {
       const text = (signalText(row) ?? '?').replaceAll('.available', '');
-      return row.evidence === 'probable' ? `${text} (probable)` : text;
+      return row.evidence === 'probable' ? `${text}*` : text;
     },
   },
   { title: 'EVIDENCE', dropOrder: 2, text: ({ evidence }) => evidence },

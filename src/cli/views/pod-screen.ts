@@ -118,7 +118,7 @@ function ratioText({
     return now === undefined
       ? undefined
       : `It ${verbsFor(snapshot.isPast).uses} ${percentText(now)} of its request. Its peak is unknown.`;
-  const ofPod = `This pod peaked at ${percentText(own)} of its request${hours ? ` in its ${hoursText(hours)}` : ''}`;
+  const ofPod = `This pod peaked at ${percentText(own)} of its request${hours ? ` (${hoursText(hours)} of data)` : ''}`;
   const ofAll = summary && workloadRatio(summary);
   return ofAll?.ratio && requestRatioText(ofAll) !== percentText(own)
     ? `${ofPod}, and its workload at ${requestRatioText(ofAll)}.`
@@ -257,7 +257,7 @@ function adviceText({ step, why, note, requestBytes }: AdviceInWords, isRaise: b
   const isLower = !isRaise && Boolean(requestBytes);
   return sentences(
     isLower && 'Nothing urgent.',
-    isLower ? `${step}, if the review finds that safe.` : `${step}.`,
+    isLower && !note ? `${step}, if the review finds that safe.` : `${step}.`,
     note ?? (isRaise && (why ?? undefined)),
   ).join(' ');
 }

@@ -64,7 +64,7 @@ function adviceFor(row: Unwritten<WorkloadRow>, snapshot: Snapshot): Unwritten<R
   });
   const summary = snapshot.workloads.find(({ workload }) => workloadText(workload) === key);
   const advice = summary && requestAdviceOf(summary, snapshot);
-  const { patchJson } = { patchJson: '', ...snapshot.plan?.get(key) };
+  const patchJson = snapshot.plan?.get(key)?.patchJson;
   return advice && { ...advice, yaml: patchJson && yamlText(JSON.parse(patchJson)) };
 }
 

@@ -1,3 +1,4 @@
+import { requestRatioText, workloadRatio } from '../../advice/words/ratio-wording.ts';
 import { count } from '../../advice/words/wording.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
@@ -263,6 +264,13 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
     ),
   },
   bytesColumn('Request', (row) => row.requestBytes, { format: formatMebibytes }),
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '100px',
+    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
+    cell: (row) => requestRatioText(workloadRatio(row)),
+  },
   {
     label: 'Recommended',
     kind: 'long',

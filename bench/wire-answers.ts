@@ -3,6 +3,7 @@ import { mayNameReturn } from '../src/inputs/queries/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
 import { ledgerSeries } from './wire-ledger.ts';
 import { nodeRules } from './wire-node-rules.ts';
+import { nodeWeekRows } from './wire-node-week.ts';
 import type { Labels, Row, WireRule } from './wire-rule.ts';
 
 export const usageMetric = 'pod_memory_working_set_bytes';
@@ -128,7 +129,8 @@ export const wireRules: readonly WireRule[] = [
   },
   // `unless`: every pod runs and has requests of its containers.
   {
-    matches: /kube_pod_(created|start_time)|, id\)|id="\/"| unless |hugepages|ephemeral_storage/,
+    matches:
+      /kube_pod_(created|start_time)|, id\)|id="\/"| unless |(?<!storage\|)hugepages|ephemeral_storage/,
     rows: () => [],
   },
   {
@@ -166,7 +168,7 @@ export const wireRules: readonly WireRule[] = [
     ),
   },
   {
-    matches: /kube_pod_container_resource_requests\{[^}]*resource="cpu"/,
+    matches: /kube_pod_container_resource_requests\{[^}]*resource(="cpu"|!~"memory)/,
     stored: { metric: 'kube_pod_container_resource_requests', labels: { container: 'app', resource: 'cpu' } },
     rows: perPodWhere(
       ({ requestBytes }) => requestBytes > 0,
@@ -257,7 +259,10 @@ export function* matrixBody(
   let text = '{"status":"success","data":{"resultType":"matrix","result":[';
   const starts = timesMs.map((timeMs) => `[${timeMs / 1000},"`);
   let separator = '';
-  for (const [labels, valueAt] of ledgerSeries(query, cluster) ?? []) {
+  const series =
+    ledgerSeries(query, cluster) ??
+    Array.from(nodeWeekRows(query, cluster, endMs), ([labels, value]) => [labels, () => value] as const);
+  for (const [labels, valueAt] of series) {
     const points: string[] = [];
     for (const [i, start] of starts.entries()) {
       const value = valueAt(timesMs[i] ?? 0);

@@ -48,7 +48,10 @@ export const nodeRules: readonly WireRule[] = [
   },
   amountRule('kube_node_status_capacity', 'memory', (node) => node.capacityBytes),
   amountRule('kube_node_status_allocatable', 'memory', (node) => node.allocatableBytes),
-  amountRule('kube_node_status_allocatable', 'cpu', () => 32),
+  {
+    ...amountRule('kube_node_status_allocatable', 'cpu', () => 32),
+    matches: /kube_node_status_allocatable.*resource(="cpu"|!~"memory)/,
+  },
   amountRule('kube_node_status_allocatable', 'pods', () => 110),
   {
     matches: /node_memory_working_set_bytes/,

@@ -13,7 +13,8 @@ const check = '`kubectl evictrank check --prometheus.service=auto`';
 const findPod = '`kubectl get pods -A -l app.kubernetes.io/name=evictrank`';
 
 const fullPools = `printf \`min by (pool) (${select(metrics.poolSpareNodes.name, 'cluster=%q')}) < 1\` $labels.cluster | query`;
-const fullest = `printf \`topk(1, ${select(metrics.nodeMemoryRequests.name, 'cluster=%q')})\` $labels.cluster | query`;
+const inOtherPools = `${select(metrics.nodePool.name, 'cluster=%[1]q')} unless on (pool) ${select(metrics.poolSpareNodes.name, 'cluster=%[1]q')} < 1`;
+const fullest = `printf \`topk(1, ${select(metrics.nodeMemoryRequests.name, 'cluster=%[1]q')} unless on (node) (${inOtherPools}))\` $labels.cluster | query`;
 
 /** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
 export function serviceAlerts(): readonly Alert[] {

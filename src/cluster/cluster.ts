@@ -15,13 +15,22 @@ export interface NodeRestrictions {
   readonly taints: readonly Taint[] | undefined;
 }
 
+/** A pool that has scaled to zero, and its largest node. */
+export interface EmptyPool {
+  readonly allocatableBytes: number;
+  readonly taints: readonly Taint[];
+}
+
 /** The nodes that a cluster had in the window and no longer has. Amounts are allocatable memory. */
 export interface PastNodes {
   readonly largestBytes: number;
   /** The largest of the past nodes that also joined during the window, and so may return; 0 = none. */
   readonly largestPassingBytes: number;
-  /** True if nodes are added and removed on demand. */
+  /** True if the nodes of this node's pool are added and removed on demand. */
   readonly comeAndGo: boolean;
+  /** The largest node that such a pool had. */
+  readonly largestOfPoolBytes?: number | undefined;
+  readonly emptyPools?: readonly EmptyPool[] | undefined;
 }
 
 /** What grew most before a node ran out of memory. */
@@ -68,7 +77,7 @@ export interface Node extends NodeMemory {
   readonly notReady?: 'False' | 'Unknown' | undefined;
   readonly lastShortage?: LastShortage | undefined;
   readonly restrictions?: NodeRestrictions | undefined;
-  /** The same for all nodes of a cluster; undefined = none, or not read. */
+  /** The same for all nodes of a pool; undefined = none, or not read. */
   readonly pastNodes?: PastNodes | undefined;
   /** Containers near their memory limit; undefined if none is known. */
   readonly nearMemoryLimits?: readonly NearMemoryLimit[] | undefined;

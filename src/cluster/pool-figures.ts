@@ -54,7 +54,7 @@ export interface SpareLimit {
   readonly kind: (typeof spareLimitKinds)[number];
   /** For `device`, as kube-state-metrics names it: `nvidia_com_gpu`. */
   readonly resource?: string | undefined;
-  /** For `overload`: the node, and what it uses outside of pods. */
+  /** For `overload`: the node, and what it uses outside of pods, if that is unusually much. */
   readonly node?: string | undefined;
   readonly systemBytes?: number | undefined;
   /** Set if an earlier moment limits the count. */

@@ -3,7 +3,7 @@
 import { gibibyte } from '../foundation/byte-units.ts';
 import { compareText } from '../foundation/text.ts';
 import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';
-import { isMadeForPod } from './node-supply.ts';
+import type { Node } from './cluster.ts';
 
 // cspell:ignore nodepool nodegroup eksctl agentpool kops instancegroup cloudprovider
 export const karpenterLabel = 'karpenter.sh/nodepool';
@@ -25,19 +25,37 @@ export interface NodeTraits {
   readonly label?: string | undefined;
   readonly isOfKarpenter?: boolean;
   readonly isWindows?: boolean;
+  readonly address?: string | undefined;
   readonly roles: readonly string[];
   readonly taints: readonly Taint[];
-  readonly capacityBytes: number | undefined;
+  readonly capacityBytes?: number | undefined;
 }
 
 /** Set while a node joins or leaves. */
-const passingTaint = /^(?:ToBeDeletedByClusterAutoscaler$|karpenter\.sh\/|node\.cloudprovider\.)|not-ready$/;
+const passingTaint =
+  /^(?:ToBeDeletedByClusterAutoscaler$|karpenter\.sh\/|node\.cloudprovider\.|node\.cluster\.x-k8s\.io\/|readiness\.k8s\.io\/|eks\.amazonaws\.com\/nodegroup$)|not-ready$/;
 
 /** The taints that say what a node is for. */
 export function poolTaints(taints: readonly Taint[] = []): readonly Taint[] {
   return taints.filter(
     ({ key, effect }) =>
       effect !== 'PreferNoSchedule' && !key.startsWith(statePrefix) && !passingTaint.test(key),
+  );
+}
+
+/** Equal for nodes with the same `poolTaints`; empty if there are none. */
+export function taintText(taints: readonly Taint[] | undefined): string {
+  const texts = poolTaints(taints).map(({ key, value = '' }) => `${key}=${value}`);
+  return texts.sort(compareText).join();
+}
+
+/** Whether the node was sized for its only pod, so that another request gets another node. */
+export function isMadeForPod({ name, restrictions }: Pick<Node, 'name' | 'restrictions'>): boolean {
+  return (
+    name.startsWith('fargate-') ||
+    (restrictions?.taints ?? []).some(
+      ({ key, value }) => key === 'eks.amazonaws.com/compute-type' && value === 'fargate',
+    )
   );
 }
 

@@ -13,6 +13,7 @@ import {
   type Template,
   windowAt,
 } from './ledger.ts';
+import { discardNodesFrom } from './node-week.ts';
 
 /**
  * How many pod names and templates that may never be needed again are kept: this many, or a quarter of the running pods if more.
@@ -119,6 +120,7 @@ function forgetTemplates(ledger: Ledger, { first, mostSpare }: Retention): void 
 /** Discards what was read after a time, when the clock was set back. Those hours were read before they were complete. */
 export function discardAfter(ledger: Ledger, timeMs: number): void {
   const hour = hourAt(timeMs);
+  discardNodesFrom(ledger.nodeWeek, hour);
   for (const cursor of Object.values(ledger.cursors)) {
     cursor.untilMs = 0;
     for (const one of cursor.hours) if (one > lastCompleteHour(timeMs)) cursor.hours.delete(one);

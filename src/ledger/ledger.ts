@@ -1,5 +1,5 @@
 /**
- * All that is known about the past of pods and containers. Facts are stored under keys that never change, so workloads, roles
+ * All that is known about the past of pods, containers and nodes. Facts are stored under keys that never change, so workloads, roles
  * and rollbacks are decided when the ledger is read.
  */
 import type { WorkloadRef } from '../cluster/pod.ts';
@@ -9,6 +9,7 @@ import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourAt, hourMs } from '../inputs/queries/hours.ts';
 import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
+import { createNodeWeek, type NodeWeek } from './node-week.ts';
 
 /** Undefined = it has none, or that is unknown. */
 export interface TemplateContainer {
@@ -115,6 +116,7 @@ export interface UnlistedPod {
 
 export interface Ledger {
   readonly rows: RowPool;
+  readonly nodeWeek: NodeWeek;
   /** By `templateKey`. */
   readonly templates: Map<string, Template>;
   /** By cluster, namespace and name. */
@@ -142,6 +144,7 @@ export function createLedger(windowMs: number): Ledger {
   return {
     // The complete hours and the running one.
     rows: createRowPool(Math.max(1, Math.ceil(windowMs / hourMs)) + 1),
+    nodeWeek: createNodeWeek(),
     templates: new Map(),
     pods: new Map(),
     owners: new Map(),

@@ -1,25 +1,27 @@
 /** The capacity of each pool and cluster. Every view shows this result. */
 import { joinKey } from '../cluster/keys.ts';
-import { isMadeForPod } from '../cluster/node-supply.ts';
 import type { Capacity, ClusterCapacity, PoolCapacity, PoolVerdict } from '../cluster/pool-figures.ts';
 import { ownerTextLookup } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { extend } from '../foundation/objects.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
+import type { PoolWeek } from '../ledger/pool-week.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { isReserved, type KnownTraits, type NodePool, nodePools } from './node-pools.ts';
-import { type MeasuredPool, type PoolMoments, peakOf, podsUsage } from './pool-peak.ts';
-import { areRestrictionsRead, spareCounter } from './spare-nodes.ts';
-
-export interface PoolWeek {
-  /** By cluster ('' without one), then by pool. */
-  readonly moments: ReadonlyMap<string, ReadonlyMap<string, PoolMoments>>;
-  /** The pool of each node of the window, by cluster and name. */
-  readonly poolOfNode: ReadonlyMap<string, string>;
-  /** The clusters with at least a day of history, and few gaps in it. */
-  readonly wholeClusters: ReadonlySet<string>;
-}
+import { clusterPools, type Pool } from './cluster-pools.ts';
+import { largestChanges } from './largest-changes.ts';
+import { isCordoned, type KnownTraits } from './node-pools.ts';
+import {
+  hourlyWeek,
+  isUnbroken,
+  type Moment,
+  sumMoments,
+  toleratedRatio,
+  weekFigures,
+} from './pool-moments.ts';
+import { countSpares, type Spares, uncounted } from './pool-spares.ts';
+import { firstToFill, requestsOf, total } from './pool-sums.ts';
+import { areRestrictionsRead } from './spare-nodes.ts';
 
 export interface NodeEvictions {
   readonly cluster: string | undefined;
@@ -35,87 +37,103 @@ export interface PoolFacts {
   readonly evictions?: readonly NodeEvictions[] | undefined;
 }
 
-interface Pool extends NodePool, MeasuredPool {
-  readonly isAutoscaled: boolean;
+type Present = Pick<Snapshot, 'nodes'> & Partial<Pick<Snapshot, 'plan' | 'inputs' | 'evaluatedAtMs'>>;
+
+/** What one row of the table sums up. */
+interface Row {
+  readonly pools: readonly Pool[];
+  readonly past: readonly Moment[];
+  readonly isWhole: boolean;
+  readonly spares: Spares | undefined;
+  readonly plannedSpares: Spares | undefined;
+  readonly evictions: readonly NodeEvictions[] | undefined;
 }
 
 /** Nodes per step, about 10 ms. */
 const nodesAtOnce = 250;
 
-export function* capacityInSteps(
-  { nodes, plan, inputs }: Pick<Snapshot, 'nodes'> & Partial<Pick<Snapshot, 'plan' | 'inputs'>>,
-  facts: PoolFacts,
-): Steps<readonly ClusterCapacity[]> {
+export function* capacityInSteps(snapshot: Present, facts: PoolFacts): Steps<readonly ClusterCapacity[]> {
   const clusters: ClusterCapacity[] = [];
   // Virtual nodes report a size that no machine has.
-  const machines = nodes.filter(({ node }) => node.platform !== 'virtual');
+  const machines = snapshot.nodes.filter(({ node }) => node.platform !== 'virtual');
   for (const own of groupBy(machines, ({ node }) => node.cluster ?? '').values())
-    clusters.push(yield* clusterCapacity(own, plan, facts, areRestrictionsRead(inputs)));
+    clusters.push(yield* clusterCapacity({ ...snapshot, nodes: own }, facts));
   return clusters;
 }
 
 function* clusterCapacity(
-  all: readonly RankedNode[],
-  plan: Snapshot['plan'],
+  { nodes: all, plan, inputs, evaluatedAtMs }: Present,
   { traits, week, evictions }: PoolFacts,
-  knowsRestrictions: boolean,
 ): Steps<ClusterCapacity> {
   const cluster = all[0]?.node.cluster;
-  const past = week?.moments.get(cluster ?? '');
-  const pools = nodePools(all, traits).map((pool) => withPast(pool, past?.get(pool.name)));
+  const { pools, gone } = clusterPools(all, traits, week, evaluatedAtMs ?? week?.endMs ?? 0);
   const planned = plan && new Map(yield* withPlannedRequests(all, plan));
-  const [countNow, countPlanned] = [spareCounter(all), spareCounter([...(planned?.values() ?? [])])];
-  const after = (some: readonly RankedNode[]): RankedNode[] => some.map((one) => planned?.get(one) ?? one);
-  const evicted = evictions?.filter((one) => one.cluster === cluster);
+  const spares = areRestrictionsRead(inputs) ? yield* countSpares(pools) : undefined;
+  const plannedSpares = spares && planned && (yield* countSpares(pools, planned));
+  const evicted = evictions?.filter((eviction) => eviction.cluster === cluster);
+  const open = pools.every(({ isReserved }) => isReserved)
+    ? pools
+    : pools.filter(({ isReserved }) => !isReserved);
+  const ofCluster = sumMoments([...open.map(({ past }) => past), ...gone]);
+  const isWhole = week !== undefined && isUnbroken(ofCluster, week.endMs);
 
-  function* measure(some: readonly Pool[], ownEvictions: typeof evicted): Steps<Capacity> {
-    yield;
-    const nodes = some.flatMap((pool) => pool.nodes);
-    const fixed = some.flatMap((pool) => (pool.isAutoscaled ? [] : pool.nodes));
-    const amounts = amountsOf(nodes);
-    const nowRatio = (amounts.usageBytes ?? 0) / (amounts.allocatableBytes || Infinity);
+  function measure({ past, ...row }: Row): Capacity {
+    const nodes = row.pools.flatMap((pool) => pool.nodes);
+    const now = sumMoments(row.pools.map((pool) => [pool.now]))[0] as Moment;
+    const sinceMs = past[0]?.atMs ?? now.atMs;
+    const counts = row.spares ?? uncounted('unknown');
     const figures = {
-      ...amounts,
-      plannedBytes: planned && requestsOf(after(nodes)),
-      ...peakOf(some, nowRatio, week?.wholeClusters.has(cluster ?? '') === true),
-      spareNodes: knowsRestrictions ? yield* countNow(fixed) : undefined,
-      plannedSpareNodes: knowsRestrictions && planned ? yield* countPlanned(after(fixed)) : undefined,
-      evictions: ownEvictions && total(ownEvictions, ({ count }) => count),
-      fillsFirst: firstToFill(nodes, amounts),
-      isAutoscaled: fixed.length === 0,
+      ...amountsOf(nodes, now),
+      plannedBytes: planned && requestsOf(nodes.map((node) => planned.get(node) ?? node)),
+      ...weekFigures(past, now, row.isWhole),
+      week: week && past.length > 0 ? hourlyWeek(past, ofCluster, week) : undefined,
+      sinceMs: week && sinceMs > week.startMs + hourMs ? sinceMs : undefined,
+      spareNodes: counts.always.count,
+      plannedSpareNodes: row.plannedSpares?.always.count,
+      spareLimit: counts.always.limit,
+      spareNodesNow: counts.now.count,
+      plannedSpareNodesNow: row.plannedSpares?.now.count,
+      evictions: row.evictions && total(row.evictions, ({ count }) => count),
+      fillsFirst: firstToFill(nodes, now),
+      isAutoscaled: row.pools.every(({ isAutoscaled }) => isAutoscaled),
     };
-    // The pool may be reserved or full.
-    if (!knowsRestrictions) return { ...figures, verdict: undefined };
-    return { ...figures, verdict: nodes.every(isReserved) ? 'reserved' : verdictOn(figures) };
+    // Without taints and cordons, the pool may be reserved or full.
+    const verdict =
+      row.spares &&
+      (row.pools.every(({ isReserved }) => isReserved) ? 'reserved' : verdictOn(figures, counts));
+    const mostOverRequests = verdict === 'under_requested' ? figures.mostOverRequests : undefined;
+    return { ...figures, mostOverRequests, verdict };
   }
 
-  const rows: PoolCapacity[] = [];
-  for (const pool of pools) {
-    const own =
-      week && evicted?.filter(({ node }) => week.poolOfNode.get(joinKey(cluster, node)) === pool.name);
-    rows.push({ pool: pool.name, ...(yield* measure([pool], own)) });
-  }
-  const open = pools.filter(({ nodes }) => !nodes.every(isReserved));
-  const gone = [...(past ?? [])].flatMap(([name, moments]) =>
-    pools.some((pool) => pool.name === name)
-      ? []
-      : { name, moments, nodes: [], isOfKarpenter: false, isAutoscaled: true },
+  const rows = yield* mapInSteps(
+    pools,
+    1,
+    (pool): PoolCapacity => ({
+      pool: pool.name,
+      isGuessed: pool.isGuessed,
+      nodeNames: pool.nodes.map(({ node }) => node.name),
+      ...largestChanges(pool.nodes, plan),
+      ...measure({
+        pools: [pool],
+        past: pool.past,
+        isWhole: isWhole && !pool.isYoung,
+        spares: spares?.ofPools.get(pool),
+        plannedSpares: plannedSpares?.ofPools.get(pool),
+        evictions:
+          week && evicted?.filter(({ node }) => week.poolOfNode.get(joinKey(cluster, node)) === pool.name),
+      }),
+    }),
   );
   return {
     ...(cluster !== undefined && { cluster }),
-    ...(yield* measure([...(open.length > 0 ? open : pools), ...gone], evicted)),
+    ...measure({ pools: open, past: ofCluster, isWhole, spares, plannedSpares, evictions: evicted }),
+    tightestPool: rows.find(
+      ({ spareNodes }) => spareNodes !== undefined && spareNodes === spares?.always.count,
+    )?.pool,
     pools: sortBy(rows, ({ allocatableBytes = 0, verdict }) =>
       verdict === 'reserved' ? 1 : -allocatableBytes,
     ),
   };
-}
-
-function withPast(pool: NodePool, moments: PoolMoments | undefined): Pool {
-  const sizes = new Set([...(moments?.values() ?? [])].map(({ allocatableBytes }) => allocatableBytes));
-  const isAutoscaled =
-    pool.isOfKarpenter ||
-    pool.nodes.every(({ node }) => isMadeForPod(node) || (node.pastNodes?.comeAndGo && sizes.size !== 1));
-  return { ...pool, moments, isAutoscaled };
 }
 
 /** Each node, and the same node with the requests of the plan. */
@@ -127,68 +145,46 @@ function withPlannedRequests(
   return mapInSteps(nodes, nodesAtOnce, (node) => {
     const pods = node.pods.map((ranked) => {
       const { requestBytes, changeBytes } = plan.get(keyOf(ranked.pod)) ?? {};
-      return changeBytes ? extend(ranked, { pod: extend(ranked.pod, { requestBytes }) }) : ranked;
+      return changeBytes ? { ...ranked, pod: { ...ranked.pod, requestBytes } } : ranked;
     });
-    return [node, extend(node, { pods, requestsBytes: requestsOf([{ pods }]) })];
+    return [node, { ...node, pods, requestsBytes: requestsOf([{ pods }]) }];
   });
-}
-
-/** NaN if an amount is unknown. */
-function total<Item>(items: readonly Item[], amountOf: (item: Item) => number | undefined): number {
-  return items.reduce((sum, item) => sum + (amountOf(item) ?? Number.NaN), 0);
-}
-
-function requestsOf(nodes: readonly Pick<RankedNode, 'pods'>[]): number {
-  return total(nodes, ({ pods }) => total(pods, ({ pod }) => pod.requestBytes ?? 0));
 }
 
 type Amounts = Pick<
   Capacity,
-  'nodes' | 'allocatableBytes' | 'requestedBytes' | 'unknownRequests' | 'usageBytes'
+  | 'nodes'
+  | 'allocatableBytes'
+  | 'requestedBytes'
+  | 'unknownRequests'
+  | 'usageBytes'
+  | 'cordonedNodes'
+  | 'cordonedBytes'
 >;
 
-function amountsOf(nodes: readonly RankedNode[]): Amounts {
-  const used = nodes.flatMap((one) => podsUsage(one) ?? []);
+function amountsOf(nodes: readonly RankedNode[], now: Moment): Amounts {
+  const cordoned = nodes.filter(isCordoned);
   return {
     nodes: nodes.length,
-    allocatableBytes: total(nodes, ({ node }) => node.allocatableBytes) || undefined,
-    requestedBytes: requestsOf(nodes),
+    allocatableBytes: now.allocatableBytes || undefined,
+    requestedBytes: now.requests?.memory ?? 0,
     unknownRequests: total(nodes, ({ pods }) =>
       total(pods, ({ pod }) => Number(pod.requestBytes === undefined)),
     ),
-    usageBytes: used.length === 0 ? undefined : total(used, Number),
+    usageBytes: nodes.some(({ node }) => node.hasUsageData) ? now.usedBytes : undefined,
+    cordonedNodes: cordoned.length,
+    cordonedBytes: total(cordoned, ({ node }) => node.allocatableBytes ?? 0),
   };
 }
 
-function firstToFill(
-  nodes: readonly RankedNode[],
-  { requestedBytes, allocatableBytes = Number.NaN }: Amounts,
-): Capacity['fillsFirst'] {
-  const memory = requestedBytes / allocatableBytes;
-  const cpu =
-    total(
-      nodes,
-      ({ scheduling }) => scheduling && total(scheduling.pods, ({ requests }) => requests?.cpu ?? 0),
-    ) / total(nodes, ({ scheduling }) => scheduling?.allocatable?.cpu);
-  const pods =
-    total(nodes, (one) => one.pods.length) / total(nodes, ({ node }) => node.restrictions?.maxPods);
-  if (Number.isNaN(memory + cpu)) return undefined;
-  if (pods > Math.max(memory, cpu)) return 'pods';
-  return cpu > memory ? 'cpu' : 'memory';
-}
-
-/** Requests and peak may differ by this share of the allocatable memory. */
-const toleratedRatio = 0.05;
 /** Recommended requests have a margin, and pods don't peak together, so a well-sized pool uses less than it requests. */
 const leastUsedShare = 0.6;
 
-function verdictOn(figures: Omit<Capacity, 'verdict'>): PoolVerdict | undefined {
-  const { requestedBytes, allocatableBytes, unknownRequests, peakRatio, peakAccuracy, spareNodes } = figures;
-  const full = spareNodes === 0 ? 'full' : undefined;
-  if (allocatableBytes === undefined || peakRatio === undefined) return full;
-  const requested = requestedBytes / allocatableBytes;
-  if (peakRatio > requested + toleratedRatio) return unknownRequests > 0 ? full : 'under_requested';
-  if (peakAccuracy === 'at_least') return full;
+function verdictOn(figures: Omit<Capacity, 'verdict'>, { isFull }: Spares): PoolVerdict | undefined {
+  const { unknownRequests, peakRatio, peakAccuracy, peakRequestedRatio: requested } = figures;
+  const full = isFull ? 'full' : undefined;
+  if (figures.mostOverRequests !== undefined) return unknownRequests > 0 ? full : 'under_requested';
+  if (peakRatio === undefined || requested === undefined || peakAccuracy === 'at_least') return full;
   if (peakRatio < Math.min(leastUsedShare * requested, requested - toleratedRatio)) return 'over_requested';
   return full ?? 'balanced';
 }

@@ -1,12 +1,8 @@
 /** Whether a cluster that adds nodes on demand would add one for a pod that fits on none of today's. */
-import {
-  isAddedOnDemand,
-  isMadeForPod,
-  largestLike,
-  largestNodeForPodBytes,
-} from '../cluster/node-supply.ts';
-import { karpenterLabel } from '../cluster/pools.ts';
+import { isAddedOnDemand, largestLike, largestNodeForPodBytes } from '../cluster/node-supply.ts';
+import { isMadeForPod, karpenterLabel } from '../cluster/pools.ts';
 import type { NodeScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { statePrefix } from '../kubernetes/scheduling-rules.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isOfNode } from './node-pools.ts';
@@ -30,6 +26,7 @@ export function newNodeCheck(nodes: readonly RankedNode[], facts: SchedulingFact
     growing
       .filter((ranked) => !isMadeForPod(ranked.node) && !seemsReserved(ranked, facts.ofNode(ranked.node)))
       .map((ranked) => emptyCopy(ranked, facts.ofNode(ranked.node)))
+      .concat(nodesOfEmptyPools(nodes, facts))
       .map((copy) => [kindOf(copy), copy]),
   );
   const schedulingOf = new Map(
@@ -58,10 +55,13 @@ interface EmptyNode {
 }
 
 /** The node as it joins: healthy, with another name, and with only its DaemonSets and static pods. */
-function emptyCopy(ranked: RankedNode, scheduling: NodeScheduling): EmptyNode {
+function emptyCopy(
+  ranked: RankedNode,
+  scheduling: NodeScheduling,
+  allocatableBytes = ranked.node.pastNodes?.largestOfPoolBytes ?? largestLike(ranked.node),
+): EmptyNode {
   const { node, pods } = ranked;
   const { labels, taints = [], allocatable } = scheduling;
-  const allocatableBytes = largestLike(node);
   return {
     ranked: {
       ...ranked,
@@ -76,6 +76,19 @@ function emptyCopy(ranked: RankedNode, scheduling: NodeScheduling): EmptyNode {
       labels: labels && { ...labels, [hostnameLabel]: '' },
     },
   };
+}
+
+/** Only the memory and taints of a pool without nodes are known. In all else, it is taken to be like the largest node. */
+function nodesOfEmptyPools(nodes: readonly RankedNode[], facts: SchedulingFacts): readonly EmptyNode[] {
+  const hosts = nodes.filter(
+    (ranked) => canHost(ranked) && !ranked.node.platform && !isMadeForPod(ranked.node),
+  );
+  const [largest] = sortBy(hosts, ({ node }) => -(node.allocatableBytes ?? 0));
+  return (
+    largest?.node.pastNodes?.emptyPools?.map(({ allocatableBytes, taints }) =>
+      emptyCopy(largest, { ...facts.ofNode(largest.node), taints }, allocatableBytes),
+    ) ?? []
+  );
 }
 
 /** Equal for nodes that accept the same pods, so that a large pool is checked once. */

@@ -1,8 +1,9 @@
 /** Where the pods of lost nodes start again, and which pods are evicted there. */
 
-import { isMadeForPod } from '../cluster/node-supply.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { isMadeForPod, taintText } from '../cluster/pools.ts';
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
+import { isCriticalPod } from '../kubelet/critical.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import {
@@ -92,11 +93,14 @@ export function movePods(
 
 function recreatedPods(node: RankedNode, facts: SchedulingFacts): readonly NewPod[] {
   const tolerations = inferredTolerations(facts.ofNode(node.node));
+  const taints = taintText(facts.ofNode(node.node).taints);
   return movingPods(node)
     .filter(isOwned)
     .map((pod) => {
       const known = facts.ofPod(pod);
       const scheduling = known.rules === undefined ? withTolerations(known, tolerations) : known;
-      return { pod, scheduling, needsWindows: node.node.platform === 'windows' };
+      // A toleration usually comes with a selector, which no metric shows. Add-ons such as DNS have only the toleration.
+      const poolTaints = known.rules === undefined && !isCriticalPod(pod) ? taints : '';
+      return { pod, scheduling, poolTaints, needsWindows: node.node.platform === 'windows' };
     });
 }

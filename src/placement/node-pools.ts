@@ -1,7 +1,7 @@
 /** Groups nodes: into the pools that people buy, and by the pods that they accept. */
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { type NodeTraits, poolNameOf, poolTaints } from '../cluster/pools.ts';
+import { isMadeForPod, type NodeTraits, poolNameOf, poolTaints } from '../cluster/pools.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { Taint } from '../kubernetes/scheduling-rules.ts';
@@ -15,6 +15,7 @@ export interface NodePool {
   readonly name: string;
   readonly nodes: readonly RankedNode[];
   readonly isOfKarpenter: boolean;
+  readonly isGuessed: boolean;
 }
 
 /** Nodes without known traits are named by what the snapshot has. */
@@ -33,6 +34,7 @@ export function nodePools(all: readonly RankedNode[], known?: KnownTraits): read
     name,
     nodes,
     isOfKarpenter: nodes.every((one) => traitsOf(one).isOfKarpenter),
+    isGuessed: !nodes.some((ranked) => traitsOf(ranked).label || isMadeForPod(ranked.node)),
   }));
 }
 
@@ -46,6 +48,10 @@ export function isReserved(ranked: RankedNode): boolean {
   return (
     lastingTaints(ranked).length > 0 && ranked.pods.every(({ pod }) => isOfNode(pod) || isCriticalPod(pod))
   );
+}
+
+export function isCordoned({ node: { restrictions } }: RankedNode): boolean {
+  return restrictions?.isCordoned === true;
 }
 
 function lastingTaints({ node }: RankedNode): readonly Taint[] {

@@ -2,6 +2,7 @@
 
 import { canSimulate } from '../advice/simulation/simulate.ts';
 import { comparePods, type Pod } from '../cluster/pod.ts';
+import { taintText } from '../cluster/pools.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { arePortsInConflict, type HostPort } from '../kubernetes/host-ports.ts';
@@ -20,6 +21,8 @@ export interface NewPod {
   /** The only node that it may start on, as in a DaemonSet. */
   readonly nodeName?: string | undefined;
   readonly needsWindows?: boolean;
+  /** Unless empty, it starts only on nodes with this `taintText`. */
+  readonly poolTaints?: string;
 }
 
 export interface Obstacle {
@@ -51,6 +54,7 @@ interface Host extends Arrivals {
   readonly scheduling: NodeScheduling;
   readonly topology: LabelMap;
   readonly isKnown: boolean;
+  readonly poolTaints: string;
   readonly seemsReserved: boolean;
   readonly allocatableBytes: number;
   freeBytes: number;
@@ -155,6 +159,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
     scheduling: withPressureTaints(scheduling, node.node.conditions),
     topology: { 'kubernetes.io/hostname': name, ...scheduling.labels },
     isKnown: canHost(node),
+    poolTaints: taintText(scheduling.taints),
     seemsReserved: seemsReserved(node, scheduling),
     allocatableBytes,
     freeBytes: allocatableBytes,
@@ -185,6 +190,7 @@ function hostObstacle(host: Host, one: NewPod): string | undefined {
   // Its taint may be unknown or tolerated, but no pod starts there either way.
   if (notReady !== undefined) return 'not ready';
   if ((one.needsWindows ?? false) !== (platform === 'windows')) return 'operating system';
+  if (one.poolTaints && one.poolTaints !== host.poolTaints) return 'other pool';
   if (host.seemsReserved && one.nodeName === undefined) return 'assumed taint';
   const taken = one.scheduling.rules?.hostPorts?.find((own) =>
     host.takenPorts.some((other) => arePortsInConflict(own, other)),
@@ -230,12 +236,13 @@ function freeShare({ freeBytes, allocatableBytes }: Host, addedBytes: number): n
 }
 
 /** Equal for pods that `hostObstacle` treats alike. */
-function needsOf({ pod, scheduling, needsWindows }: NewPod): string {
+function needsOf({ pod, scheduling, needsWindows, poolTaints }: NewPod): string {
   const { requests = [], rules } = scheduling;
   const nodeRules = { ...rules, antiAffinity: undefined };
   return JSON.stringify([
     pod.cluster,
     needsWindows,
+    poolTaints,
     requestedBytes(pod, scheduling),
     [...requests],
     nodeRules,

@@ -1,7 +1,8 @@
 /** How many nodes can be lost at once, by the simulation of `lose-node`. */
-import { isAddedOnDemand } from '../cluster/node-supply.ts';
+
+import { excessiveSystemUse } from '../advice/causes/system-use.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { mostSpareNodes } from '../cluster/pool-figures.ts';
+import { mostSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { schedulingInputs } from '../inputs/catalogue/scheduling-inputs.ts';
@@ -9,12 +10,43 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { InputState, RankedNode } from '../ranking/snapshot.ts';
 import { movePods, movingPods } from './node-loss.ts';
-import { isReserved } from './node-pools.ts';
+import { isCordoned } from './node-pools.ts';
 import { memoryOf } from './nodes-needed.ts';
-import { canHost, seemsReserved } from './place-pods.ts';
+import { canHost, type Obstacle, seemsReserved } from './place-pods.ts';
 
-/** Undefined if the nodes are added on demand, run no pod that can move, or all lack data. */
-export type SpareCounter = (among: readonly RankedNode[]) => Steps<number | undefined>;
+export interface Spare {
+  readonly count: number | undefined;
+  readonly limit: SpareLimit;
+}
+
+export type SpareCounter = (among: readonly RankedNode[]) => Steps<Spare>;
+
+/** The first with the lowest count. */
+export function fewest(counts: readonly Spare[]): Spare {
+  return counts.reduce((least, spare) =>
+    (spare.count ?? Infinity) < (least.count ?? Infinity) ? spare : least,
+  );
+}
+
+/** Where counting stops for so many nodes. The pods of a single node may fit on other pools. */
+export function mostOf(nodes: number): Spare {
+  if (nodes > mostSpareNodes) return { count: mostSpareNodes, limit: { kind: 'counted_to_10' } };
+  return { count: Math.max(1, nodes - 1), limit: { kind: 'last_node' } };
+}
+
+export function limitOfResource(resource: string): SpareLimit {
+  return resource === 'memory' || resource === 'cpu' || resource === 'pods'
+    ? { kind: resource }
+    : { kind: 'device', resource };
+}
+
+function limitOfObstacles(obstacles: readonly Obstacle[]): SpareLimit {
+  const [resource] = obstacles.flatMap(
+    ({ reason }) => /^(?:insufficient|too many) (.+)/.exec(reason)?.[1] ?? [],
+  );
+  if (resource !== undefined) return limitOfResource(resource);
+  return { kind: obstacles.length === 0 ? 'last_node' : 'no_host' };
+}
 
 /** A large cluster is tried with this many of its emptiest nodes first, which the scheduler prefers anyway. */
 const likelyHosts = 150;
@@ -22,7 +54,7 @@ const likelyHosts = 150;
 /**
  * Counts until a pod with a priority above 0 is evicted or fits on no node. If only critical pods have one, every pod counts.
  * Nodes whose pods request the most are lost first.
- * @param all the nodes of one cluster.
+ * @param all the nodes that the pods may move to.
  */
 export function spareCounter(all: readonly RankedNode[]): SpareCounter {
   const nodes = all.filter(isCounted);
@@ -32,26 +64,39 @@ export function spareCounter(all: readonly RankedNode[]): SpareCounter {
   );
   const isAtStake = ({ priority }: Pick<Pod, 'priority'>): boolean => priority >= (hasPriorities ? 1 : 0);
   const emptiestOfAll = emptiest(nodes);
-  function isSafeOn(others: readonly RankedNode[], lost: readonly RankedNode[]): boolean {
+  /** Undefined if the nodes can be lost. */
+  function limitOn(others: readonly RankedNode[], lost: readonly RankedNode[]): SpareLimit | undefined {
     const { hosts, pending } = movePods(others, lost, facts);
-    return !pending.some(isAtStake) && !hosts.some((one) => one.isOutOfMemory || one.evicted.some(isAtStake));
+    const stranded = pending.find(isAtStake);
+    if (stranded !== undefined) return limitOfObstacles(stranded.obstacles);
+    const overloaded = hosts.find(({ isOutOfMemory, evicted }) => isOutOfMemory || evicted.some(isAtStake));
+    const host = overloaded && others.find(({ node }) => node.name === overloaded.node);
+    return (
+      host && { kind: 'overload', node: host.node.name, systemBytes: excessiveSystemUse(host, nodes)?.bytes }
+    );
   }
   return function* (among) {
-    if (among.every(isReserved)) return undefined;
-    const own = among.filter((one) => isCounted(one) && !seemsReserved(one, facts.ofNode(one.node)));
-    if (!own.some(canHost) || !own.some((one) => movingPods(one).length > 0)) return undefined;
+    const hasPods = (ranked: RankedNode): boolean => movingPods(ranked).length > 0;
+    const open = among.filter(
+      (ranked) => isCounted(ranked) && !seemsReserved(ranked, facts.ofNode(ranked.node)),
+    );
+    const own = open.filter((ranked) => !isCordoned(ranked) || hasPods(ranked));
+    if (!own.some(canHost)) return { count: undefined, limit: { kind: 'unknown' } };
+    if (!own.some(hasPods)) return { count: undefined, limit: { kind: 'nothing_moves' } };
     const sizes = new Map(
       own.map((one) => [one, movingPods(one).reduce((sum, pod) => sum + (memoryOf(pod) ?? 0), 0)]),
     );
     const fullestFirst = sortBy(own, (one) => -(sizes.get(one) ?? 0));
     const likely = nodes.length > 2 * likelyHosts && [...new Set([...emptiest(own), ...emptiestOfAll])];
-    const most = Math.min(mostSpareNodes, Math.max(1, own.length - 1));
+    const most = mostOf(own.length);
+    const candidates = fullestFirst.slice(0, most.count);
     yield;
-    if (likely && isSafeOn(likely, fullestFirst.slice(0, most))) return most;
-    for (let count = 0; count < most; count++) {
+    if (likely && !limitOn(likely, candidates)) return most;
+    for (const count of candidates.keys()) {
       yield;
-      const lost = fullestFirst.slice(0, count + 1);
-      if (!(likely && isSafeOn(likely, lost)) && !isSafeOn(nodes, lost)) return count;
+      const lost = candidates.slice(0, count + 1);
+      const limit = likely && !limitOn(likely, lost) ? undefined : limitOn(nodes, lost);
+      if (limit !== undefined) return { count, limit };
     }
     return most;
   };
@@ -69,7 +114,7 @@ export function areRestrictionsRead(inputs: readonly InputState[] = []): boolean
 
 /** Pods of Windows and virtual nodes don't compete for the Linux nodes. */
 function isCounted({ node }: RankedNode): boolean {
-  return node.platform === undefined && !isAddedOnDemand(node);
+  return node.platform === undefined;
 }
 
 function emptiest(nodes: readonly RankedNode[]): readonly RankedNode[] {

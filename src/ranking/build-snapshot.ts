@@ -88,7 +88,7 @@ function* rankNodes(
       : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
     const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
-    const pastNodes = history.pastNodesOf?.(node.cluster);
+    const pastNodes = history.pastNodesOf?.(node);
     ranked.push(rankNode(pastNodes ? extend(node, { pastNodes }) : node, peaks, limits));
   }
   return ranked;

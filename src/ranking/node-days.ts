@@ -1,6 +1,12 @@
 /** How close a node came to its memory threshold on each of the last days. */
+import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
+import { valueAt } from '../foundation/maps.ts';
+import { extend } from '../foundation/objects.ts';
+import type { Steps } from '../foundation/steps.ts';
+import { hourMs } from '../inputs/queries/hours.ts';
 import { add, type Headroom, nearestThreshold, subtract } from '../kubelet/headroom.ts';
+import type { NodeWeek } from '../ledger/node-week.ts';
 import { isEvictionOff } from './memory-eviction.ts';
 import { isHeadroomUpperBound } from './signal-state.ts';
 import type { NodeDays, RankedNode } from './snapshot.ts';
@@ -24,6 +30,51 @@ export function headroomWith({ node, headroom }: RankedNode, usage: NodeUsage): 
     nodeBytes: add(headroom.nodeBytes, freed('workingSetBytes')),
     podsBytes: add(headroom.podsBytes, freed('podsWorkingSetBytes')),
   };
+}
+
+/** The peaks of a node on each day in UTC, starting with the day of `timeMs`. */
+export type DailyPeaks = (key: string, timeMs: number) => readonly NodeUsage[];
+
+const dayMs = 24 * hourMs;
+
+export function* dailyPeaks(
+  { nodes, hours }: NodeWeek,
+  readAtMs: number,
+  windowMs: number,
+): Steps<DailyPeaks> {
+  const [lastDay, days] = [Math.ceil(readAtMs / dayMs), Math.ceil(windowMs / dayMs)];
+  const starts = new Map(Array.from(nodes.values(), ({ id }, place) => [id, place * days]));
+  const fields = new Map<string, Float32Array>();
+  for (const [hour, { ids, columns }] of [...hours.peaks]) {
+    const daysAgo = lastDay - Math.ceil(hour / 24);
+    if (daysAgo < 0 || daysAgo >= days) continue;
+    for (const [field, values] of columns) {
+      const peaks = valueAt(fields, field, () => new Float32Array(starts.size * days).fill(-1));
+      for (let i = 0; i < ids.length; i++) {
+        const at = (starts.get(ids[i] as number) ?? peaks.length) + daysAgo;
+        if ((values[i] as number) > (peaks[at] ?? Infinity)) peaks[at] = values[i] as number;
+      }
+    }
+    yield;
+  }
+  return (key, timeMs) => {
+    const start = starts.get(nodes.get(key)?.id ?? -1);
+    return Array.from({ length: days }, (_, i) => {
+      const usage: Record<string, number> = {};
+      const daysAgo = lastDay - Math.ceil(timeMs / dayMs) + i;
+      if (start === undefined || daysAgo < 0 || daysAgo >= days) return usage;
+      for (const [field, peaks] of fields) {
+        const peak = peaks[start + daysAgo] as number;
+        if (peak >= 0) usage[field] = peak;
+      }
+      return usage;
+    });
+  };
+}
+
+export function withDays(ranked: RankedNode, peaks: DailyPeaks, timeMs: number): RankedNode {
+  const days = summarizeDays(ranked, peaks(joinKey(ranked.node.cluster, ranked.node.name), timeMs));
+  return days === undefined ? ranked : extend(ranked, { days });
 }
 
 /** @param peaks of each day, today first. Returns undefined if no day has data. */

@@ -1,6 +1,7 @@
 import type { Node } from '../cluster/cluster.ts';
-import { isMadeForPod, largestNodeForPodBytes } from '../cluster/node-supply.ts';
+import { largestNodeForPodBytes } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { isMadeForPod } from '../cluster/pools.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';

@@ -127,6 +127,15 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
             },
           },
         }),
+        ...(node.pastNodes?.emptyPools && {
+          pastNodes: {
+            ...node.pastNodes,
+            emptyPools: node.pastNodes.emptyPools.map((pool) => ({
+              ...pool,
+              taints: pool.taints.map(taintOf),
+            })),
+          },
+        }),
         ...(node.restrictions && {
           restrictions: { ...node.restrictions, taints: node.restrictions.taints?.map(taintOf) },
         }),

@@ -32,6 +32,7 @@ import { withOwnUsage } from '../inputs/refresh/own-usage.ts';
 import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
+import { createNodeWeek } from '../ledger/node-week.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isUnanswered, PrometheusError } from '../prometheus/failures.ts';
 import type { Witness } from '../prometheus/witness.ts';
@@ -55,7 +56,9 @@ export interface RefreshParts extends Backend {
   /** Growth and limits are read only for the nodes of these pods; undefined = all. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Omitted if neither peaks nor recommended requests are needed. */
-  readonly ledger?: Pick<LedgerReader, 'advance' | 'read' | 'podHistory' | 'hasCaughtUp'> | undefined;
+  readonly ledger?:
+    | Pick<LedgerReader, 'advance' | 'read' | 'podHistory' | 'hasCaughtUp' | 'nodeWeek'>
+    | undefined;
   readonly priorityClasses: ReadonlyMap<string, number>;
   /** Why the PriorityClasses of the cluster could not be read; undefined if there was no failure. */
   readonly priorityClassFailure?: string | undefined;
@@ -99,6 +102,7 @@ export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<S
 const withoutLedger: CoreFacts['ledger'] = {
   read: async (_timeMs, use) => use(noHistory),
   hasCaughtUp: () => true,
+  nodeWeek: async () => createNodeWeek(),
 };
 
 /** Each pod's ratio, class, group and rank, and what the extras need in addition. */

@@ -84,12 +84,17 @@ const same = (bytes: Buffer) => bytes;
 it.each<[string, (bytes: Buffer) => Buffer, object, RegExp]>([
   ['no content', () => Buffer.alloc(0), {}, /cut off/],
   ['a missing end', (bytes) => bytes.subarray(0, -9), {}, /bytes, not/],
-  ['a changed byte', (bytes) => bytes.fill(1, bytes.length - 9, bytes.length - 8), {}, /checksum/],
+  [
+    'a changed byte',
+    (bytes) => bytes.fill(1, bytes.indexOf('{"nodes"') - 5, bytes.indexOf('{"nodes"') - 4),
+    {},
+    /checksum/,
+  ],
   [
     'a later format',
-    (bytes) => Buffer.from(bytes.toString('latin1').replace('"version":2', '"version":3'), 'latin1'),
+    (bytes) => Buffer.from(bytes.toString('latin1').replace('"version":3', '"version":4'), 'latin1'),
     {},
-    /format 3/,
+    /format 4/,
   ],
   ['another selector', same, { 'prometheus.selector': 'env="b"' }, /another/],
   ['another tenant', same, { 'prometheus.header': ['X-Scope-OrgID: b'] }, /another/],

@@ -7,11 +7,12 @@ import { workloadText } from '../../src/cluster/workload.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { capacityInSteps } from '../../src/placement/capacity.ts';
 import { loseNodes } from '../../src/placement/node-loss.ts';
-import { peakOf } from '../../src/placement/pool-peak.ts';
+import { weekFigures } from '../../src/placement/pool-moments.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { countSpareNodes } from '../support/spare-nodes.ts';
 
+// cspell:ignore nodegroup
 const tainted = (key: string, value?: string): Partial<NodeTraits> => ({
   taints: [{ key, value, effect: 'NoSchedule' }],
 });
@@ -21,6 +22,8 @@ test.each<[string, Partial<NodeTraits>]>([
   ['worker-16Gi', { capacityBytes: gi(15.1), roles: ['worker'] }],
   ['worker-16Gi', tainted('ToBeDeletedByClusterAutoscaler', '1767225600')],
   ['worker-16Gi', tainted('node.kubernetes.io/unschedulable')],
+  ['worker-16Gi', tainted('node.cluster.x-k8s.io/uninitialized')],
+  ['worker-16Gi', tainted('eks.amazonaws.com/nodegroup', 'unschedulable')],
   ['batch-16Gi', tainted('dedicated', 'batch')],
   ['gpu-16Gi', tainted('example.com/gpu', 'present')],
   ['control-plane-16Gi', { roles: ['master'], ...tainted('node-role.kubernetes.io/control-plane') }],
@@ -69,6 +72,17 @@ test('the table shows what the plan changes, and what is unknown', () => {
 });
 
 test('a peak is a lower bound if nodes were not measured', () => {
-  const moments = new Map([[0, { allocatableBytes: 20, measuredBytes: 10, usedBytes: 8, wholeNodes: 0 }]]);
-  expect(peakOf([{ nodes: [], moments }], 0, true)).toEqual({ peakRatio: 0.4, peakAccuracy: 'at_least' });
+  const moment = {
+    atMs: 0,
+    nodes: 2,
+    allocatableBytes: 20,
+    measuredBytes: 10,
+    usedBytes: 8,
+    wholeNodes: 0,
+    requests: undefined,
+  };
+  expect(weekFigures([moment], { ...moment, usedBytes: 0 }, true)).toMatchObject({
+    peakRatio: 0.4,
+    peakAccuracy: 'at_least',
+  });
 });

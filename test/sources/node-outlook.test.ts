@@ -4,10 +4,10 @@ import type { DangerList } from '../../src/answers/dangers.ts';
 import type { NodeList } from '../../src/answers/nodes.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
-import type { InstantQuery } from '../../src/prometheus/client.ts';
+import type { RangeQuery } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { nodeDays } from '../../src/sources/extras/node-outlook.ts';
-import { createNodeDaysCache } from '../../src/sources/outlook/node-days-cache.ts';
+import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { refreshOnce } from '../../src/sources/refresh.ts';
 import { clusterFlags } from '../cli/placement-cluster.ts';
@@ -203,25 +203,24 @@ it('says that "fine" does not cover growth if the source has no history', async 
   expect((await run('nodes')).stdout).not.toContain('memory growth');
 });
 
-it('reads only the last minutes in a steady refresh, and keeps the days across midnight', async () => {
+it('reads only the open hours in a steady refresh, and keeps the days across midnight', async () => {
   const config = loadConfig({ flags: { 'prometheus.url': prometheus.url }, environment: {} });
   const real = createPrometheusClient(config);
-  const ranges = new Set<string | undefined>();
-  const instant = (query: InstantQuery) => {
-    if (query.id === 'node_days') ranges.add(/\[(\d\w+)/.exec(query.query)?.[1]);
-    return real.instant(query);
+  const hoursAgo = new Set<number>();
+  const range = (query: RangeQuery) => {
+    if (query.id === 'node_days') hoursAgo.add((nowMs - query.startMs) / hourMs);
+    return real.range(query);
   };
-  const pipeline = createPipeline(config, { client: { ...real, instant }, scope: queryScope(config) });
-  const cache = createNodeDaysCache(config.windowMs);
-  const parts = { ...(await pipeline.nextParts()), extras: [{ ...nodeDays, createMemory: () => cache }] };
+  const backend = { client: { ...real, range }, scope: queryScope(config) };
+  const ledger = createLedgerReader({ ...backend, windowMs: config.windowMs });
+  const parts = { ...(await createPipeline(config, backend).nextParts()), ledger, extras: [nodeDays] };
   const refresh = (ago: number) => {
-    ranges.clear();
+    hoursAgo.clear();
     return refreshOnce(parts, nowMs - ago * minuteMs);
   };
-  for (const ago of [day + 100, 5, 4]) await refresh(ago);
-  expect([...ranges]).toEqual([]);
+  for (const ago of [day + 100, 15, 10, 5]) await refresh(ago);
+  expect([...hoursAgo]).toEqual([]);
   const snapshot = await refresh(0);
-  expect([...ranges]).toEqual(['10m']);
   expect(snapshot.nodes.at(-1)?.days).toEqual(row('spiky')?.history);
   real.close();
 });

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../foundation/time.ts';
 import { maxBy, overRange } from '../../prometheus/promql.ts';
+import { onKubelets } from '../queries/host-name.ts';
 import { type LabelKeys, type QueryScope, series } from '../queries/scope.ts';
 import { podsCgroups, workingSetFromMeminfo } from './node-inputs.ts';
 
@@ -40,4 +41,11 @@ export function nodeUsageQueries(scope: QueryScope, rangeMs?: number): Partial<R
       pressureChanges: byNode(ksm, [], `changes(${pressure}[${range}]) > 0`),
     }),
   };
+}
+
+const mostNamed = 20;
+
+/** A matcher for the nodes, if they are few. It includes '', because series that name their node by address lack the label. */
+export function onFewNodes(names: readonly string[], label: string): readonly string[] {
+  return names.length > mostNamed || label === 'instance' ? [] : [onKubelets(label, ['', ...names])];
 }

@@ -4,7 +4,6 @@ import { sumBy } from '../../prometheus/promql.ts';
 import { askInParts, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { type LabelKeys, labelNames, narrow } from '../queries/scope.ts';
 import { aboutPods, highest, inputTable, ksm, ofContainer, ofNode, ofPod } from '../queries/source.ts';
-import { detailInputs } from './detail-inputs.ts';
 
 export const schedulingInputs = inputTable(
   { ...aboutPods, identity: ['node'], whenEmpty: 'good' },
@@ -26,6 +25,10 @@ export const schedulingInputs = inputTable(
   },
 );
 
+/** CPU, and devices such as GPUs, whose names can't be listed. */
+const cpuAndDevices = 'resource!~"memory|pods|.*storage|hugepages.*|attachable.*"';
+
+/** With the label `resource`, because they include devices. */
 export interface CpuSamples {
   readonly keys: LabelKeys;
   readonly allocatable: readonly Sample[];
@@ -35,7 +38,13 @@ export interface CpuSamples {
 
 /** @throws PrometheusError */
 export function collectNodeCpu(question: Question): Promise<readonly Sample[]> {
-  return askSamples('node_cpu', detailInputs.node_cpu.sources[0].query(question.scope), question);
+  const query = highest(
+    question.scope,
+    'kube_node_status_allocatable',
+    [...ofNode, 'resource'],
+    cpuAndDevices,
+  );
+  return askSamples('node_cpu', query, question);
 }
 
 /** Not part of every refresh, because it has a series for each pod. @throws PrometheusError */
@@ -46,8 +55,17 @@ export async function collectCpu(question: Question): Promise<CpuSamples> {
   const [allocatable, requests] = await Promise.all([
     collectNodeCpu(question),
     askInParts(keys.pod, (matchers) => {
-      const containers = highest(narrow(scope, matchers), metric, ofContainer, 'resource="cpu"');
-      return askSamples('pod_cpu_request', sumBy(labelNames(keys, ofPod), containers), question);
+      const containers = highest(
+        narrow(scope, matchers),
+        metric,
+        [...ofContainer, 'resource'],
+        cpuAndDevices,
+      );
+      return askSamples(
+        'pod_cpu_request',
+        sumBy(labelNames(keys, [...ofPod, 'resource']), containers),
+        question,
+      );
     }),
   ]);
   return { keys, allocatable, requests };

@@ -1,7 +1,7 @@
 /** The queries about pools. Each has a series per node, so that nodes that are gone count too. */
-import { groupBy, maxBy, overRange, sumBy } from '../../prometheus/promql.ts';
+import { groupBy, labelList, maxBy, overRange, sumBy } from '../../prometheus/promql.ts';
 import { nodeUsageQueries } from '../catalogue/node-peaks.ts';
-import { type QueryScope, series } from '../queries/scope.ts';
+import { type Exporter, type QueryScope, series } from '../queries/scope.ts';
 import { containerSeries } from '../queries/usage-sources.ts';
 
 export type TraitKind = 'capacity' | 'info' | 'labels' | 'role' | 'taint';
@@ -24,6 +24,56 @@ export function traitsQuery(scope: QueryScope, labels: readonly string[], range:
     part('taint', ['key', 'value', 'effect'], 'kube_node_spec_taint'),
   ].join(' or ');
 }
+
+export function allocatableQuery(scope: QueryScope, range?: string): string {
+  const { cluster, node } = scope.labels.ksm;
+  return maxBy(
+    [cluster, node],
+    overRange(series(scope, 'kube_node_status_allocatable', 'resource="memory"'), range),
+  );
+}
+
+export interface NodeRequestSource {
+  readonly exporter: Exporter;
+  /** @param onNodes the scope, perhaps narrowed to some nodes. */
+  query(scope: QueryScope, onNodes: QueryScope): string;
+}
+
+/** A pod holds the sum of its containers and sidecars, or the request of its largest init container, until it has finished. */
+function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
+  const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
+  const ofPod = [cluster, namespace, pod, uid];
+  const ofAmount = [...ofPod, node, 'resource'];
+  const [main, init] = ['container', 'init_container'].map((kind) =>
+    series(onNodes, `kube_pod_${kind}_resource_requests`, 'resource!~".*storage|hugepages.*"', `${node}!=""`),
+  );
+  const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"');
+  const sidecars = `${init} and on (${labelList([...ofPod, container])}) ${isSidecar}`;
+  const running = sumBy(ofAmount, maxBy([...ofAmount, container], `${main} or ${sidecars}`));
+  const hasFinished = `${series(scope, 'kube_pod_status_phase', 'phase=~"Succeeded|Failed"')} == 1`;
+  return sumBy(
+    [cluster, node, 'resource'],
+    `${maxBy(ofAmount, `${running} or ${init}`)} unless on (${labelList(ofPod)}) ${hasFinished}`,
+  );
+}
+
+function schedulerRequests(_scope: QueryScope, onNodes: QueryScope): string {
+  const { cluster, node, namespace, pod } = onNodes.labels.scheduler;
+  const pods = series(
+    onNodes,
+    'kube_pod_resource_request',
+    'resource="memory"',
+    `${node}!=""`,
+    pod === 'pod' ? 'exported_pod=""' : '',
+  );
+  return sumBy([cluster, node, 'resource'], maxBy([cluster, node, namespace, pod, 'resource'], pods));
+}
+
+/** The requests on each node. The higher counts: only kube-scheduler knows overhead and pod-level resources. */
+export const nodeRequestSources: readonly NodeRequestSource[] = [
+  { exporter: 'ksm', query: containerRequests },
+  { exporter: 'scheduler', query: schedulerRequests },
+];
 
 export function hostsQuery(scope: QueryScope, range: string): string {
   return groupBy(

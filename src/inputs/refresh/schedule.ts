@@ -78,7 +78,6 @@ export const schedule = {
     trigger: 'another disk is filling up',
     retry: 'back_off',
   },
-  nodeDays: { reads: 'Daily peaks of nodes', intervalMs: 5 * minuteMs, retry: 'back_off' },
   usage: {
     reads: 'Peaks and specs of all pods in the current hour',
     intervalMs: 15 * minuteMs,

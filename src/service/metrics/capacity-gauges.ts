@@ -26,8 +26,18 @@ function ofPools(
 export const capacityGauges = {
   spareNodes: cluster({
     name: 'evictrank_spare_nodes',
-    help: 'Nodes that the cluster can lose at once, the fullest first, before a pod is evicted or fits on no node. If ordinary pods have priorities above 0, only those count. At most 10. Node selectors and affinity are not checked. Absent if nodes are added on demand.',
-    samples: ({ spareNodes }, add) => add(spareNodes),
+    help: 'Nodes that the cluster can lose at once, the fullest first, before a pod is evicted or fits on no node. If ordinary pods have priorities above 0, only those count. At most 10, and never more than in its tightest fixed pool. Node selectors and affinity are not checked. Absent if all nodes are added on demand.',
+    samples: ({ spareNodesNow }, add) => add(spareNodesNow),
+  }),
+  busiestSpareNodes: cluster({
+    name: 'evictrank_busiest_spare_nodes',
+    help: 'Spare nodes of the tightest fixed pool, now and at the busiest time of the window.',
+    samples: ({ busiest, spareNodes }, add) => add(busiest && spareNodes),
+  }),
+  clusterPeakRequests: cluster({
+    name: 'evictrank_cluster_memory_peak_requests_ratio',
+    help: 'Highest lasting requests in the window / allocatable then, without reserved pools.',
+    samples: ({ peakRequestedRatio }, add) => add(shortened(peakRequestedRatio)),
   }),
   clusterPeak: cluster({
     name: 'evictrank_cluster_memory_peak_ratio',
@@ -72,12 +82,39 @@ export const capacityGauges = {
   poolSpareNodes: ofPools(
     'evictrank_pool_spare_nodes',
     'Nodes of this pool that can be lost at once, the fullest first, before a pod is evicted or fits on no node.',
-    (one) => one.spareNodes,
+    (pool) => pool.spareNodesNow,
   ),
+  poolBusiestSpareNodes: ofPools(
+    'evictrank_pool_busiest_spare_nodes',
+    'Nodes of the pool that are spare now and at the busiest time of the window.',
+    (pool) => pool.busiest && pool.spareNodes,
+  ),
+  poolPeakRequests: ofPools(
+    'evictrank_pool_memory_peak_requests_ratio',
+    'Highest lasting requests in the window / allocatable then.',
+    (pool) => shortened(pool.peakRequestedRatio),
+  ),
+  poolSpareInfo: cluster({
+    name: 'evictrank_pool_spare_info',
+    labels: ['pool', 'limit', 'guessed'],
+    help: 'Always 1. What limits the spare nodes at the busiest time, and whether the pool was guessed because no label names it.',
+    samples({ pools }, add) {
+      for (const { pool, spareLimit, isGuessed = false } of pools)
+        add(1, pool, spareLimit?.kind ?? 'unknown', String(isGuessed));
+    },
+  }),
+  nodePool: cluster({
+    name: 'evictrank_node_pool_info',
+    labels: ['node', 'pool'],
+    help: 'Always 1. The pool of each node.',
+    samples({ pools }, add) {
+      for (const { pool, nodeNames = [] } of pools) for (const node of nodeNames) add(1, node, pool);
+    },
+  }),
   poolPlannedSpareNodes: ofPools(
     'evictrank_pool_plan_spare_nodes',
     "Spare nodes of the pool, if the review's patches were applied.",
-    (one) => one.plannedSpareNodes,
+    (pool) => pool.plannedSpareNodesNow,
   ),
   poolEvictions: ofPools(
     'evictrank_pool_evictions',

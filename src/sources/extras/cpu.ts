@@ -1,4 +1,4 @@
-/** Adds CPU to a snapshot, for the count of spare nodes. */
+/** Adds CPU and devices to a snapshot, for the count of spare nodes. */
 
 import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
 import { nodesWithCpu, schedulingWithCpu } from '../../cluster/scheduling-series.ts';
@@ -8,12 +8,13 @@ import { valueAt } from '../../foundation/maps.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { collectCpu, collectNodeCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
+import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { keyOfNode } from '../outlook/node-usage.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 
-/** By `workloadText`. */
+/** By `workloadText`. Pods with devices are also listed by `keyOfPod`, because a workload may also have pods without. */
 type WorkloadCpu = ReadonlyMap<string, PodScheduling>;
 
 interface KnownCpu {
@@ -25,16 +26,18 @@ interface KnownCpu {
   readonly nodes: ReadonlySet<string>;
 }
 
+const hasDevices = (known: PodScheduling | undefined): boolean => (known?.requests?.size ?? 0) > 1;
+
 const podsAtOnce = 5_000;
 
-const interval = every(60, 'CPU requests, and the CPU of nodes', 'a node is added');
+const interval = every(60, 'CPU and devices of pods and nodes', 'a node is added');
 const isOld = ({ atMs }: KnownCpu, timeMs: number): boolean => Math.abs(timeMs - atMs) >= interval.intervalMs;
 
 /** Reads the requests of pods at its interval, and the CPU of nodes also when a node is added. */
 export const cpu: SnapshotExtra<KnownCpu, object> = {
   name: 'cpu',
   what: 'CPU',
-  cost: 'Spare nodes are counted without CPU.',
+  cost: 'Spare nodes are counted without CPU and devices.',
   keptMinutes: 60,
   interval,
   isTriggered: ({ snapshot: { nodes, evaluatedAtMs } }, last) =>
@@ -64,8 +67,11 @@ function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<Wo
   for (const [index, { pod }] of nodes.flatMap(({ pods }) => pods).entries()) {
     if (index % podsAtOnce === 0) yield;
     const key = ownerText(pod);
-    const known = facts.ofPod(pod);
-    if (cpuOf(known) > cpuOf(workloads.get(key)))
+    const [known, largest] = [facts.ofPod(pod), workloads.get(key)];
+    if (hasDevices(known)) {
+      workloads.set(keyOfPod(pod), known);
+      if (largest === undefined) workloads.set(key, known);
+    } else if (hasDevices(largest) || cpuOf(known) > cpuOf(largest))
       workloads.set(
         key,
         valueAt(byAmount, cpuOf(known), () => known),
@@ -76,5 +82,9 @@ function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<Wo
 
 function podLookup(workloads: WorkloadCpu): SchedulingFacts['ofPod'] {
   const keyOf = ownerTextLookup();
-  return (pod) => workloads.get(keyOf(pod)) ?? restrictionScheduling.ofPod(pod);
+  const listsPods = [...workloads.values()].some(hasDevices);
+  return (pod) =>
+    (listsPods ? workloads.get(keyOfPod(pod)) : undefined) ??
+    workloads.get(keyOf(pod)) ??
+    restrictionScheduling.ofPod(pod);
 }

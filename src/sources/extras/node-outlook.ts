@@ -1,14 +1,16 @@
 /** What a single moment doesn't show of a node: growth, containers near their limits, and daily peaks. */
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
+import { every } from '../../inputs/refresh/schedule.ts';
 import { together } from '../../prometheus/together.ts';
+import { type DailyPeaks, withDays } from '../../ranking/node-days.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { readDailyPeaks } from '../nodes/peaks.ts';
 import { createDiskHoursReader } from '../outlook/disk-cycles.ts';
 import { readDiskGrowth } from '../outlook/disk-growth.ts';
 import { readFastestPods } from '../outlook/disk-pod-growth.ts';
 import { createLimitScanner } from '../outlook/limit-scan.ts';
 import { readNearLimits } from '../outlook/near-limits.ts';
-import { createNodeDaysCache, type NodeDaysCache } from '../outlook/node-days-cache.ts';
 import { readGrowth } from '../outlook/node-growth.ts';
 import { keyOfNode, type NodesQuestion } from '../outlook/node-usage.ts';
 import { readPastTrends } from '../outlook/past-trends.ts';
@@ -142,18 +144,18 @@ export const waits: SnapshotExtra = nodeExtra({
   add: (ranked, pastTrends) => ({ ...ranked, pastTrends }),
 });
 
-/** How long one refresh of the service may read past days of nodes. */
-const nodeDaysMs = 2_000;
-
-export const nodeDays: SnapshotExtra<NodeDaysCache, CoreFacts, NodeDaysCache> = {
+export const nodeDays: SnapshotExtra<DailyPeaks> = {
   name: 'node_days',
   subject: 'nodes',
   what: 'the daily peaks of nodes',
   cost: 'Some days are unknown.',
   keptMinutes: 60,
-  createMemory: (_client, { snapshot, phase }) =>
-    createNodeDaysCache(1000 * snapshot.windowSeconds, phase && nodeDaysMs),
+  interval: every(5, 'Peaks of nodes in new hours'),
   isReady: ({ phase }) => phase !== 'peaks',
-  run: (question, context, { memory }) => memory.update(aboutNodes(question, context)).then(() => memory),
-  apply: (snapshot, days) => withNodes(snapshot, (ranked) => days.withDays(ranked, snapshot.evaluatedAtMs)),
+  async run(question, context) {
+    const { nodes, ...own } = aboutNodes(question, context);
+    const week = await context.ledger.nodeWeek();
+    return readDailyPeaks({ ...own, week, windowMs: 1000 * context.snapshot.windowSeconds }, nodes);
+  },
+  apply: (snapshot, days) => withNodes(snapshot, (ranked) => withDays(ranked, days, snapshot.evaluatedAtMs)),
 };

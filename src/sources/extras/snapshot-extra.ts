@@ -21,7 +21,7 @@ export interface ExtraContext {
 /** What a refresh knows in addition to its snapshot. */
 export interface CoreFacts extends Pick<Cluster, 'initNeedBytes'> {
   readonly findNode: FindNode;
-  readonly ledger: Pick<LedgerReader, 'read' | 'hasCaughtUp'>;
+  readonly ledger: Pick<LedgerReader, 'read' | 'hasCaughtUp' | 'nodeWeek'>;
   readonly podSpecs?: PodSpecs | undefined;
   readonly teamLabel?: string | undefined;
   /** Only the nodes of these pods are of interest; undefined = all. */

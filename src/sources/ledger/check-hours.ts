@@ -128,6 +128,7 @@ function markDiffering(reading: LedgerReading, target: ReadTarget, differing: Re
   for (const hour of differing) {
     doubted.set(hour, (doubted.get(hour) ?? 0) + 1);
     rereads.usage.add(hour);
+    for (const ofNodes of Object.values(reading.ledger.nodeWeek.rereads)) ofNodes.add(hour);
     // A kill in a gap was dated to the end of the gap, which may be in the next hour.
     rereads.kills.add(hour).add(hour + 1);
   }

@@ -1,6 +1,5 @@
 /** What the ledger says at one time, with how far it can be trusted. */
 
-import { pastNodesLookup } from '../../cluster/node-supply.ts';
 import { type InputProblem, problem } from '../../cluster/problem.ts';
 import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
 import { workloadText } from '../../cluster/workload.ts';
@@ -69,7 +68,7 @@ export function podHistoryAt(reading: LedgerReading, state: ReaderState): PodHis
     ...coverageBy([ledger.cursors.peaks, ledger.cursors.usage], ledger, due),
     ofPod: (pod) => peakOfPod(ledger, pod, window),
     hoursOfPod: (pod) => hoursOfPod(ledger, pod, window),
-    pastNodesOf: pastNodesLookup(facts.nodes?.values() ?? []),
+    pastNodesOf: facts.pastNodesOf ?? (() => undefined),
     problems: [
       ...[...state.core.failures.values(), ...state.extras.failures.values()].map(failureProblem),
       ...gapProblems(gapHours(ledger, due)),

@@ -11,6 +11,7 @@ import type { ExtraState } from '../../inputs/refresh/extras.ts';
 import { schedule } from '../../inputs/refresh/schedule.ts';
 import { discardAfter } from '../../ledger/forget.ts';
 import { createLedger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
+import type { NodeWeek } from '../../ledger/node-week.ts';
 import type { PodHistory } from '../../ledger/pod-history.ts';
 import { hoursOfPod, type RunningPod } from '../../ledger/pod-peaks.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
@@ -71,6 +72,8 @@ export interface LedgerReader {
   killsSince(afterMs: number): readonly ScrapedKill[] | undefined;
   /** The time of the store's newest samples at the last search for kills; undefined before the first. */
   killsKnownUntilMs(): number | undefined;
+  /** For the extras that read and use it. Waits for the window file. */
+  nodeWeek(): Promise<NodeWeek>;
   /** A failure is logged, not thrown. */
   save(): Promise<void>;
 }
@@ -242,6 +245,10 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         endsAtMs: (window.first + i) * hourMs,
         peakBytes: Number.isNaN(bytes) ? undefined : bytes,
       }));
+    },
+    async nodeWeek() {
+      await loading;
+      return reading.ledger.nodeWeek;
     },
     save,
   };

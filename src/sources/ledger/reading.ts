@@ -1,5 +1,6 @@
 /** What the steps of the ledger's reader share. */
 import type { ExistenceLookup } from '../../cluster/lasting-owners.ts';
+import type { PastNodesLookup } from '../../cluster/node-supply.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { StoreLag } from '../../cluster/store-lag.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
@@ -8,7 +9,6 @@ import { podUsageSources, type UsageSource } from '../../inputs/queries/usage-so
 import { type CursorName, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';
-import type { NodeLives } from './read-nodes.ts';
 import type { LedgerAccess, UsageQuestion } from './read-usage.ts';
 import type { PodSelection, Selection } from './selection.ts';
 
@@ -41,7 +41,7 @@ export interface SideFacts {
   areKillsExported?: boolean;
   /** By the key of a pod. */
   leaks?: ReadonlyMap<string, LeakTrend>;
-  nodes?: NodeLives;
+  pastNodesOf?: PastNodesLookup;
   /** The time of the newest peak that was dropped because it is invalid. */
   droppedAtMs?: number;
 }

@@ -10,13 +10,13 @@ import { collectLastingOwners } from '../../inputs/workloads/owner-inputs.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { earlierHours, windowAt } from '../../ledger/ledger.ts';
+import { readPastNodes } from '../nodes/lives.ts';
 import { checkEmptyHours, checkHours, emptyTotals, takeTurn } from './check-hours.ts';
 import { checkClusterGaps } from './cluster-gaps.ts';
 import { readChangedPods, readKilledPods } from './read-changed-pods.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
-import { readNodeLives } from './read-nodes.ts';
 import { readEarlierSpecs, readMissingOwners } from './read-usage.ts';
 import {
   completeHours,
@@ -148,14 +148,10 @@ export const ledgerTasks = {
     followsHours: true,
     cost: 'Only the current nodes may count.',
     steps: (reading, target, timer) =>
-      afterHours(reading, target, timer, 'nodeLives', async (first) => {
-        const { ledger, facts } = reading;
-        const question = {
-          ...reading,
-          timeMs: target.evaluatedAtMs,
-          hours: windowAt(ledger, target.evaluatedAtMs),
-        };
-        facts.nodes = await readNodeLives(question, facts.nodes, facts.nodes && first - 1);
+      afterHours(reading, target, timer, 'nodeLives', async () => {
+        const question = { ...reading, timeMs: target.evaluatedAtMs, week: reading.ledger.nodeWeek };
+        const nodes = new Set(target.pods.map(({ node }) => node)).size;
+        reading.facts.pastNodesOf = await readPastNodes(question, nodes);
       }),
   },
   leaks: {

@@ -1,4 +1,4 @@
-/** The facts of a ledger in a window file of format 2. Rows are stored next to them, in the order in which they are named here. */
+/** The facts of a ledger in a window file of format 2 or 3. Rows are stored next to them, in the order in which they are named here. */
 import { z } from 'zod';
 import { joinKey } from '../../cluster/keys.ts';
 import { hourMs } from '../../inputs/queries/hours.ts';

@@ -5,14 +5,16 @@ import { EvictrankError } from '../../foundation/errors.ts';
 import { type HourRow, peakAt, raise } from '../../ledger/hour-rows.ts';
 import { createLedger, type Ledger } from '../../ledger/ledger.ts';
 import { factsSchema, namesSchema, restoreFormat1, restoreLedger, storeLedger } from './stored-ledger.ts';
+import { nodesSchema, restoreNodes, storeNodes } from './stored-nodes.ts';
 
 /**
  * A window file is this line, the length of the header, the header and the facts (both JSON), the rows, and the CRC-32 of all
- * that. A row has one float per hour, at the hour's number modulo the row length: 32 bits in format 2, and 64 in format 1.
+ * that. A row has one float per hour, at the hour's number modulo the row length: 32 bits, or 64 in format 1.
+ * Format 3 adds the week of nodes after the rows: its facts (JSON), and its arrays of 32-bit floats.
  * It is not compressed, because it must be written in the few seconds that a process has to stop.
  */
 const firstLine = Buffer.from('evictrank window\n');
-const formatVersion = 2;
+const formatVersion = 3;
 const maxHeaderBytes = 65_536;
 const rowsAtOnce = 1024;
 
@@ -28,7 +30,13 @@ const anyHeader = z.object({
 });
 const headerSchema = z.discriminatedUnion('version', [
   anyHeader.extend({ version: z.literal(1), covered: z.array(z.int()), podRows: count, workloadRows: count }),
-  anyHeader.extend({ version: z.literal(formatVersion), rows: count }),
+  anyHeader.extend({ version: z.literal(2), rows: count }),
+  anyHeader.extend({
+    version: z.literal(formatVersion),
+    rows: count,
+    nodeNamesBytes: count,
+    nodeArrayBytes: count,
+  }),
 ]);
 type Header = z.output<typeof headerSchema>;
 
@@ -73,6 +81,8 @@ function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Arra
   const { hoursKept } = ledger.rows;
   const { facts, rows } = storeLedger(ledger);
   const names = Buffer.from(JSON.stringify(facts));
+  const nodes = storeNodes(ledger.nodeWeek);
+  const nodeNames = Buffer.from(JSON.stringify(nodes.facts));
   const newestHour = rows.reduce((newest, row) => Math.max(newest, row?.lastHour ?? 0), hoursKept);
   const header = Buffer.from(
     JSON.stringify({
@@ -83,6 +93,8 @@ function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Arra
       newestHour,
       rows: rows.length,
       namesBytes: names.length,
+      nodeNamesBytes: nodeNames.length,
+      nodeArrayBytes: nodes.arrays.reduce((sum, { byteLength }) => sum + byteLength, 0),
     } satisfies Header),
   );
   yield Buffer.concat([firstLine, uint32(header.length), header]);
@@ -96,6 +108,8 @@ function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Arra
     }
     yield new Uint8Array(slots.buffer);
   }
+  yield nodeNames;
+  for (const { buffer, length } of nodes.arrays) if (length > 0) yield new Uint8Array(buffer);
 }
 
 function uint32(value: number): Buffer {
@@ -127,6 +141,14 @@ export async function decodeWindow(source: ByteSource, expected: ExpectedWindow)
       : restoreLedger(ledger, parse(factsSchema, names, 'list of names'));
   if (rows.length !== rowCountOf(header)) throw new WindowFileError('its names do not match its rows');
   await readRows(read, header, rows);
+  if (header.version === formatVersion) {
+    const facts = parse(nodesSchema, await read(header.nodeNamesBytes), 'list of nodes');
+    await restoreNodes(ledger.nodeWeek, facts, async (length) => {
+      const bytes = length * Float32Array.BYTES_PER_ELEMENT;
+      if (bytes > header.nodeArrayBytes) throw new WindowFileError('its list of nodes is damaged');
+      return bytes === 0 ? new Float32Array() : new Float32Array((await read(bytes)).buffer);
+    });
+  }
   // A longer window than that of the file must not take the hours before it for read.
   for (const { hours } of Object.values(ledger.cursors))
     for (const hour of hours) if (hour <= header.newestHour - header.hoursKept) hours.delete(hour);
@@ -144,7 +166,8 @@ async function readHeader({ read, sizeBytes }: ByteSource): Promise<Header> {
   if (version > formatVersion) throw new WindowFileError(`it has format ${version}, not ${formatVersion}`);
   const header = parse(headerSchema, bytes, 'header');
   const rowBytes = rowCountOf(header) * header.hoursKept * floatsOf(header).BYTES_PER_ELEMENT;
-  const writtenBytes = firstLine.length + 4 + headerBytes + header.namesBytes + rowBytes + 4;
+  const nodeBytes = header.version === formatVersion ? header.nodeNamesBytes + header.nodeArrayBytes : 0;
+  const writtenBytes = firstLine.length + 4 + headerBytes + header.namesBytes + rowBytes + nodeBytes + 4;
   if (sizeBytes !== writtenBytes) throw new WindowFileError(`it has ${sizeBytes} bytes, not ${writtenBytes}`);
   return header;
 }

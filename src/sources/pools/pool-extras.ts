@@ -3,6 +3,7 @@ import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { details } from '../../inputs/refresh/extra-inputs.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
+import { createNodeWeek } from '../../ledger/node-week.ts';
 import { capacityInSteps, type PoolFacts } from '../../placement/capacity.ts';
 import type { KnownTraits } from '../../placement/node-pools.ts';
 import { isHistoryKnown } from '../../ranking/snapshot.ts';
@@ -10,10 +11,10 @@ import { cpu } from '../extras/cpu.ts';
 import { plan } from '../extras/plan.ts';
 import { sizing } from '../extras/sizing.ts';
 import type { CoreFacts, ExtraContext, SnapshotExtra } from '../extras/snapshot-extra.ts';
+import { readPoolWeek } from '../nodes/moments.ts';
 import { keyOfNode } from '../outlook/node-usage.ts';
 import { readTraits } from './node-traits.ts';
 import { createEvictionReader, type EvictionReader } from './pool-evictions.ts';
-import { createWeekReader, type WeekReader } from './pool-week.ts';
 import { extentOf } from './slices.ts';
 
 export interface PoolNames {
@@ -31,7 +32,7 @@ export const poolNames: SnapshotExtra<PoolNames, object> = {
   isTriggered: ({ snapshot }, last) => snapshot.nodes.some((ranked) => !last.nodes.has(keyOfNode(ranked))),
   run: async (question, { snapshot }) => ({
     nodes: new Set(snapshot.nodes.map(keyOfNode)),
-    traits: (await readTraits(question)).traits,
+    traits: await readTraits(question),
   }),
 };
 
@@ -39,18 +40,21 @@ export const poolNames: SnapshotExtra<PoolNames, object> = {
 const canReadWeek = ({ snapshot, runner, phase }: ExtraContext & Pick<CoreFacts, 'phase'>): boolean =>
   runner.resultOf(poolNames) !== undefined && (phase === undefined || isHistoryKnown(snapshot));
 
-export const poolWeek: SnapshotExtra<PoolFacts['week'], object, WeekReader> = {
-  name: 'pool_week',
-  what: 'the history of pools',
-  cost: 'Pools have no peak.',
-  keptMinutes: 60,
-  needs: [poolNames, sizing],
-  interval: every(15, 'New usage of pools'),
-  createMemory: createWeekReader,
-  isReady: canReadWeek,
-  run: (question, { snapshot, runner }, { memory: read }) =>
-    read(extentOf(snapshot), runner.resultOf(poolNames)?.traits ?? new Map(), question),
-};
+export const poolWeek: SnapshotExtra<PoolFacts['week'], KnownEvictions & Partial<Pick<CoreFacts, 'ledger'>>> =
+  {
+    name: 'pool_week',
+    what: 'the history of pools',
+    cost: 'Pools have no peak, and spare nodes are counted only for now.',
+    keptMinutes: 60,
+    needs: [poolNames, sizing],
+    interval: every(15, 'New usage and requests of nodes'),
+    isReady: canReadWeek,
+    async run(question, { snapshot, runner, ledger }) {
+      const week = (await ledger?.nodeWeek()) ?? createNodeWeek();
+      const own = { ...question, week, windowMs: 1000 * snapshot.windowSeconds };
+      return readPoolWeek(own, extentOf(snapshot), runner.resultOf(poolNames)?.traits ?? new Map());
+    },
+  };
 
 export const poolEvictions: SnapshotExtra<PoolFacts['evictions'], object, EvictionReader> = {
   name: 'pool_evictions',
@@ -73,7 +77,8 @@ export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & P
   cost: 'Pools and spare nodes are unknown.',
   keptMinutes: 15,
   needs: [details, cpu, plan, poolNames, poolWeek, poolEvictions],
-  restMsPerPod: 2,
+  isHeavy: true,
+  restMsPerPod: 18,
   async run(_question, { snapshot, runner, phase, evictions = runner.resultOf(poolEvictions) }) {
     const facts = { traits: runner.resultOf(poolNames)?.traits, week: runner.resultOf(poolWeek), evictions };
     const capacity = await finishInBackground(capacityInSteps(snapshot, facts));

@@ -1,12 +1,11 @@
-import { pastNodesLookup } from '../../cluster/node-supply.ts';
 import { objectScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
 import { schedulingWithCpu } from '../../cluster/scheduling-series.ts';
 import { collectCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
-import { hourAt } from '../../inputs/queries/hours.ts';
+import { createNodeWeek } from '../../ledger/node-week.ts';
 import { keptScheduling } from '../../ranking/kept-scheduling.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
-import { readNodeLives } from '../ledger/read-nodes.ts';
+import { readPastNodes } from '../nodes/lives.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';
 
 /** What the source knows about where pods may start. @throws PrometheusError */
@@ -29,15 +28,17 @@ export async function withPastNodes(
   context: SourceContext,
 ): Promise<Snapshot> {
   if (source.kind !== 'prometheus') return snapshot;
-  const { evaluatedAtMs: timeMs } = snapshot;
-  const hours = { first: hourAt(timeMs - source.config.windowMs), last: hourAt(timeMs) };
-  const lives = await withPrometheus(source, context, (backend) =>
-    readNodeLives({ ...backend, timeMs, hours }),
+  const question = {
+    timeMs: snapshot.evaluatedAtMs,
+    windowMs: source.config.windowMs,
+    week: createNodeWeek(),
+  };
+  const pastNodesOf = await withPrometheus(source, context, (backend) =>
+    readPastNodes({ ...backend, ...question }, snapshot.nodes.length),
   );
-  const pastNodesOf = pastNodesLookup(lives.values());
   const nodes = snapshot.nodes.map((ranked) => ({
     ...ranked,
-    node: { ...ranked.node, pastNodes: pastNodesOf(ranked.node.cluster) },
+    node: { ...ranked.node, pastNodes: pastNodesOf(ranked.node) },
   }));
   return { ...snapshot, nodes };
 }

@@ -200,7 +200,18 @@ export interface StoredNode {
   readonly nearMemoryLimits?: readonly StoredNearMemoryLimit[] | undefined;
   readonly restrictions?: StoredRestrictions | undefined;
   readonly pastNodes?:
-    | { readonly largestBytes: number; readonly largestPassingBytes: number; readonly comeAndGo: boolean }
+    | {
+        readonly largestBytes: number;
+        readonly largestPassingBytes: number;
+        readonly comeAndGo: boolean;
+        readonly largestOfPoolBytes?: number | undefined;
+        readonly emptyPools?:
+          | readonly {
+              readonly allocatableBytes: number;
+              readonly taints: NonNullable<StoredRestrictions['taints']>;
+            }[]
+          | undefined;
+      }
     | undefined;
 }
 

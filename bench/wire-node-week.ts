@@ -1,0 +1,20 @@
+/** The stand-in's answers to the range queries about nodes. */
+import type { BenchCluster } from './cluster.ts';
+import { nodeRules } from './wire-node-rules.ts';
+import type { Row } from './wire-rule.ts';
+
+function requestsOnNodes({ pods }: BenchCluster): Row[] {
+  const sums = new Map<string, number>();
+  for (const { node, requestBytes } of pods) sums.set(node, (sums.get(node) ?? 0) + requestBytes);
+  return [...sums].flatMap(([node, bytes]): Row[] => [
+    [{ node, resource: 'memory' }, bytes],
+    [{ node, resource: 'cpu' }, 5],
+  ]);
+}
+
+/** The rows are the same at each step. */
+export function nodeWeekRows(query: string, cluster: BenchCluster, timeMs: number): Iterable<Row> {
+  if (query.startsWith('sum by (node, resource)')) return requestsOnNodes(cluster);
+  const isOfWeek = /^(?:label_replace\()?max by \(node(?:, instance)?\) /.test(query);
+  return (isOfWeek && nodeRules.find(({ matches }) => matches.test(query))?.rows(cluster, timeMs)) || [];
+}

@@ -1,0 +1,78 @@
+/** The spare nodes of each pool and of their cluster: now by simulation, and through the window by sums. */
+import type { SpareLimit } from '../cluster/pool-figures.ts';
+import type { Steps } from '../foundation/steps.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import type { Pool } from './cluster-pools.ts';
+import { isSteady, sumMoments } from './pool-moments.ts';
+import { type Demand, requestsOf, spareBySums, total } from './pool-sums.ts';
+import { fewest, type Spare, spareCounter } from './spare-nodes.ts';
+
+export interface Spares {
+  readonly now: Spare;
+  /** Now, and at each moment of the window. */
+  readonly always: Spare;
+  /** True if no node is spare, at whatever hour that is asked. */
+  readonly isFull: boolean;
+}
+
+export interface ClusterSpares extends Spares {
+  readonly ofPools: ReadonlyMap<Pool, Spares>;
+}
+
+export function uncounted(kind: SpareLimit['kind']): Spares {
+  const none = { count: undefined, limit: { kind } };
+  return { now: none, always: none, isFull: false };
+}
+
+/** @param planned each node with the requests of the plan, to count with those. */
+export function* countSpares(
+  pools: readonly Pool[],
+  planned?: ReadonlyMap<RankedNode, RankedNode>,
+): Steps<ClusterSpares> {
+  const nodesOf = (some: readonly Pool[]): RankedNode[] =>
+    some.flatMap(({ nodes }) => nodes.map((node) => planned?.get(node) ?? node));
+  const shared = pools.filter(
+    ({ isTainted, isAutoscaled, nodes }) =>
+      !isTainted && !isAutoscaled && nodes.some(({ node }) => !node.platform),
+  );
+  const countShared = spareCounter(nodesOf(shared));
+  const demandOf = (some: readonly Pool[]): Demand => ({
+    past: sumMoments(some.map(({ inherited, past }) => [...inherited, ...past])),
+    now: sumMoments(some.map(({ now }) => [now]))[0] as Demand['now'],
+    addedBytes: planned && requestsOf(nodesOf(some)) - total(some, ({ now }) => now.requests?.memory),
+  });
+
+  function bySums(pool: Pool): Spare {
+    const alone = spareBySums(pool.nodes, demandOf([pool]));
+    // Nodes that only differ in size are room for each other. One node is enough to show that the pool isn't full.
+    const mayBorrow = !pool.isTainted && (pool.isGuessed || pool.nodes.length === 1);
+    if (alone.count !== 0 || !mayBorrow) return alone;
+    const others = nodesOf(shared.filter((other) => other !== pool));
+    return spareBySums(pool.nodes, demandOf(shared), others).count ? { ...alone, count: 1 } : alone;
+  }
+
+  function* ofPool(pool: Pool): Steps<Spares> {
+    const nodes = nodesOf([pool]);
+    if (pool.isAutoscaled) return uncounted('scales');
+    if (pool.isReserved) return uncounted('nothing_moves');
+    if (pool.isTainted && nodes.length === 1 && pools.length > 1) return uncounted('dedicated_node');
+    const now = yield* (pool.isTainted ? spareCounter(nodes) : countShared)(nodes);
+    if (now.limit.kind === 'unknown' || pool.past.length + pool.inherited.length === 0)
+      return { now, always: now, isFull: now.count === 0 };
+    const summed = bySums(pool);
+    const isFull = summed.count === 0 || (now.count === 0 && isSteady(pool.past));
+    return { now, always: fewest([now, summed]), isFull };
+  }
+
+  const ofPools = new Map<Pool, Spares>();
+  for (const pool of pools) ofPools.set(pool, yield* ofPool(pool));
+  const all = [...ofPools.values()];
+  // Nodes of several pools may be lost together.
+  const mixed = shared.length > 1 ? [yield* countShared(nodesOf(shared))] : [];
+  return {
+    ofPools,
+    now: fewest([...all.map(({ now }) => now), ...mixed]),
+    always: fewest([...all.map(({ always }) => always), ...mixed]),
+    isFull: all.some(({ isFull }) => isFull),
+  };
+}

@@ -1,0 +1,80 @@
+/** Asks which nodes existed in which hours, and what names their pools. */
+import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { type NodeLife, type PastNodesLookup, pastNodesLookup } from '../../cluster/node-supply.ts';
+import { poolLabelsOf, traitsOf } from '../../cluster/node-traits.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { allocatableQuery, traitsQuery } from '../../inputs/pools/pool-queries.ts';
+import {
+  askHours,
+  type HourlyQuery,
+  type HourlySeries,
+  type HourRange,
+  hourMs,
+} from '../../inputs/queries/hours.ts';
+import { livesOf, type NodeSeries, recordLife } from '../../ledger/node-week.ts';
+import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+
+/** @param nodes about how many the cluster has. @throws PrometheusError */
+export function readNodeLives(question: WeekQuestion, nodes: number): Promise<void> {
+  return readPart(question, {
+    part: 'lives',
+    hoursAtOnce: Math.max(24, mostNodeHours / nodes),
+    ask: (hours) => askLives(question, hours),
+    isComplete: (columns) => columns.size > 0,
+  });
+}
+
+/** @throws PrometheusError */
+export async function readPastNodes(question: WeekQuestion, nodes: number): Promise<PastNodesLookup> {
+  await readNodeLives(question, nodes);
+  return pastNodesLookup(livesOf(question.week));
+}
+
+async function askLives(question: WeekQuestion, hours: HourRange): Promise<readonly NodeSeries[]> {
+  const { week, scope } = question;
+  const keys = scope.labels.ksm;
+  const keyOf = (series: HourlySeries): string => joinKey(clusterOf(series, keys), series.labels[keys.node]);
+  const ask = (text: HourlyQuery['text'], first: number): Promise<HourlySeries[]> =>
+    askHours(
+      { id: 'node_lives', exporter: 'ksm', allowsDownsampled: true, text },
+      { ...question, hours: { ...hours, first } },
+    );
+  const sizes = await ask(allocatableQuery, hours.first);
+  const lives = [...groupBy(sizes, keyOf).values()].map((parts): NodeLife => {
+    const [own, labels = {}] = [parts.flatMap((part) => part.hours), parts[0]?.labels];
+    return {
+      cluster: clusterOf({ labels }, keys),
+      name: labels[keys.node] ?? '',
+      allocatableBytes: Math.max(...parts.flatMap(({ values }) => values)),
+      firstHour: Math.min(...own),
+      lastHour: Math.max(...own),
+    };
+  });
+  // Only the last hour of each node is needed, which is one hour if no node has left.
+  const firstEnd = lives
+    .filter(
+      ({ cluster, name, lastHour }) =>
+        lastHour >= (week.nodes.get(joinKey(cluster, name))?.life?.lastHour ?? 0),
+    )
+    .reduce((hour, { lastHour }) => Math.min(hour, lastHour), Infinity);
+  const labels = poolLabelsOf(scope);
+  const rows = groupBy(
+    firstEnd > hours.last ? [] : await ask((own, range) => traitsQuery(own, labels, range), firstEnd),
+    keyOf,
+  );
+  for (const life of lives) {
+    const samples = (rows.get(joinKey(life.cluster, life.name)) ?? []).flatMap((row) => {
+      const value = row.values[row.hours.indexOf(life.lastHour)];
+      return value === undefined ? [] : { labels: row.labels, value };
+    });
+    recordLife(week, {
+      ...life,
+      traits: samples.length > 0 ? traitsOf(life.name, samples, labels) : undefined,
+    });
+  }
+  return sizes.map((series) => hourlySeries(keyOf(series), 'allocatable', series));
+}
+
+export function hourlySeries(key: string, column: string, { hours, values }: HourlySeries): NodeSeries {
+  return { key, column, stepMs: hourMs, timesMs: hours.map((hour) => hour * hourMs), values };
+}

@@ -1,0 +1,155 @@
+/** Asks for the allocatable, requested and used amounts of nodes at the same moments. */
+import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { nodeFinder } from '../../cluster/nodes.ts';
+import type { NodeTraits } from '../../cluster/pools.ts';
+import { amountOf } from '../../cluster/scheduling.ts';
+import { finishInBackground } from '../../foundation/background.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import {
+  allocatableQuery,
+  hostsQuery,
+  nodeRequestSources,
+  nodeUsageSources,
+} from '../../inputs/pools/pool-queries.ts';
+import { askHistoryInParts, askSamples } from '../../inputs/queries/ask-in-parts.ts';
+import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
+import { narrow } from '../../inputs/queries/scope.ts';
+import type { NodeSeries } from '../../ledger/node-week.ts';
+import { momentColumns, type PoolWeek, poolWeekOf } from '../../ledger/pool-week.ts';
+import type { Labels, Series } from '../../prometheus/client.ts';
+import { readNodeLives } from './lives.ts';
+import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+
+export interface ClusterSize {
+  readonly nodes: number;
+  readonly pods: number;
+}
+
+interface StepsQuestion extends WeekQuestion {
+  readonly hours: HourRange;
+  readonly stepMs: number;
+}
+
+interface SizedNode extends NodeSeries {
+  readonly cluster: string | undefined;
+  readonly labels: Labels;
+}
+
+const minuteMs = 60_000;
+/** Bounds what one query of requests reads. */
+const mostPodHours = 72_000;
+/** Requests have series for each container, so a larger cluster has fewer steps. Its sums are also smoother. */
+const mostPodStepsPerHour = 4_000;
+
+/** @param current the traits of today's nodes. @throws PrometheusError */
+export async function readPoolWeek(
+  question: WeekQuestion,
+  { nodes, pods }: ClusterSize,
+  current: ReadonlyMap<string, NodeTraits>,
+): Promise<PoolWeek> {
+  const { week, timeMs, windowMs } = question;
+  const usageMinutes = nodes > 1_000 ? 30 : 5;
+  const requestMinutes = [5, 15, 30].find((minutes) => (pods * 60) / minutes <= mostPodStepsPerHour) ?? 60;
+  await readNodeLives(question, nodes);
+  await readPart(question, {
+    part: 'moments',
+    hoursAtOnce: Math.min(8 * 24, mostNodeHours / nodes, mostPodHours / pods),
+    async ask(hours) {
+      const own = { ...question, hours, stepMs: usageMinutes * minuteMs };
+      const sizes = await askSizes(own);
+      if (sizes.length === 0) return [];
+      const requests = await askRequests({
+        ...own,
+        stepMs: Math.max(usageMinutes, requestMinutes) * minuteMs,
+      });
+      return [...sizes, ...requests, ...(await askUsage(own, sizes))];
+    },
+    isComplete: (columns) =>
+      columns.has(`${momentColumns.requests}memory`) &&
+      (columns.has(momentColumns.podsUsage) || columns.has(momentColumns.nodeUsage)),
+  });
+  return finishInBackground(poolWeekOf(week, current, { startMs: timeMs - windowMs, endMs: timeMs }));
+}
+
+async function askSteps(
+  query: string,
+  { client, hours, timeMs, stepMs }: StepsQuestion,
+): Promise<readonly Series[]> {
+  const startMs = (hours.first - 1) * hourMs + stepMs;
+  const endMs = Math.min(hours.last * hourMs, timeMs - (timeMs % stepMs));
+  return startMs > endMs ? [] : (await client.range({ id: 'pool_week', query, startMs, endMs, stepMs })).rows;
+}
+
+async function askSizes(question: StepsQuestion): Promise<readonly SizedNode[]> {
+  const { scope, stepMs } = question;
+  const keys = scope.labels.ksm;
+  return (await askSteps(allocatableQuery(scope), question)).map((series) => {
+    const cluster = clusterOf(series, keys);
+    const key = joinKey(cluster, series.labels[keys.node]);
+    return { ...series, cluster, key, column: momentColumns.allocatable, stepMs };
+  });
+}
+
+async function askRequests(question: StepsQuestion): Promise<readonly NodeSeries[]> {
+  const { scope, stepMs } = question;
+  const answers = nodeRequestSources.map(async ({ exporter, query }) => {
+    const keys = scope.labels[exporter];
+    const rows = await askHistoryInParts(keys.node, (matchers) =>
+      askSteps(query(scope, narrow(scope, matchers)), question),
+    );
+    return rows.map(({ labels, labels: { resource = 'memory' }, timesMs, values }) => ({
+      key: joinKey(clusterOf({ labels }, keys), labels[keys.node]),
+      column: momentColumns.requests + resource,
+      stepMs,
+      timesMs,
+      values: values.map((value) => amountOf(resource, value)),
+    }));
+  });
+  return (await Promise.all(answers)).flat();
+}
+
+/** Each node gets the first source that has it. Containers are summed only if a cluster has no other source. */
+async function askUsage(
+  question: StepsQuestion,
+  nodes: readonly SizedNode[],
+): Promise<readonly NodeSeries[]> {
+  const nodesOf = await askNodeNames(question, nodes);
+  const usage: NodeSeries[] = [];
+  for (const { query, of } of nodeUsageSources(question.scope)) {
+    const found = new Set(usage.map(({ key }) => key));
+    const clusters = new Set(nodes.filter(({ key }) => found.has(key)).map(({ cluster }) => cluster));
+    if (nodes.every(({ key, cluster }) => (of === 'containers' ? clusters.has(cluster) : found.has(key))))
+      break;
+    const column = of === 'node' ? momentColumns.nodeUsage : momentColumns.podsUsage;
+    for (const { labels, timesMs, values } of await askSteps(query, question))
+      for (const key of nodesOf(labels))
+        if (!found.has(key)) usage.push({ key, column, stepMs: question.stepMs, timesMs, values });
+  }
+  return usage;
+}
+
+/** Finds the nodes of a series. If it has only an address, those are all that had it; each counts only while it existed. */
+async function askNodeNames(
+  question: StepsQuestion,
+  nodes: readonly SizedNode[],
+): Promise<(labels: Labels) => readonly string[]> {
+  const { week, scope, hours } = question;
+  const { ksm, cadvisor } = scope.labels;
+  const atEnd = { ...question, timeMs: Math.min(question.timeMs, hours.last * hourMs) };
+  const hosts = await askSamples('pool_week', hostsQuery(scope, `${hours.last - hours.first + 1}h`), atEnd);
+  const addressOf = (key: string): string => week.nodes.get(key)?.life?.traits?.address ?? '';
+  const info = nodes.map(({ key, labels }) => ({
+    labels: { ...labels, internal_ip: addressOf(key) },
+    value: 1,
+  }));
+  const findNode = nodeFinder({ samples: info, keys: ksm }, { samples: hosts, keys: cadvisor });
+  const byAddress = groupBy(nodes, ({ cluster, key }) => joinKey(cluster, addressOf(key)));
+  return (labels) => {
+    const key = findNode({ labels, value: 0 }, cadvisor);
+    if (key === undefined) return [];
+    if (labels[cadvisor.node] || addressOf(key) === '') return [key];
+    return (
+      byAddress.get(joinKey(clusterOf({ labels }, cadvisor), addressOf(key)))?.map((node) => node.key) ?? []
+    );
+  };
+}

@@ -1,0 +1,71 @@
+/** Asks for the highest usage of nodes in each hour. */
+import { joinKey } from '../../cluster/keys.ts';
+import type { FindNode } from '../../cluster/nodes.ts';
+import { finishInBackground } from '../../foundation/background.ts';
+import { parseDurationMs } from '../../foundation/time.ts';
+import { nodeUsageQueries, onFewNodes } from '../../inputs/catalogue/node-peaks.ts';
+import { askHours, type HourlyQuery, type HourRange, hourMs } from '../../inputs/queries/hours.ts';
+import { narrow } from '../../inputs/queries/scope.ts';
+import type { NodeSeries } from '../../ledger/node-week.ts';
+import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../ranking/node-days.ts';
+import type { RankedNode } from '../../ranking/snapshot.ts';
+import { hourlySeries } from './lives.ts';
+import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+
+interface PeaksQuestion extends WeekQuestion {
+  readonly findNode: FindNode;
+}
+
+/** All that is kept of the nodes. Reading can take minutes, and must not keep their pods in memory. */
+interface WantedNodes {
+  readonly names: readonly string[];
+  /** The keys of those that report their usage. */
+  readonly measured: readonly string[];
+}
+
+/** @throws PrometheusError */
+export function readDailyPeaks(question: PeaksQuestion, nodes: readonly RankedNode[]): Promise<DailyPeaks> {
+  const wanted = {
+    names: nodes.map(({ node }) => node.name),
+    measured: nodes.flatMap(({ node }) =>
+      node.workingSetBytes === undefined ? [] : joinKey(node.cluster, node.name),
+    ),
+  };
+  return readPart(question, {
+    part: 'peaks',
+    hoursAtOnce:
+      wanted.names.length > 50 ? Math.min(24, (4 * mostNodeHours) / wanted.names.length) : Infinity,
+    ask: (hours) => askPeaks(question, wanted, hours),
+    isComplete: (columns) => columns.has('workingSetBytes') || wanted.measured.length === 0,
+  }).then(() => finishInBackground(dailyPeaks(question.week, question.timeMs, question.windowMs)));
+}
+
+/** Each node gets the first source that has it. */
+async function askPeaks(
+  question: PeaksQuestion,
+  { names, measured }: WantedNodes,
+  hours: HourRange,
+): Promise<readonly NodeSeries[]> {
+  const fields = Object.entries(nodeUsageQueries(question.scope, hourMs));
+  const answers = fields.map(async ([field, { keys, queries, plainQueries }]) => {
+    const scope = narrow(question.scope, onFewNodes(names, keys.node));
+    const all: NodeSeries[] = [];
+    for (const source of queries.keys()) {
+      const found = new Set(all.map(({ key }) => key));
+      if (source > 0 && measured.every((key) => found.has(key))) break;
+      const query: HourlyQuery = {
+        id: 'node_days',
+        exporter: 'cadvisor',
+        allowsDownsampled: source < plainQueries,
+        text: (own, range) =>
+          nodeUsageQueries(own, parseDurationMs(range))[field as keyof NodeUsage]?.queries[source] as string,
+      };
+      for (const series of await askHours(query, { ...question, scope, hours })) {
+        const key = question.findNode({ labels: series.labels, value: 0 }, keys);
+        if (key !== undefined && !found.has(key)) all.push(hourlySeries(key, field, series));
+      }
+    }
+    return all;
+  });
+  return (await Promise.all(answers)).flat();
+}

@@ -20,8 +20,11 @@ export function scrapesOf(served: readonly (ServedSnapshot | undefined)[], isCom
   );
 }
 
-/** The series whose names are in the expressions. promtool would spend most of its time on loading the others. */
-function inputSeries(scrapes: readonly string[], expressions: string): object[] {
+/**
+ * The series whose names are in the expressions. promtool would spend most of its time on loading the others.
+ * @param repeats for how many steps each scrape is served.
+ */
+export function inputSeries(scrapes: readonly string[], expressions: string, repeats = 1): object[] {
   const words = new Set(expressions.match(/[\w:]+/g));
   if (words.has('__name__')) throw new Error('a rule selects series by __name__, so it may need all of them');
   const found = new Map<string, string[]>();
@@ -33,16 +36,29 @@ function inputSeries(scrapes: readonly string[], expressions: string): object[] 
       found.set(series, values);
     }
   }
-  return [...found].map(([series, values]) => ({ series, values: values.join(' ') }));
+  return [...found].map(([series, values]) => ({
+    series,
+    values: values.flatMap((value) => Array(repeats).fill(value)).join(' '),
+  }));
 }
 
-/** By the content of the files. The default and the compact metrics often give a rule the same series. */
-const results = new Map<string, readonly number[]>();
+export interface RuleTest {
+  readonly rules: readonly object[];
+  readonly interval: string;
+  readonly series: readonly object[];
+  readonly checks: readonly object[];
+}
 
-function failedSteps(files: Readonly<Record<string, object>>): readonly number[] {
-  const key = JSON.stringify(files);
-  const known = results.get(key);
-  if (known !== undefined) return known;
+/** What promtool prints, which includes the result of each failed check. */
+export function failedChecks({ rules, interval, series, checks }: RuleTest): string {
+  const files = {
+    'rules.json': { groups: [{ name: 'one', rules }] },
+    'test.json': {
+      rule_files: ['rules.json'],
+      evaluation_interval: interval,
+      tests: [{ interval, input_series: series, promql_expr_test: checks }],
+    },
+  };
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-timeline-'));
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(folder, name), JSON.stringify(content));
@@ -53,8 +69,17 @@ function failedSteps(files: Readonly<Record<string, object>>): readonly number[]
   ]);
   rmSync(folder, { recursive: true });
   const output = `${stdout}${stderr}`;
-  const steps = [...output.matchAll(/got: \{\} (\S+)/g)].map(([, step]) => Number(step));
-  if (status !== 0 && steps.length === 0) throw new Error(output);
+  if (status !== 0 && !output.includes('got: {')) throw new Error(output);
+  return output;
+}
+
+/** By the content of the test. The default and the compact metrics often give a rule the same series. */
+const results = new Map<string, readonly number[]>();
+
+function failedSteps(test: RuleTest): readonly number[] {
+  const key = JSON.stringify(test);
+  const steps =
+    results.get(key) ?? [...failedChecks(test).matchAll(/got: \{\} (\S+)/g)].map(([, step]) => Number(step));
   results.set(key, steps);
   return steps;
 }
@@ -78,15 +103,7 @@ export function firingSteps(
     expr: `count(ALERTS{alertstate="firing"}) * 0 + ${step}`,
     eval_time: `${step * stepMinutes}m`,
   }));
-  const files = {
-    'rules.json': { groups: [{ name: 'one', rules: chosen }] },
-    'test.json': {
-      rule_files: ['rules.json'],
-      evaluation_interval: interval,
-      tests: [{ interval, input_series: series, promql_expr_test: checks }],
-    },
-  };
-  const steps = failedSteps(files);
+  const steps = failedSteps({ rules: chosen, interval, series, checks });
   const lasts = steps.filter((step) => !steps.includes(step + 1));
   return steps.filter((step) => !steps.includes(step - 1)).map((first, i) => [first, lasts[i] as number]);
 }

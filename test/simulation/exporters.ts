@@ -47,7 +47,7 @@ export interface Target extends Period {
 const always: Period = { fromMs: -Infinity, untilMs: Infinity };
 
 /** Returns a function that makes the series of one object. */
-function seriesOf({ fromMs, untilMs }: Period, shared: Labels) {
+export function seriesOf({ fromMs, untilMs }: Period, shared: Labels) {
   return (metric: string, labels: Labels = {}, valueAt: Exposed['valueAt'] = () => 1): Exposed => ({
     fromMs,
     untilMs,

@@ -1,12 +1,32 @@
+import { parse } from 'yaml';
 import { containerAlerts } from './container-alerts.ts';
 import { coveringAlerts } from './default-lines.ts';
 import { dashboards } from './links.ts';
 import { watchedNamespaces } from './promql.ts';
-import { alertsOf, defaultRuleSettings, toRule } from './rules.ts';
-import { namespacePattern, teamJoins } from './teams.ts';
+import { ruleLimits } from './rule-limits.ts';
+import { alertsOf, defaultRuleSettings, ruleFile, toRule } from './rules.ts';
+import { namespacePattern, teamFilters, teamJoins } from './teams.ts';
 import { commonSettings } from './tuning.ts';
 import { valueKinds } from './value-kinds.ts';
 import { workloadAlerts } from './workload-alerts.ts';
+
+interface PrintedGroup {
+  readonly rules: readonly Readonly<Record<'alert' | 'record' | 'expr', string | undefined>>[];
+}
+
+/** The expressions that depend on `labels.cluster`, by the name of their rule. */
+function withClusterLabel(namespaces: readonly string[]): Record<string, string> {
+  const clusterLabel = '@cluster@';
+  const groups: PrintedGroup[] = parse(
+    ruleFile({ ...defaultRuleSettings, namespaces, clusterLabel }, 'prometheusrule'),
+  ).spec.groups;
+  return Object.fromEntries(
+    groups
+      .flatMap(({ rules }) => rules)
+      .filter(({ expr }) => expr?.includes(clusterLabel))
+      .map(({ alert, record, expr }) => [alert ?? record, expr]),
+  );
+}
 
 /** alerts/chart-template.json: what the chart needs to check and apply the settings of alerts. */
 export function chartTemplate(): string {
@@ -21,6 +41,9 @@ export function chartTemplate(): string {
     coveringAlerts,
     thresholds: Object.fromEntries(thresholds),
     teamJoins,
+    teamFilters,
+    ruleLimits,
+    withClusterLabel: { all: withClusterLabel([]), some: withClusterLabel(['TEAM', 'NAMESPACES']) },
     namespacePattern: namespacePattern.source,
     dashboards: Object.fromEntries(alertsOf(settings).map(({ alert, page }) => [alert, dashboards[page]])),
     defaultMatcher: watchedNamespaces(settings),

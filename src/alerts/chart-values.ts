@@ -1,33 +1,7 @@
 /** Reads the chart's values as flags of `evictrank alerts`, which checks them. */
-import { z } from 'zod';
-import { environmentName, parseSecretYaml } from '../config/load.ts';
-import { UsageError } from '../foundation/errors.ts';
-
-const names = z.array(z.string()).nullish();
-const alertSettings = z
-  .record(z.string(), z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])))
-  .nullish();
-
-const valuesSchema = z.object({
-  teamLabel: z.string().nullish(),
-  externalUrl: z.string().nullish(),
-  config: z.record(z.string(), z.unknown()).nullish(),
-  prometheusRule: z
-    .strictObject({
-      enabled: z.unknown().optional(),
-      labels: z.unknown().optional(),
-      runbookUrl: z.unknown().optional(),
-      classic: z.literal(false, 'only the default alerts are supported').nullish(),
-      manifest: z.literal('', 'only the default alerts are supported').nullish(),
-      namespaces: names,
-      excludeNamespaces: names,
-      alerts: alertSettings,
-      teams: z.record(z.string(), z.strictObject({ namespaces: names, alerts: alertSettings })).nullish(),
-      alertLabels: z.record(z.string(), z.string()).nullish(),
-      grafanaUrl: z.string().nullish(),
-    })
-    .nullish(),
-});
+import { environmentName } from '../config/load.ts';
+import type { AlertValues, ChartValues } from './chart-schema.ts';
+import { defaultRuleSettings } from './rules.ts';
 
 export interface ChartSettings {
   readonly lists: Readonly<
@@ -35,28 +9,14 @@ export interface ChartSettings {
   >;
   readonly externalUrl: string | undefined;
   readonly grafanaUrl: string | undefined;
+  readonly runbookUrl: string | undefined;
+  readonly objectLabels: Readonly<Record<string, string>> | undefined;
   /** The settings of the service that change results. Its addresses and files work only in its pod. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
 const changesResults =
-  /^(?:labels\.|kubelet\.|review\.|(?:window\.duration|prometheus\.selector|priority-classes|team-label)$)/;
-
-export type ChartValues = z.infer<typeof valuesSchema>;
-
-/** @throws UsageError */
-export function parseChartValues(text: string, title: string): ChartValues {
-  const { content, problem } = parseSecretYaml(text);
-  if (problem !== undefined) throw new UsageError(`${title} ${problem}`);
-  const { data, error } = valuesSchema.safeParse(content ?? {});
-  if (data === undefined) {
-    const [{ path = [], message = '' } = {}] = error.issues;
-    throw new UsageError([title, path.join('.'), message].filter(Boolean).join(': '), {
-      remedy: "compare it with the chart's values.yaml",
-    });
-  }
-  return data;
-}
+  /^(?:labels\.|kubelet\.|review\.|(?:window\.duration|prometheus\.selector|priority-classes|team-label|metrics\.compact)$)/;
 
 export function chartSettingsOf(data: ChartValues): ChartSettings {
   const rule = data.prometheusRule;
@@ -77,13 +37,27 @@ export function chartSettingsOf(data: ChartValues): ChartSettings {
         ([name, value]) => `${name}=${value.replace(/\{\{+/g, '{{ "$&" }}')}`,
       ),
     },
-    externalUrl: data.externalUrl || undefined,
+    externalUrl: externalUrlOf(data),
+    runbookUrl: rule?.runbookUrl || undefined,
+    objectLabels: [rule?.labels ?? {}, data.serviceMonitor?.labels ?? {}].find(
+      (labels) => Object.keys(labels).length > 0,
+    ),
     grafanaUrl: rule?.grafanaUrl || undefined,
     environment: Object.fromEntries(config.map(([flag, value]) => [environmentName(flag), asLines(value)])),
   };
 }
 
-function setFlags(prefix: string, alerts: z.infer<typeof alertSettings>): string[] {
+/** As `evictrank.externalUrl` in the chart. */
+function externalUrlOf({ externalUrl, ingress, httpRoute }: ChartValues): string | undefined {
+  if (externalUrl && externalUrl !== defaultRuleSettings.externalUrl) return externalUrl;
+  if (ingress?.enabled && ingress.host)
+    return `${ingress.tlsSecretName ? 'https' : 'http'}://${ingress.host}`;
+  return httpRoute?.enabled && httpRoute.host
+    ? `${httpRoute.scheme || 'https'}://${httpRoute.host}`
+    : undefined;
+}
+
+function setFlags(prefix: string, alerts: AlertValues): string[] {
   return Object.entries(alerts ?? {}).flatMap(([alert, own]) =>
     Object.entries(own).map(([key, value]) => `${prefix}${alert}.${key}=${value}`),
   );

@@ -9,6 +9,12 @@ export interface RuleSettings {
   readonly externalUrl: string;
   /** Address of Grafana, without a trailing slash. Alerts then link to its dashboards instead of the page. */
   readonly grafanaUrl?: string | undefined;
+  /** Address of a copy of the runbook, which has a section for each alert. */
+  readonly runbookUrl?: string | undefined;
+  /** Labels of the PrometheusRule, by which a Prometheus selects it. */
+  readonly objectLabels?: Readonly<Record<string, string>> | undefined;
+  /** The PrometheusRule then has no recording rules, because they would add the series that compact metrics save. */
+  readonly isCompact?: boolean;
   /** Label with the cluster on the series of kube-state-metrics, the kubelet and cAdvisor. */
   readonly clusterLabel: string;
   /** Pods of this priority and above must never exceed their request. */

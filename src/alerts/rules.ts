@@ -2,7 +2,6 @@ import { stringify } from 'yaml';
 import { importantPriority } from '../advice/nodes/node-state.ts';
 import type { QueryScope } from '../inputs/queries/scope.ts';
 import { podUsageSources, recordedPeaks } from '../inputs/queries/usage-sources.ts';
-import { oneOf } from '../prometheus/promql.ts';
 import type { Alert } from './alert.ts';
 import { readParameters } from './classic/parameters.ts';
 import { recordingGroup } from './classic/recording-rules.ts';
@@ -11,10 +10,11 @@ import { diskAlerts } from './disk-alerts.ts';
 import { linkTo } from './links.ts';
 import { nodeAlerts } from './node-alerts.ts';
 import { type RuleSettings, watchedNamespaces } from './promql.ts';
+import { checkRuleCount, ruleLimits } from './rule-limits.ts';
 import { serviceAlerts } from './service-alerts.ts';
 import type { TeamAlert } from './teams.ts';
-import { listsSystem, sharedAlerts, sharesRules, unlessOwnTeam } from './teams.ts';
-import { type Team, type Tuning, tuned } from './tuning.ts';
+import { listsSystem, teamAlerts, unlessOwnTeam } from './teams.ts';
+import { type Tuning, tuned } from './tuning.ts';
 import { workloadAlerts } from './workload-alerts.ts';
 
 /** The alerts, the recording rules, or both as an object of the Prometheus operator. */
@@ -35,32 +35,19 @@ interface AlertGroup {
   readonly name: string;
   readonly interval?: string;
   readonly alerts: readonly Alert[];
-  readonly team?: Team;
 }
 
-/** Rules for some namespaces omit the alerts about evictrank itself. No namespace is in two groups about workloads. */
+/** Rules for some namespaces omit the alerts about evictrank itself. */
 function alertGroups(settings: RuleSettings, tuning: Tuning): readonly AlertGroup[] {
-  const teams = sharesRules(tuning) ? [] : tuning.teams;
-  const taken = [...tuning.excludedNamespaces, ...teams.flatMap(({ namespaces }) => namespaces)];
-  const isAll = settings.namespaces.length === 0 && sharesRules(tuning) && listsSystem(tuning.teams);
-  const others = `${isAll ? 'namespace!=""' : watchedNamespaces(settings)}${taken.length === 0 ? '' : `,namespace!~"${taken.join('|')}"`}`;
+  const { teams, excludedNamespaces: excluded } = tuning;
+  const isAll = settings.namespaces.length === 0 && listsSystem(teams);
+  const watched = `${isAll ? 'namespace!=""' : watchedNamespaces(settings)}${excluded.length === 0 ? '' : `,namespace!~"${excluded.join('|')}"`}`;
   // Alerts about workloads join all pods, and their subject changes slowly.
   const interval = '5m';
   return [
     { name: 'nodes', alerts: [...nodeAlerts(settings), ...diskAlerts(settings)] },
-    { name: 'workloads', interval, alerts: workloadAlerts(settings, others) },
-    ...teams.map((team) => ({
-      name: `workloads-${team.name}`,
-      interval,
-      alerts: workloadAlerts(settings, oneOf('namespace', team.namespaces)),
-      team,
-    })),
-    { name: 'containers', alerts: containerAlerts(others) },
-    ...teams.map((team) => ({
-      name: `containers-${team.name}`,
-      alerts: containerAlerts(oneOf('namespace', team.namespaces)),
-      team,
-    })),
+    { name: 'workloads', interval, alerts: workloadAlerts(settings, watched) },
+    { name: 'containers', alerts: containerAlerts(watched) },
     ...(settings.namespaces.length > 0 ? [] : [{ name: 'service', alerts: serviceAlerts() }]),
   ];
 }
@@ -71,26 +58,31 @@ export function alertsOf(settings: RuleSettings): readonly Alert[] {
 }
 
 function rulesOf(
-  { name, alerts, team }: AlertGroup,
+  { name, alerts }: AlertGroup,
   settings: RuleSettings,
   tuning: Tuning,
 ): ReturnType<typeof toRule>[] {
-  if (!sharesRules(tuning) || (name !== 'workloads' && name !== 'containers'))
-    return tuned(alerts, tuning.overrides, team?.overrides ?? {}).map((one) =>
-      toRule(settings, { ...one, team: team?.name }),
-    );
+  const hasTeams = tuning.teamLabel !== undefined || tuning.teams.length > 0;
+  if (!hasTeams || (name !== 'workloads' && name !== 'containers'))
+    return tuned(alerts, tuning.overrides).map((alert) => toRule(settings, alert));
   const fixed = settings.labels.team;
   const labels = { ...settings.labels, ...(fixed && { team: unlessOwnTeam(fixed) }) };
-  return sharedAlerts(alerts, name, tuning).map((one) => toRule({ ...settings, labels }, one));
+  return teamAlerts(alerts, name, tuning).map((one) => toRule({ ...settings, labels }, one));
 }
 
-/** Rules as a YAML file. */
+/** Rules as a YAML file. @throws UsageError */
 export function ruleFile(settings: RuleSettings, format: RuleFormat, tuning: Tuning = noTuning): string {
-  const isForTeam = settings.namespaces.length > 0;
+  checkRuleCount(tuning.teams);
+  const omitsRecording = settings.namespaces.length > 0 || settings.isCompact;
   const alerts = alertGroups(settings, tuning).flatMap((group) => {
     const { name, interval } = group;
     const rules = rulesOf(group, settings, tuning);
-    return rules.length === 0 ? [] : [{ name: `evictrank-${name}`, interval, rules }];
+    const { rulesPerGroup } = ruleLimits;
+    return Array.from({ length: Math.ceil(rules.length / rulesPerGroup) }, (_, part) => ({
+      name: `evictrank-${name}${part === 0 ? '' : `-${part + 1}`}`,
+      interval,
+      rules: rules.slice(part * rulesPerGroup, (part + 1) * rulesPerGroup),
+    }));
   });
   const recording = [
     { name: 'evictrank-hourly', interval: '1h', rules: [hourlyRule(settings)] },
@@ -103,14 +95,14 @@ export function ruleFile(settings: RuleSettings, format: RuleFormat, tuning: Tun
     kind: 'PrometheusRule',
     metadata: {
       name: ['evictrank', ...settings.namespaces].join('-'),
-      labels: { 'app.kubernetes.io/name': 'evictrank' },
+      labels: { 'app.kubernetes.io/name': 'evictrank', ...settings.objectLabels },
     },
-    spec: { groups: isForTeam ? alerts : [...alerts, ...recording] },
+    spec: { groups: omitsRecording ? alerts : [...alerts, ...recording] },
   });
 }
 
 export function toRule(settings: RuleSettings, definition: TeamAlert) {
-  const { labels, externalUrl } = settings;
+  const { labels, externalUrl, runbookUrl } = settings;
   const { alert, severity, expr, for: duration, keepFiringFor, summary, description, page } = definition;
   return {
     alert,
@@ -121,7 +113,7 @@ export function toRule(settings: RuleSettings, definition: TeamAlert) {
     annotations: {
       summary,
       description,
-      runbook_url: `${externalUrl}/runbook/${alert}`,
+      runbook_url: runbookUrl ? `${runbookUrl}#${alert.toLowerCase()}` : `${externalUrl}/runbook/${alert}`,
       dashboard_url: linkTo(page, settings),
     },
   };

@@ -1,5 +1,6 @@
 /** Gives alerts the label `team` in their expressions, so that only a team's own settings add rules. The chart does the same. */
 
+import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { withLabel } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
@@ -12,11 +13,6 @@ import { tuned } from './tuning.ts';
 export const namespacePattern = /^([a-z0-9-]|\.[*+])+$/;
 
 const isPattern = (namespace: string): boolean => namespace.includes('.');
-
-/** With nothing but lists of names, each team has rule groups of its own. */
-export function sharesRules({ teamLabel, teams }: Tuning): boolean {
-  return teamLabel !== undefined || teams.some(({ namespaces }) => namespaces.some(isPattern));
-}
 
 /** kube-system is watched if a team lists it by name. */
 export function listsSystem(teams: readonly Team[]): boolean {
@@ -62,33 +58,87 @@ export const teamJoins = {
 } as const;
 
 export interface TeamAlert extends Alert {
-  /** Set if the rule is only for this team. */
+  /** The label `team`, if the rule is only for some teams. */
   readonly team?: string | undefined;
 }
 
-/** The general alerts, then a copy of each that a team has settings for. */
-export function sharedAlerts(
+/** The teams that have settings for an alert. Those with equal settings share a rule. */
+export function teamsBySettings(alert: string, teams: readonly Team[]): Team[][] {
+  const settingsOf = ({ overrides }: Team): string =>
+    JSON.stringify(sortBy(Object.entries(overrides[alert] ?? {}), ([name]) => name));
+  return [
+    ...groupBy(
+      teams.filter(({ overrides }) => alert in overrides),
+      settingsOf,
+    ).values(),
+  ];
+}
+
+/** What a rule for some teams needs. Other teams only take namespaces away, so their listings are joined and name no team. */
+function listingsFor(members: readonly Team[], all: readonly Listing[], hasTeamLabel: boolean): Listing[] {
+  const names = new Set(members.map(({ name }) => name));
+  const listings: Listing[] = [];
+  let mayOverlap = hasTeamLabel;
+  for (const { team, pattern } of all) {
+    if (names.has(team)) {
+      listings.push({ team, pattern });
+      mayOverlap ||= isPattern(pattern);
+    } else if (mayOverlap) {
+      const before = listings.at(-1)?.team === '' ? `${listings.pop()?.pattern}|` : '';
+      listings.push({ team: '', pattern: before + pattern });
+    }
+  }
+  return listings;
+}
+
+/** Only selectors have matchers, so the results of some teams get a mark. */
+const marked = 'label_replace((@expr@),\n"tuned", "yes", "team", "@teams@")';
+const onMark = `on (tuned) ${withLabel('tuned', 'yes', 'vector(1)')}`;
+
+export const teamFilters = {
+  without: `${marked}\nunless ${onMark}`,
+  only: withLabel('tuned', '', `${marked}\nand ${onMark}`),
+} as const;
+
+function filtered(expr: string, filter: keyof typeof teamFilters, teams: readonly Team[]): string {
+  if (teams.length === 0) return expr;
+  const names = teams.map(({ name }) => name.replaceAll('.', '[.]')).join('|');
+  return teamFilters[filter].replace('@teams@', names).replace('@expr@', () => expr);
+}
+
+/** The general alerts, then a copy for each of the settings that teams have. */
+export function teamAlerts(
   alerts: readonly Alert[],
   subject: keyof typeof teamJoins,
   { teams, teamLabel, overrides }: Tuning,
 ): TeamAlert[] {
-  const withTeam = (expr: string): string =>
-    listingsOf(teams).reduce(
+  const allListings = listingsOf(teams);
+  const withTeam = (expr: string, listings: readonly Listing[]): string =>
+    listings.reduce(
       (inner, { team, pattern }) => `label_replace(${inner},\n"team", "${team}", "namespace", "${pattern}")`,
       teamLabel === undefined ? expr : teamJoins[subject].replaceAll('@expr@', () => expr),
     );
-  const filter = (operator: string, { name }: Team): string =>
-    `\n${operator} on (team) ${withLabel('team', name, 'vector(1)')}`;
-  const general = tuned(alerts, overrides).map((one) => {
-    const others = teams.filter((team) => one.alert in team.overrides).map((team) => filter('unless', team));
-    return { ...one, expr: `(${withTeam(one.expr)})${others.join('')}` };
-  });
-  const own = teams.flatMap((team) =>
-    tuned(alerts, overrides, team.overrides)
-      .filter(({ alert }) => alert in team.overrides)
-      .map((one) => ({ ...one, team: team.name, expr: `(${withTeam(one.expr)})${filter('and', team)}` })),
+  const general = tuned(alerts, overrides).map((alert) => ({
+    ...alert,
+    expr: filtered(
+      withTeam(alert.expr, allListings),
+      'without',
+      teams.filter((team) => alert.alert in team.overrides),
+    ),
+  }));
+  const copies = alerts.flatMap((alert) =>
+    teamsBySettings(alert.alert, teams).flatMap((members) => {
+      const [first] = members as [Team];
+      const listings = listingsFor(members, allListings, teamLabel !== undefined);
+      return tuned([alert], overrides, first.overrides).map((copy) => ({
+        ...copy,
+        // promtool reports rules with equal names and labels as duplicates.
+        team: members.length === 1 ? first.name : unlessOwnTeam(first.name),
+        expr: filtered(withTeam(copy.expr, listings), 'only', members),
+      }));
+    }),
   );
-  return [...general, ...own];
+  return [...general, ...copies];
 }
 
 /** A fixed label `team` must not replace the one from the expression. */

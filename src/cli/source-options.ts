@@ -186,6 +186,11 @@ export function chooseSource(
   };
 }
 
+/** For a command that reads no source. @throws ConfigError */
+export function givenConfig(given: SettingOptions, environment: Environment): Config {
+  return configWithoutUrl(splitPriorityClasses(given, environment).sources);
+}
+
 /** For a snapshot file, which needs no other setting. Undefined if none is set. @throws ConfigError */
 export function givenExceptions(
   given: SettingOptions,

@@ -139,7 +139,12 @@ function readFile(text: string | undefined, table: OptionTable, problems: string
   const parsed = fileSchema.safeParse(withMappingsAsText(content ?? {}, table));
   if (problem !== undefined) problems.push(`the settings file ${problem}`);
   else if (!parsed.success) {
-    problems.push('the settings file must map setting names to strings, numbers, booleans or lists');
+    for (const [name] of parsed.error.issues.map(({ path }) => path))
+      problems.push(
+        name === undefined
+          ? 'the settings file must map setting names to strings, numbers, booleans or lists'
+          : `"${String(name)}" in the settings file must have a string, number, boolean or list as its value`,
+      );
   }
   return Object.fromEntries(
     Object.entries(parsed.data ?? {}).map(([name, value]) => [

@@ -88,6 +88,24 @@ test("a team's settings replace the general ones in its namespaces, and nothing 
     ],
   ));
 
+test('teams with equal settings keep their names, and lose the namespaces that others list', () =>
+  expectAlerts(
+    over,
+    [
+      ...['a.b=shop-.*', 'c=lab', 'a-b=shop-eu', 'd=shop-us-.*'].map((team) => `--team=${team}`),
+      ...['a.b', 'c'].map((team) => `--set=${team}.${over}.severity=page`),
+      '--label=team=sre',
+    ],
+    Object.assign({}, ...['shop-1', 'lab', 'shop-eu', 'shop-us-1', 'web'].map((name) => podOver(name, 2))),
+    [
+      { ...workload('shop-1'), severity: 'page', team: 'a.b' },
+      { ...workload('lab'), severity: 'page', team: 'c' },
+      { ...workload('shop-eu'), severity: 'warning', team: 'a-b' },
+      { ...workload('shop-us-1'), severity: 'warning', team: 'd' },
+      { ...workload('web'), severity: 'warning', team: 'sre' },
+    ],
+  ));
+
 test("the user's wait for a disk replaces that of the service", () =>
   expectAlerts(
     'EvictrankNodeNearDiskEviction',

@@ -49,6 +49,7 @@ function temporaryFolder(): string {
 it('the schema of the chart has exactly the values of values.yaml', () => {
   const schema = JSON.parse(readText(`${chart}/values.schema.json`));
   delete schema.properties.global;
+  delete schema.properties.enabled;
   const check = (values: Values, { properties, additionalProperties }: typeof schema, path: string): void => {
     const used = Object.keys(properties);
     expect(used, path).toEqual(Object.keys(values));

@@ -87,6 +87,10 @@ describe.skipIf(missingProgram('helm'))(`two shards for six clusters${missingPro
       'two shards are named eu',
     );
     expect(() => helm.template({ ...requiredValues, shards })).toThrow('labels.cluster');
+    for (const labels of ['commonLabels', 'podLabels'])
+      expect(() =>
+        helm.template({ ...values, shards, [labels]: { 'app.kubernetes.io/component': 'a' } }),
+      ).toThrow(`remove it from ${labels}`);
   });
 
   it('exports the series of one process', async () => {

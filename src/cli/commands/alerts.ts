@@ -2,21 +2,18 @@ import { type Command, Option } from 'commander';
 import { z } from 'zod';
 import { importantPriority } from '../../advice/nodes/node-state.ts';
 import { asUsage, priorityOf } from '../../advice/simulation/scenario.ts';
-import {
-  type ChartSettings,
-  type ChartValues,
-  chartSettingsOf,
-  parseChartValues,
-} from '../../alerts/chart-values.ts';
+import { parseChartFile } from '../../alerts/chart-file.ts';
+import type { ChartValues } from '../../alerts/chart-schema.ts';
+import { type ChartSettings, chartSettingsOf } from '../../alerts/chart-values.ts';
 import { previewAlerts } from '../../alerts/preview.ts';
 import type { RuleSettings } from '../../alerts/promql.ts';
+import { sizeWarning } from '../../alerts/rule-limits.ts';
 import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
 import type { Tuning } from '../../alerts/tuning.ts';
 import { commonSettings } from '../../alerts/tuning.ts';
 import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';
-import { environmentName } from '../../config/load.ts';
+import type { Config } from '../../config/options.ts';
 import { httpUrl, labelName } from '../../config/schemas.ts';
-import { teamLabelKey } from '../../config/workload-labels.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { fileTitle } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
@@ -27,7 +24,7 @@ import { requireTeams } from '../../sources/workloads/owner-labels.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
 import type { SettingOptions } from '../source-options.ts';
-import { addPrometheusOptions, prometheusSource, repeatable } from '../source-options.ts';
+import { addPrometheusOptions, givenConfig, prometheusSource, repeatable } from '../source-options.ts';
 import { dataFormats, print } from '../terminal/output.ts';
 import { previewText } from '../views/alert-preview.ts';
 
@@ -35,7 +32,7 @@ interface AlertsOptions extends TuningFlags, SettingOptions {
   readonly namespace?: readonly string[];
   readonly label?: readonly string[];
   readonly 'web.externalUrl': string;
-  readonly 'labels.cluster'?: string;
+  readonly 'runbook.url'?: string;
   readonly 'grafana.url'?: string;
   readonly preview?: true;
   readonly values?: readonly string[];
@@ -74,6 +71,7 @@ export function define(command: Command, context: CommandContext): void {
       defaultRuleSettings.externalUrl,
     )
     .option('--grafana.url <URL>', 'address of Grafana, to link to its dashboards instead of the page')
+    .option('--runbook.url <URL>', 'address of your copy of the runbook, to link to its sections')
     .addOption(repeatable('--label <NAME=VALUE>', 'label for each alert, such as team=sre; may be repeated'))
     .option(
       '--important-priority <N>',
@@ -97,26 +95,21 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText('after', settingsHelp);
   command.action(async (flags: AlertsOptions) => {
     const { values = [], preview } = flags;
-    const chart = await readChart(values);
+    const chart = await readChart(values, context);
     const given = withChart(flags, chart);
     const terminal = {
       ...context.terminal,
       environment: { ...context.terminal.environment, ...chart.environment },
     };
     const source = preview && prometheusSource(given, { ...context, terminal });
-    const teamLabel = source
-      ? source.config.teamLabel
-      : (given.teamLabel ?? terminal.environment[environmentName('team-label')]);
-    const settings = ruleSettingsOf(given);
-    const tuning = readTuning(
-      { ...given, teamLabel: checked('--team-label', teamLabelKey, teamLabel ?? '') },
-      settings,
-    );
+    const config = source?.config ?? givenConfig(given, terminal.environment);
+    const settings = { ...ruleSettingsOf(given, config), objectLabels: chart.objectLabels };
+    const tuning = readTuning({ ...given, teamLabel: config.teamLabel }, settings);
     if (source === undefined) return printRules(settings, tuning, formatOf(given, ruleFormats), context);
     const format = formatOf(given, previewFormats);
     const needs = { needsWindow: true, extras: ratioAlertExtras };
     const { snapshot } = await readNeededNodes(source, sourceContext(context), needs);
-    if (teamLabel && snapshot.teams) requireTeams(teamLabel, snapshot.teams);
+    if (config.teamLabel && snapshot.teams) requireTeams(config.teamLabel, snapshot.teams);
     noteProblems({ snapshot, source, isOfWorkloads: true }, context);
     requireHistory(snapshot, 'workloads');
     const teams = previewAlerts(snapshot, settings, tuning);
@@ -144,15 +137,24 @@ function formatOf<Format extends string>(
 }
 
 /** Later files override earlier ones, as in Helm. @throws UsageError */
-async function readChart(files: readonly string[]): Promise<ChartSettings> {
+async function readChart(files: readonly string[], { note }: CommandContext): Promise<ChartSettings> {
   let values: ChartValues = {};
-  for (const file of files)
-    values = merged(values, parseChartValues(await readText(file), fileTitle(file))) as ChartValues;
+  for (const file of files) {
+    const { values: own, unread } = parseChartFile(await readText(file), fileTitle(file));
+    values = merged(values, own) as ChartValues;
+    if (unread.length > 0)
+      note(
+        `${fileTitle(file)}: the values of ${unread.join(' and ')} count only if you also pass them with --values`,
+      );
+  }
   return chartSettingsOf(values);
 }
 
 /** Flags add to the chart's lists, and replace its other values. */
-function withChart(flags: AlertsOptions, { lists, externalUrl, grafanaUrl }: ChartSettings): AlertsOptions {
+function withChart(
+  flags: AlertsOptions,
+  { lists, externalUrl, grafanaUrl, runbookUrl }: ChartSettings,
+): AlertsOptions {
   const joined = Object.entries(lists).map(([name, own]) => [
     name,
     [...own, ...(flags[name as keyof typeof lists] ?? [])],
@@ -160,6 +162,7 @@ function withChart(flags: AlertsOptions, { lists, externalUrl, grafanaUrl }: Cha
   const isLocal = flags['web.externalUrl'] === defaultRuleSettings.externalUrl;
   return {
     'grafana.url': grafanaUrl,
+    'runbook.url': runbookUrl,
     ...flags,
     ...(isLocal && externalUrl && { 'web.externalUrl': externalUrl }),
     ...Object.fromEntries(joined),
@@ -167,8 +170,13 @@ function withChart(flags: AlertsOptions, { lists, externalUrl, grafanaUrl }: Cha
 }
 
 /** @throws UsageError */
-function ruleSettingsOf(given: AlertsOptions): RuleSettings {
-  const { namespace: namespaces = [], label = [], 'grafana.url': grafanaUrl } = given;
+function ruleSettingsOf(given: AlertsOptions, config: Config): RuleSettings {
+  const {
+    namespace: namespaces = [],
+    label = [],
+    'grafana.url': grafanaUrl,
+    'runbook.url': runbookUrl,
+  } = given;
   const address = (option: string, text: string): string =>
     checked(option, httpUrl, text).replace(/\/+$/, '');
   for (const name of given.excludeNamespace ?? []) checked('--exclude-namespace', namespaceName, name);
@@ -176,11 +184,9 @@ function ruleSettingsOf(given: AlertsOptions): RuleSettings {
     namespaces: namespaces.map((name) => checked('--namespace', namespaceName, name)),
     externalUrl: address('--web.external-url', given['web.externalUrl']),
     grafanaUrl: grafanaUrl ? address('--grafana.url', grafanaUrl) : undefined,
-    clusterLabel: checked(
-      '--labels.cluster',
-      labelName,
-      given['labels.cluster'] ?? defaultRuleSettings.clusterLabel,
-    ),
+    runbookUrl: runbookUrl && checked('--runbook.url', anyAddress, runbookUrl),
+    clusterLabel: config.clusterLabel ?? defaultRuleSettings.clusterLabel,
+    isCompact: config.metricsCompact,
     importantPriority: asUsage('--important-priority', () => priorityOf(given.importantPriority)),
     labels: Object.fromEntries(label.map(labelOf)),
   };
@@ -192,7 +198,10 @@ function printRules(
   format: RuleFormat,
   { terminal, note }: CommandContext,
 ): void {
-  terminal.write(ruleFile(settings, format, tuning));
+  const rules = ruleFile(settings, format, tuning);
+  terminal.write(rules);
+  const warning = format === 'prometheusrule' && sizeWarning(rules);
+  if (warning) note(warning);
   const isLocal = (settings.grafanaUrl ?? settings.externalUrl) === defaultRuleSettings.externalUrl;
   if (terminal.progress !== undefined && format !== 'recording' && isLocal) note(localLinks);
 }
@@ -208,6 +217,9 @@ function settingsHelp(): string {
   });
   return ['', 'Settings of every alert:', ...common, ...own].join('\n');
 }
+
+/** A wiki's address may have a query, or be a short link. */
+const anyAddress = z.string().regex(/^\S+$/, 'must be an address without spaces');
 
 const namespaceName = z.string().regex(/^[A-Za-z0-9-]+$/, 'must be the name of a namespace');
 

@@ -12,7 +12,12 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
 {{- end }}
 {{- include "evictrank.checkAlerts" (dict "path" "prometheusRule.alerts" "alerts" $values.alerts "rules" $rules "template" $template) }}
 {{- $teamLabel := include "evictrank.teamLabel" (first .) }}
-{{- $sharesRules := $teamLabel }}
+{{- with $label := include "evictrank.otherClusterLabel" (first .) }}
+  {{- $expressions := get $template.withClusterLabel (ternary "all" "some" (empty $values.namespaces)) }}
+  {{- range $rule := $rules }}
+    {{- with get $expressions (or .alert .record) }}{{ $_ := set $rule "expr" (replace "@cluster@" $label .) }}{{ end }}
+  {{- end }}
+{{- end }}
 {{- $labels := dict }}
 {{- range $name, $value := $values.alertLabels }}
   {{- if or (not (regexMatch "^[a-zA-Z_]\\w*$" $name)) (has $name (list "alertname" "severity")) }}
@@ -21,15 +26,26 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
   {{- $_ := set $labels $name (regexReplaceAll `\{\{+` $value `{{ "${0}" }}`) }}
 {{- end }}
 
-{{- /* Namespaces that the general alerts about workloads leave out. */}}
-{{- $taken := default list $values.excludeNamespaces }}
+{{- $limits := $template.ruleLimits }}
+{{- $teams := default dict $values.teams }}
+{{- $teamsBySettings := dict }}
+{{- $settings := 0 }}
+{{- range concat $template.workloadRules $template.containerRules }}
+  {{- $_ := set $teamsBySettings .alert (include "evictrank.teamsBySettings" (dict "teams" $teams "alert" .alert) | fromJsonArray) }}
+  {{- $settings = add $settings (len (get $teamsBySettings .alert)) }}
+{{- end }}
+{{- if gt (mul (len $teams) $settings) (int $limits.teamsTimesSettings) }}
+  {{- fail (printf "the rules for %d teams with %d different settings would be too large: %s" (len $teams) $settings $limits.remedy) }}
+{{- end }}
+
+{{- $excluded := default list $values.excludeNamespaces }}
+{{- $taken := $excluded }}
 {{- range $name, $team := $values.teams }}
   {{- include "evictrank.checkAlerts" (dict "path" (printf "prometheusRule.teams.%s.alerts" $name) "alerts" $team.alerts "rules" (concat $template.workloadRules $template.containerRules) "template" $template) }}
   {{- if not (or $team.namespaces $teamLabel) }}
     {{- fail (printf "team %s owns nothing: give it namespaces, or set teamLabel" $name) }}
   {{- end }}
   {{- range $team.namespaces }}
-    {{- if contains "." . }}{{ $sharesRules = true }}{{ end }}
     {{- if not (regexMatch $template.namespacePattern .) }}
       {{- fail (printf "namespace %s of team %s is neither a name nor a pattern: use lowercase letters, digits and hyphens, and .* or .+ for any text" . $name) }}
     {{- else if has . $taken }}
@@ -41,37 +57,26 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
   {{- end }}
 {{- end }}
 {{- $matcher := $template.defaultMatcher }}
-{{- if $sharesRules }}
-  {{- $excluded := default list $values.excludeNamespaces }}
-  {{- if and (has "kube-system" $taken) (not (has "kube-system" $excluded)) }}{{ $matcher = `namespace!=""` }}{{ end }}
-  {{- $taken = $excluded }}
-{{- end }}
+{{- if and (has "kube-system" $taken) (not (has "kube-system" $excluded)) }}{{ $matcher = `namespace!=""` }}{{ end }}
 {{- with $values.namespaces }}
   {{- $matcher = include "evictrank.namespaceMatcher" . }}
 {{- end }}
-{{- with $taken }}
+{{- with $excluded }}
   {{- $matcher = printf "%s,namespace!~%q" $matcher (join "|" .) }}
 {{- end }}
 
 {{- $byNamespace := dict "evictrank-workloads" $template.workloadRules "evictrank-containers" $template.containerRules }}
-{{- $parts := list }}
-{{- range $group := $defaultGroups }}
-  {{- if hasKey $byNamespace .name }}
-    {{- $_ := set $group "rules" (get $byNamespace .name) }}
-    {{- $parts = append $parts (dict "group" $group "matcher" $matcher "isShared" $sharesRules) }}
-    {{- range $name, $team := ternary $values.teams dict (not $sharesRules) }}
-      {{- $parts = append $parts (dict "group" $group "matcher" (include "evictrank.namespaceMatcher" $team.namespaces) "team" $name "teamAlerts" $team.alerts) }}
-    {{- end }}
-  {{- else }}
-    {{- $parts = append $parts (dict "group" $group "matcher" "") }}
-  {{- end }}
-{{- end }}
 {{- $groups := list }}
-{{- range $parts }}
-  {{- $part := merge . (dict "template" $template "labels" $labels "teamLabel" $teamLabel) (pick $values "alerts" "teams" "grafanaUrl") }}
-  {{- $group := include (ternary "evictrank.tunedGroup" "evictrank.sharedGroup" (not .isShared)) $part | fromJson }}
-  {{- if $group.rules }}
-    {{- $groups = append $groups $group }}
+{{- range $group := $defaultGroups }}
+  {{- $writer := "evictrank.tunedGroup" }}
+  {{- with get $byNamespace .name }}
+    {{- $_ := set $group "rules" . }}
+    {{- if or $teamLabel $teams }}{{ $writer = "evictrank.teamGroup" }}{{ end }}
+  {{- end }}
+  {{- $part := dict "group" $group "matcher" $matcher "template" $template "labels" $labels "alerts" $values.alerts "grafanaUrl" $values.grafanaUrl "teamLabel" $teamLabel "teams" $teams "teamsBySettings" $teamsBySettings }}
+  {{- range $i, $some := chunk (int $limits.rulesPerGroup) (include $writer $part | fromJson).rules }}
+    {{- $name := ternary $group.name (printf "%s-%d" $group.name (add1 $i)) (eq $i 0) }}
+    {{- $groups = append $groups (merge (dict "name" $name "rules" $some) (omit $group "rules")) }}
   {{- end }}
 {{- end }}
 {{- dict "spec" (dict "groups" $groups) | toJson }}
@@ -114,12 +119,10 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
   {{- with $given.for }}{{ $_ := set $rule "for" . }}{{ end }}
   {{- with $given.keepFiringFor }}{{ $_ := set $rule "keep_firing_for" . }}{{ end }}
   {{- with $given.severity }}{{ $_ := set $rule.labels "severity" . }}{{ end }}
-  {{- with $.team }}{{ $_ := set $rule.labels "team" . }}{{ end }}
   {{- if ne (get $given "enabled") "false" }}
     {{- $rules = append $rules $rule }}
   {{- end }}
 {{- end }}
-{{- with .team }}{{ $_ := set $group "name" (printf "%s-%s" $group.name .) }}{{ end }}
 {{- set $group "rules" $rules | toJson }}
 {{- end }}
 
@@ -150,6 +153,11 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
 {{/* A value as text. toString would write 1000000 as 1e+06. */}}
 {{- define "evictrank.settingText" -}}
 {{- toJson . | trimAll "\"" }}
+{{- end }}
+
+{{/* The setting labels.cluster, unless it is the label that the default rules have. */}}
+{{- define "evictrank.otherClusterLabel" -}}
+{{- with get (default dict .Values.config) "labels.cluster" }}{{ if ne (toString .) "cluster" }}{{ . }}{{ end }}{{ end }}
 {{- end }}
 
 {{/* The label matcher for a list of namespaces. */}}

@@ -4,6 +4,11 @@
 {{- $template := last . }}
 {{- $config := default dict $root.Values.config }}
 {{- $selectors := dict }}
+{{- range list "commonLabels" "podLabels" }}
+  {{- if and $root.Values.shards (hasKey (get $root.Values . | default dict) "app.kubernetes.io/component") }}
+    {{- fail (printf "shards select their pods by the label app.kubernetes.io/component: remove it from %s" .) }}
+  {{- end }}
+{{- end }}
 {{- range $root.Values.shards }}
   {{- if hasKey $selectors .name }}
     {{- fail (printf "two shards are named %s: rename one" .name) }}

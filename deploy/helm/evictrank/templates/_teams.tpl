@@ -1,54 +1,101 @@
 {{/*
-Like evictrank.tunedGroup, for rules that teams share: the general ones, then a copy of each that a team has settings for.
+Like evictrank.tunedGroup, with teams: the general rules, then a copy for each of the settings that teams have.
 src/alerts/teams.ts does the same. Returns JSON.
 */}}
-{{- define "evictrank.sharedGroup" -}}
+{{- define "evictrank.teamGroup" -}}
 {{- $group := include "evictrank.tunedGroup" . | fromJson }}
-{{- $filter := "%s\n%s on (team) label_replace(vector(1), \"team\", %q, \"\", \"\")" }}
+{{- $listings := include "evictrank.listings" .teams | fromJsonArray }}
+{{- $unlessOwnTeam := "{{ with $labels.team }}{{ . }}{{ else }}%s{{ end }}" }}
 {{- $rules := $group.rules }}
 {{- range $rule := $rules }}
-  {{- $expr := include "evictrank.withTeam" (list $ .expr) }}
-  {{- range $name, $team := $.teams }}
-    {{- if get (default dict $team.alerts) $rule.alert }}{{ $expr = printf $filter $expr "unless" $name }}{{ end }}
-  {{- end }}
-  {{- $_ := set $rule "expr" $expr }}
-  {{- with .labels.team }}
-    {{- $_ := set $rule.labels "team" (printf "{{ with $labels.team }}{{ . }}{{ else }}%s{{ end }}" .) }}
-  {{- end }}
+  {{- $others := list }}
+  {{- range get $.teamsBySettings .alert }}{{ $others = concat $others . }}{{ end }}
+  {{- $_ := set $rule "expr" (include "evictrank.withTeam" (dict "part" $ "expr" .expr "listings" $listings "filter" "without" "teams" $others)) }}
+  {{- with .labels.team }}{{ $_ := set $rule.labels "team" (printf $unlessOwnTeam .) }}{{ end }}
 {{- end }}
-{{- range $name, $team := .teams }}
-  {{- range (include "evictrank.tunedGroup" (merge (dict "team" $name "teamAlerts" $team.alerts) $) | fromJson).rules }}
-    {{- if get (default dict $team.alerts) .alert }}
-      {{- $rules = append $rules (set . "expr" (printf $filter (include "evictrank.withTeam" (list $ .expr)) "and" $name)) }}
+{{- range $rule := .group.rules }}
+  {{- range $members := get $.teamsBySettings .alert }}
+    {{- $first := first $members }}
+    {{- $part := omit $ "group" }}
+    {{- $_ := set $part "group" (dict "rules" (list $rule)) }}
+    {{- $_ := set $part "teamAlerts" (get $.teams $first).alerts }}
+    {{- $own := include "evictrank.listingsFor" (dict "members" $members "all" $listings "teamLabel" $.teamLabel) | fromJsonArray }}
+    {{- range (include "evictrank.tunedGroup" $part | fromJson).rules }}
+      {{- $_ := set .labels "team" (ternary $first (printf $unlessOwnTeam $first) (eq (len $members) 1)) }}
+      {{- $expr := include "evictrank.withTeam" (dict "part" $ "expr" .expr "listings" $own "filter" "only" "teams" $members) }}
+      {{- $rules = append $rules (set . "expr" $expr) }}
     {{- end }}
   {{- end }}
 {{- end }}
 {{- set $group "rules" $rules | toJson }}
 {{- end }}
 
-{{/* Adds the label team to an expression. The last match wins: a listed name, else the longest pattern, else the team label. */}}
-{{- define "evictrank.withTeam" -}}
-{{- $part := first . }}
-{{- $expr := last . }}
-{{- if $part.teamLabel }}
-  {{- $expr = replace "@expr@" $expr (get $part.template.teamJoins (trimPrefix "evictrank-" $part.group.name)) }}
+{{/* The names of the .teams that have settings for .alert, in one list for equal settings. Returns JSON. */}}
+{{- define "evictrank.teamsBySettings" -}}
+{{- $members := dict }}
+{{- $order := list }}
+{{- range $name, $team := .teams }}
+  {{- with get (default dict $team.alerts) $.alert }}
+    {{- $key := toJson . | replace "\"" "" }}
+    {{- if not (hasKey $members $key) }}{{ $order = append $order $key }}{{ end }}
+    {{- $_ := set $members $key (append (get $members $key | default list) $name) }}
+  {{- end }}
 {{- end }}
-{{- $patterns := list }}
 {{- $lists := list }}
-{{- range $name, $team := $part.teams }}
+{{- range $order }}{{ $lists = append $lists (get $members .) }}{{ end }}
+{{- toJson $lists }}
+{{- end }}
+
+{{/* The namespaces of teams. The last match wins: a listed name, else the longest pattern. Returns JSON. */}}
+{{- define "evictrank.listings" -}}
+{{- $patterns := dict }}
+{{- $lists := list }}
+{{- range $name, $team := . }}
   {{- $names := list }}
   {{- range $team.namespaces }}
     {{- if contains "." . }}
-      {{- $patterns = append $patterns (printf "%03d %s %s" (len .) . $name) }}
+      {{- $_ := set $patterns (printf "%03d %s" (len .) .) (dict "team" $name "pattern" .) }}
     {{- else }}
       {{- $names = append $names . }}
     {{- end }}
   {{- end }}
-  {{- with $names }}{{ $lists = append $lists (printf "- %s %s" (join "|" .) $name) }}{{ end }}
+  {{- with $names }}{{ $lists = append $lists (dict "team" $name "pattern" (join "|" .)) }}{{ end }}
 {{- end }}
-{{- range concat (sortAlpha $patterns) $lists }}
-  {{- $words := splitList " " . }}
-  {{- $expr = printf "label_replace(%s,\n\"team\", %q, \"namespace\", %q)" $expr (last $words) (index $words 1) }}
+{{- $sorted := list }}
+{{- range $patterns }}{{ $sorted = append $sorted . }}{{ end }}
+{{- concat $sorted $lists | toJson }}
 {{- end }}
-{{- printf "(%s)" $expr }}
+
+{{/* What a rule for .members needs of .all listings. Those of other teams are joined and name no team. Returns JSON. */}}
+{{- define "evictrank.listingsFor" -}}
+{{- $listings := list }}
+{{- $mayOverlap := .teamLabel }}
+{{- range .all }}
+  {{- $last := last $listings }}
+  {{- if has .team $.members }}
+    {{- $listings = append $listings . }}
+    {{- $mayOverlap = or $mayOverlap (contains "." .pattern) }}
+  {{- else if eq (dig "team" "none" (default dict $last)) "" }}
+    {{- $_ := set $last "pattern" (print $last.pattern "|" .pattern) }}
+  {{- else if $mayOverlap }}
+    {{- $listings = append $listings (dict "team" "" "pattern" .pattern) }}
+  {{- end }}
+{{- end }}
+{{- toJson $listings }}
+{{- end }}
+
+{{/* Gives .expr the label team, from .listings or else from the team label, and applies .filter for .teams. */}}
+{{- define "evictrank.withTeam" -}}
+{{- $expr := .expr }}
+{{- if .part.teamLabel }}
+  {{- $expr = replace "@expr@" $expr (get .part.template.teamJoins (trimPrefix "evictrank-" .part.group.name)) }}
+{{- end }}
+{{- range .listings }}
+  {{- $expr = printf "label_replace(%s,\n\"team\", %q, \"namespace\", %q)" $expr .team .pattern }}
+{{- end }}
+{{- with .teams }}
+  {{- $names := sortAlpha . | join "|" | replace "." "[.]" }}
+  {{- $expr = get $.part.template.teamFilters $.filter | replace "@teams@" $names | replace "@expr@" $expr }}
+{{- end }}
+{{- $expr }}
 {{- end }}

@@ -6,7 +6,7 @@
 {{- end }}
 {{- else if include "evictrank.creates" (list $ .) }}
 {{- $rules := include "evictrank.file" (list $ (ternary "files/alerts/team-prometheusrule.yaml" "files/alerts/prometheusrule.yaml" (not (empty .namespaces)))) }}
-{{- if or .alerts .teams .excludeNamespaces .alertLabels .grafanaUrl (and (include "evictrank.teamLabel" $) (not .manifest) (not .classic)) }}
+{{- if or .alerts .teams .excludeNamespaces .alertLabels .grafanaUrl (and (or (include "evictrank.teamLabel" $) (include "evictrank.otherClusterLabel" $)) (not .manifest) (not .classic)) }}
 {{- if or .manifest .classic }}
 {{- fail "prometheusRule.alerts, teams, excludeNamespaces, alertLabels and grafanaUrl change only the default alerts: remove them, or prometheusRule.manifest and classic" }}
 {{- end }}
@@ -39,6 +39,10 @@
 {{- range regexFindAll `http://127\.0\.0\.1:9896/runbook/\w+\W?` $rules -1 }}
 {{- $rules = replace . (printf "%s#%s" $url (base . | lower)) $rules }}
 {{- end }}
+{{- end }}
+{{- $limits := (include "evictrank.file" (list $ "files/alerts/chart-template.json") | fromJson).ruleLimits }}
+{{- if gt (len $rules) (int $limits.bytes) }}
+# The rules take {{ div (len $rules) 1024 }} KiB. {{ $limits.consequence }}: {{ $limits.remedy }}.
 {{- end }}
 {{- with include "evictrank.selectionWarning" (list $ "prometheusRule") }}
 # {{ . }}

@@ -1,12 +1,12 @@
 /** The store of one seed: its part of a real Prometheus, with the faults of queries in front of it. */
-import { once } from 'node:events';
-import { Agent, type IncomingMessage, request } from 'node:http';
+import { Agent } from 'node:http';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeRequest, type RequestSeries } from '../../demo/write-request.ts';
 import { targetsOf } from './exporters.ts';
 import { errors, type Query, type TargetName } from './faults.ts';
 import { type Plan, perCluster } from './plan.ts';
+import { posterTo } from './post.ts';
 import { downsampled, type Scrape, samplesOf, scrapesOf } from './scrapes.ts';
 import { type Cluster, isDuring, priorities } from './truth.ts';
 import type { GaugeSample } from './views.ts';
@@ -63,15 +63,7 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
   const answersTo = (query: Query) =>
     plan.faults.filter((fault) => isDuring(fault, nowMs)).map((fault) => fault.answer?.(query));
 
-  async function post(path: string, type: string, body: string | Uint8Array): Promise<[number, string]> {
-    const sent = request(`${prometheusUrl}${path}`, {
-      method: 'POST',
-      agent,
-      headers: { 'content-type': type },
-    });
-    const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage];
-    return [response.statusCode ?? 500, await textOf(response)];
-  }
+  const post = posterTo(prometheusUrl, agent);
 
   async function write(view: string, series: readonly RequestSeries[]): Promise<void> {
     const filled = series.filter(({ values }) => values.length > 0);
@@ -187,14 +179,4 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
       agent.destroy();
     },
   };
-}
-
-function textOf(message: IncomingMessage): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    message.setEncoding('utf8').on('data', (part) => {
-      text += part;
-    });
-    message.on('end', () => resolve(text)).on('error', reject);
-  });
 }

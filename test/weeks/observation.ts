@@ -1,7 +1,7 @@
 /** Runs the product through a week, and collects what the invariants judge. */
 import { type Firing, firingsOf } from './firings.ts';
 import { printedRules, type Review, reviewAt, startService } from './product.ts';
-import { openStore } from './store.ts';
+import { alternativeSelector, openStore } from './store.ts';
 import type { Week } from './week.ts';
 
 export interface Observation {
@@ -20,7 +20,7 @@ export type Invariant = (seen: Observation) => readonly (true | string)[];
 
 export async function observe(week: Week): Promise<Observation> {
   const store = await openStore(week);
-  const [oldService, newService] = [startService(store.url), startService(store.url)];
+  const [oldService, newService] = [startService(store), startService(store)];
   try {
     const scrapes: string[] = [];
     for (const atMs of week.refreshesMs) {
@@ -28,9 +28,9 @@ export async function observe(week: Week): Promise<Observation> {
       scrapes.push(await oldService.scrapeAt(atMs));
     }
     const newScrape = await newService.scrapeAt(week.endMs);
+    const reviews = await Promise.all(week.reviewsMs.map((atMs) => reviewAt(store, atMs)));
     await store.addAlternative();
-    const reviews = await Promise.all(week.reviewsMs.map((atMs) => reviewAt(store.url, atMs)));
-    const alternativeReview = await reviewAt(store.url, week.endMs, 'alternative');
+    const alternativeReview = await reviewAt(store, week.endMs, alternativeSelector);
     const firings = firingsOf(await printedRules(), scrapes, week);
     return { week, reviews, alternativeReview, oldScrape: scrapes.at(-1) ?? '', newScrape, firings };
   } finally {

@@ -1,4 +1,7 @@
-/** A few of the weeks; `npm run test:soak -- weeks` runs a hundred. */
+/**
+ * A few of the weeks; `npm run test:soak -- weeks` runs a hundred. They call vi.mock, and naming that here gives this file
+ * a process of its own.
+ */
 import { expect, test } from 'vitest';
 import { nodeEvents, podShapes, rhythms } from './pools.ts';
 import { testWeeks } from './run.ts';

@@ -1,6 +1,9 @@
 /** A real Prometheus that gets the samples of a week as they arrive. */
+import { Agent } from 'node:http';
+import { hourMs } from '../../demo/cluster/units.ts';
 import { encodeRequest, type RequestSeries, stalenessMarker } from '../../demo/write-request.ts';
 import type { Exposed } from '../simulation/exporters.ts';
+import { type HttpAnswer, posterTo } from '../simulation/post.ts';
 import { isDuring, type Period } from '../simulation/truth.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { clusterSeries, poolSeries, stateTarget } from './exporters.ts';
@@ -11,12 +14,14 @@ import type { Week } from './week.ts';
 export const scrapeDelayMs = 10_000;
 
 /** The two courses of the dedicated pool have a label, and share the rest of the cluster. */
-export const selectors = { actual: 'course!="alternative"', alternative: 'course!="actual"' } as const;
+export const alternativeSelector = 'course!="actual"';
 
 export interface Store {
   readonly url: string;
   /** Writes what has arrived up to this step. Later samples are really absent. */
   advanceTo(nowMs: number): Promise<void>;
+  answer(path: string, form: URLSearchParams): Promise<HttpAnswer>;
+  /** From then on, queries need a selector. */
   addAlternative(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -33,20 +38,32 @@ export async function openStore(week: Week): Promise<Store> {
   const late = new Set(
     exposed.filter(({ labels }) => backfill?.of === 'all series' || labels.job !== stateTarget.job),
   );
+  const agent = new Agent({ keepAlive: true });
+  const post = posterTo(url, agent);
+  /** A new service and a review ask much the same. */
+  const answered = new Map<string, Promise<HttpAnswer>>();
   let untilMs = firstMs;
 
   async function write(series: readonly RequestSeries[]): Promise<void> {
-    const response = await fetch(`${url}/api/v1/write`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/x-protobuf' },
-      body: encodeRequest(series.filter(({ values }) => values.length > 0)),
-    });
-    if (!response.ok) throw new Error(`Prometheus refused samples: ${await response.text()}`);
+    const body = encodeRequest(series.filter(({ values }) => values.length > 0));
+    const [status, text] = await post('/api/v1/write', 'application/x-protobuf', body);
+    if (status >= 300) throw new Error(`Prometheus refused samples: ${text}`);
+    answered.clear();
   }
 
   return {
     url,
-    stop,
+    stop() {
+      agent.destroy();
+      return stop();
+    },
+    answer(path, form) {
+      form.delete('stats');
+      const key = `${path}?${form}`;
+      const answering = answered.get(key) ?? post(path, 'application/x-www-form-urlencoded', form.toString());
+      answered.set(key, answering);
+      return answering;
+    },
     async advanceTo(nowMs) {
       const due = { fromMs: untilMs, untilMs: nowMs + stepMs };
       untilMs = due.untilMs;
@@ -57,7 +74,7 @@ export async function openStore(week: Week): Promise<Store> {
     addAlternative: () =>
       write(
         inCourse('alternative', poolSeries(alternative, week.series)).map((series) =>
-          samplesOf(series, { fromMs: firstMs, untilMs }),
+          samplesOf(series, { fromMs: week.startMs - 2 * hourMs, untilMs }),
         ),
       ),
   };

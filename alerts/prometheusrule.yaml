@@ -201,13 +201,15 @@ spec:
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankClusterAbsent
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankRestarting
-          expr: max by (cluster) (changes(process_start_time_seconds[1h]) and on (job, instance) last_over_time(evictrank_build_info[1h])) > 3
+          expr: |-
+            max by (cluster) (evictrank_advised_memory_limit_bytes)
+            or max by (cluster) (changes(process_start_time_seconds[1h]) and on (job, instance) last_over_time(evictrank_build_info[1h])) > 3
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
-            summary: evictrank keeps restarting.
-            description: Alerts{{ with $labels.cluster }} of cluster {{ . }}{{ end }} may be late. Read `kubectl logs --previous`.
+            summary: evictrank keeps restarting, or lacks memory.
+            description: evictrank{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if gt $value 1e6 }}ran out of memory. The ratio alerts and the alerts about OOM kills, evictions, growth, filling disks and spare nodes are off. Set its memory limit to {{ $value | humanize1024 }}, and --refresh.heap-limit to half of that.{{ else }}keeps restarting, so alerts may be late. Read `kubectl logs --previous`.{{ end }}
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankRestarting
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankStale

@@ -1,5 +1,6 @@
 import { quietKinds } from '../cluster/problem.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
+import { alertsWithoutExtras } from '../service/full-heap.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { everyPod, nodeKey } from './promql.ts';
@@ -59,10 +60,12 @@ and on () ${metrics.buildInfo.name}`,
     {
       alert: 'EvictrankRestarting',
       severity: 'warning',
-      expr: `max by (cluster) (changes(process_start_time_seconds[1h]) and on (job, instance) last_over_time(${metrics.buildInfo.name}[1h])) > 3`,
+      // The value is an amount of memory, or else a count of restarts.
+      expr: `${maxBy('cluster', metrics.advisedLimit.name)}
+or max by (cluster) (changes(process_start_time_seconds[1h]) and on (job, instance) last_over_time(${metrics.buildInfo.name}[1h])) > 3`,
       keepFiringFor: '5m',
-      summary: 'evictrank keeps restarting.',
-      description: `Alerts${inCluster} may be late. Read \`kubectl logs --previous\`.`,
+      summary: 'evictrank keeps restarting, or lacks memory.',
+      description: `evictrank${inCluster} {{ if gt $value 1e6 }}ran out of memory. ${alertsWithoutExtras} Set its memory limit to {{ $value | humanize1024 }}, and --refresh.heap-limit to half of that.{{ else }}keeps restarting, so alerts may be late. Read \`kubectl logs --previous\`.{{ end }}`,
       page: 'service',
     },
     {

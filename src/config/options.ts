@@ -106,7 +106,7 @@ export const options = {
     value: 'AMOUNT',
     default: 'auto',
     schema: schema.heapLimit,
-    help: "Largest heap of the thread that refreshes, such as 2Gi. A refresh that needs more fails. With auto, it is half of the container's memory limit, up to 1Gi.",
+    help: "Largest heap of the thread that refreshes, such as 2Gi. If it is full, the service continues without its extras for six hours. With auto, it is half of the container's memory limit, up to 1Gi.",
   }),
   windowMs: option({
     flag: 'window.duration',

@@ -173,6 +173,8 @@ export interface Snapshot extends OwnerLabels {
   readonly peakCoverageRatio?: number | undefined;
   /** Only the service has them. Those that are turned off are not listed. */
   readonly extras?: readonly ExtraState[] | undefined;
+  /** The memory limit that the service needs, while its extras are off after a full heap. Never stored. */
+  readonly advisedLimitBytes?: number | undefined;
   /** The age of the store's newest samples at the refresh; undefined = unknown, or another source. */
   readonly storeLagSeconds?: number | undefined;
   /** Margin of the recommended requests above the peak. */

@@ -13,6 +13,7 @@ import { coreAlone } from '../sources/refresher/core-alone.ts';
 import { withEarlierProgress } from '../sources/refresher/earlier-alerts.ts';
 import { type AlertFacts, recentEndsOf } from '../sources/refresher/recent-ends.ts';
 import { createRefresher, type Refresher } from '../sources/refresher/refresher.ts';
+import { alertsWithoutExtras, extrasOffUntilMs, type FullHeap, withShortage } from './full-heap.ts';
 
 export interface LoopParts {
   readonly config: Config;
@@ -20,6 +21,8 @@ export interface LoopParts {
   /** Each client has connections of its own, so that no part waits for those of another. */
   createClient(purpose: 'core' | 'history' | 'extra'): PrometheusClient;
   readonly deadline: Deadline;
+  /** Set if that ended an earlier thread. */
+  readonly fullHeap?: FullHeap | undefined;
 }
 
 export interface RefreshLoop extends Omit<Refresher, 'refresh'> {
@@ -33,7 +36,7 @@ export interface RefreshLoop extends Omit<Refresher, 'refresh'> {
 const extrasAtOnce = 2;
 
 export function createRefreshLoop(parts: LoopParts): RefreshLoop {
-  const { config, logger, deadline } = parts;
+  const { config, logger, deadline, fullHeap } = parts;
   const limited = sharedLimit(config.prometheusConcurrency, extrasAtOnce * config.prometheusConcurrency);
   const createClient: LoopParts['createClient'] = (purpose) =>
     purpose === 'extra' ? limited(parts.createClient(purpose)) : parts.createClient(purpose);
@@ -41,8 +44,10 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
   const refresher = createRefresher(config, { client: createClient('core'), scope }, logger, {
     createClient,
     deadline,
+    extrasOffUntilMs: extrasOffUntilMs(fullHeap),
   });
   const { ledger, runner } = refresher;
+  if (config.extrasDisable) logger.warn(`--extras.disable is set. ${alertsWithoutExtras}`);
   const evictedRanks: string[] = [];
   let last: ServedSnapshot | undefined;
   let alertState = noAlertState;
@@ -60,7 +65,7 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
     ...refresher,
     takeEvictedRanks: () => evictedRanks.splice(0),
     async refresh(nowMs, stages = createStageTimes()) {
-      const refreshed = await refresher.refresh(nowMs, stages, alertFacts);
+      const refreshed = withShortage(await refresher.refresh(nowMs, stages, alertFacts), fullHeap, nowMs);
       const { evaluatedAtMs: atMs } = refreshed;
       try {
         const known = { kills: alertFacts.recentKills(atMs), killsKnownUntilMs: ledger.killsKnownUntilMs() };

@@ -44,9 +44,8 @@ const longestStepMs = 5_000;
 const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;
 /**
- * 50,000 pods keep about 265 MiB in use. V8 collects a heap at the latest halfway to this size (`src/heap/memory-controller` of
- * V8), so less costs CPU time. In a container, half of its memory is for other data. A refresh that needs more ends the
- * thread.
+ * V8 collects a heap at the latest halfway to this size (`src/heap/memory-controller` of V8), so less costs CPU time. In a
+ * container, half of its memory is for other data. A refresh that needs more ends the thread: see full-heap.ts.
  */
 const automaticHeapMebibytes = Math.min(
   1024,
@@ -64,13 +63,14 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   let state: RefreshState<SnapshotFacts> = {};
   let packed: PackedText | undefined;
   let stopping = false;
+  let fullHeap: WorkerData['fullHeap'];
   let worker: Worker | undefined = spawn();
   // Lists and the status don't wait behind plans and simulations.
   const [lists, others] = [pLimit(questionsAtOnce), pLimit(questionsAtOnce)];
 
   function spawn(): Worker {
     const spawned = new Worker(new URL('./refresh-worker.js', import.meta.url), {
-      workerData: { config, version } satisfies WorkerData,
+      workerData: { config, version, fullHeap } satisfies WorkerData,
       resourceLimits: { maxOldGenerationSizeMb: heapMebibytes, maxYoungGenerationSizeMb: youngMebibytes },
     });
     let failure: unknown;
@@ -91,6 +91,7 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   }
 
   function restart(failure: unknown): void {
+    if (isOutOfMemory(failure) && !config.extrasDisable) fullHeap = { atMs: Date.now(), heapMebibytes };
     const cause = isOutOfMemory(failure)
       ? `its heap of ${Math.round(heapMebibytes)} MiB is full (raise --refresh.heap-limit, and the container's memory limit to twice that)`
       : describeError(failure);

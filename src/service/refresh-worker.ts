@@ -22,6 +22,7 @@ import { problemsBehind } from '../sources/refresh.ts';
 import { createStageTimes } from '../sources/refresh-stages.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
+import type { FullHeap } from './full-heap.ts';
 import { allowGrowthInPause, limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
@@ -36,6 +37,7 @@ import { countsOf, type RefreshState, type SnapshotFacts } from './shared/refres
 export interface WorkerData {
   readonly config: Config;
   readonly version: string;
+  readonly fullHeap?: FullHeap | undefined;
 }
 
 export type QueryEvent = Parameters<QueryObserver['queryDone']>[0];
@@ -66,7 +68,7 @@ const lastSaveMs = 4_000;
 const largePods = 10_000;
 
 /** The refreshing thread: owns the snapshot and answers requests about it. */
-async function runWorker(port: MessagePort, { config, version }: WorkerData): Promise<never> {
+async function runWorker(port: MessagePort, { config, version, fullHeap }: WorkerData): Promise<never> {
   const logger = createLogger(config.logLevel, config.logFormat);
   letServingThreadGoFirst();
   logWarnings(logger);
@@ -81,6 +83,7 @@ async function runWorker(port: MessagePort, { config, version }: WorkerData): Pr
       config,
       logger,
       createClient,
+      fullHeap,
       deadline: (waitMs) => delay(waitMs, undefined, { ref: false }),
     });
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
@@ -215,6 +218,7 @@ function factsOf(snapshot: Snapshot): SnapshotFacts {
     windowCoverageRatio,
     peakCoverageRatio: peakCoverageOf(snapshot),
     extras,
+    advisedLimitBytes: snapshot.advisedLimitBytes,
     storeLagSeconds,
     problems,
     clusters: clusterNames(nodes.map(({ node }) => node)),

@@ -201,6 +201,13 @@ evictrank_workload_lasting_hours_ratio{${owner}} 0.5`,
   },
   {
     alert: 'EvictrankRestarting',
+    series: 'evictrank_advised_memory_limit_bytes _x5 805306368x20 stale',
+    firesAt: 5,
+    labels: {},
+    silentIf: { 'the extras run': ['advised_memory_limit_bytes', 'cluster_up'] },
+  },
+  {
+    alert: 'EvictrankRestarting',
     series: 'evictrank_build_info{job="e"} 1\nprocess_start_time_seconds{job="e"} 1x5 2x5 3x5 4x5 5x5 stale',
     firesAt: 24,
     labels: {},

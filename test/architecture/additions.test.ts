@@ -22,6 +22,7 @@ it('CONTRIBUTING.md says how to add each kind of thing', () => {
     'a metric',
     'an input',
     'a fact about the past',
+    'an extra',
     'an alert',
     'a setting',
     'a command',

@@ -4,6 +4,7 @@ import { minuteMs } from '../../demo/cluster/units.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import type { FullHeap } from '../../src/service/full-heap.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
 import { flaky, nowMs } from '../ledger/world.ts';
@@ -13,7 +14,7 @@ export const minutesAgo = (minutes: number) => nowMs - minutes * minuteMs;
 export const named = (gauges: readonly GaugeSample[], name: string) =>
   gauges.filter((one) => one.name === `evictrank_${name}`);
 
-export function loopAt(url: string, flags = {}) {
+export function loopAt(url: string, flags = {}, fullHeap?: FullHeap) {
   const config = loadConfig({ flags: { 'prometheus.url': url, ...flags }, environment: {} });
   const wire = Object.assign(flaky(url), { hangs: (_id: string): boolean => false });
   let [underWay, hanging, answered] = [0, 0, 0];
@@ -40,7 +41,13 @@ export function loopAt(url: string, flags = {}) {
       quiet = hanging > 0 && underWay === 0 && answered === before ? quiet + 1 : 0;
     }
   }
-  const loop = createRefreshLoop({ config, logger: silentLogger, createClient: () => client, deadline });
+  const loop = createRefreshLoop({
+    config,
+    logger: silentLogger,
+    createClient: () => client,
+    deadline,
+    fullHeap,
+  });
   async function at(minutes: number) {
     isRefreshing = true;
     const snapshot = await loop.refresh(minutesAgo(minutes)).finally(() => {

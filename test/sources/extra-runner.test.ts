@@ -16,7 +16,7 @@ import { plainScope as scope } from '../support/plain-scope.ts';
 const client = { instant: () => expect.unreachable(), range: () => expect.unreachable() };
 
 function service(deadline: Deadline = () => new Promise(() => undefined), pods = 0) {
-  const settings = { isDisabled: false, refreshIntervalMs: 60_000, logger: silentLogger, deadline };
+  const settings = { isCoreOnly: () => false, refreshIntervalMs: 60_000, logger: silentLogger, deadline };
   const runner = createExtraRunner({ ...settings, createClient: () => client });
   function at(minute: number) {
     runner.begin(minute * 60_000, pods);

@@ -14,7 +14,7 @@ import { type Timer, timerFor } from './schedule.ts';
 export type Deadline = (waitMs: number) => Promise<void>;
 
 export interface ServiceSettings {
-  readonly isDisabled: boolean;
+  isCoreOnly(): boolean;
   readonly refreshIntervalMs: number;
   readonly logger: Logger;
   readonly deadline: Deadline;
@@ -193,7 +193,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
       if (service !== undefined) waitFor = sharedWait(service.deadline);
     },
     async run(extra, question, context) {
-      if (service?.isDisabled && !extra.isAlwaysOn) return undefined;
+      if (service?.isCoreOnly() && !extra.isAlwaysOn) return undefined;
       try {
         if (extra.isReady?.(context) ?? true) await update(extra, question, context);
       } catch (error) {

@@ -24,6 +24,11 @@ export const servedClusterGauges = {
     help: 'For each cluster in the data served: 1 if the last refresh succeeded, else 0.',
     samples: ({ state }, add) => add(Number(state.lastOutcome === 'ok')),
   }),
+  advisedLimit: servedCluster({
+    name: 'evictrank_advised_memory_limit_bytes',
+    help: "The memory limit to give evictrank's own container. It exists only while the extras are off because the heap was full.",
+    samples: ({ state }, add) => add(state.snapshot?.advisedLimitBytes),
+  }),
   clusterInputProblems: servedCluster({
     name: 'evictrank_cluster_input_problems',
     help: 'Number of missing inputs and settings that may affect the cluster. /api/v1/status describes them.',

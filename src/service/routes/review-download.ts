@@ -55,7 +55,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   const { format, cluster, namespace, kind } = wanted;
   const whole = snapshotOf(deps);
   if (whole.extras?.every(({ name }) => name !== 'sizing'))
-    throw new UsageError('the service reviews nothing with --extras.disable', {
+    throw new UsageError('the service reviews nothing with --extras.disable, or after a full heap', {
       remedy: 'run evictrank review',
     });
   const history = countsOf(whole).pods > mostReviewedPods ? undefined : await deps.historyOf?.(whole);

@@ -27,7 +27,13 @@ export function countsOf({ nodes }: Snapshot) {
 export interface SnapshotFacts
   extends Pick<
     Snapshot,
-    'evaluatedAtMs' | 'windowCoverageRatio' | 'peakCoverageRatio' | 'extras' | 'storeLagSeconds' | 'problems'
+    | 'evaluatedAtMs'
+    | 'windowCoverageRatio'
+    | 'peakCoverageRatio'
+    | 'extras'
+    | 'advisedLimitBytes'
+    | 'storeLagSeconds'
+    | 'problems'
   > {
   /** Empty without a cluster label. */
   readonly clusters?: readonly string[];

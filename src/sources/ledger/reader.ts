@@ -37,8 +37,8 @@ export interface ReaderSettings extends Backend {
   readonly slackMs?: number;
   /** For the core's queries, so that they don't wait for the connections of the others. */
   readonly coreClient?: PrometheusClient | undefined;
-  /** True to read only what the core needs. */
-  readonly isCoreOnly?: boolean;
+  /** While it is true, only what the core needs is read. */
+  isCoreOnly?(): boolean;
   readonly file?: LedgerFile | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
   readonly logger?: Logger;
@@ -78,12 +78,22 @@ export interface LedgerReader {
   save(): Promise<void>;
 }
 
+/**
+ * Whether the extras' lane waits for the core's. Extras that are `catching_up` wait only for the core's first read, or a slow
+ * store would never get to them.
+ */
+interface LaneOrder {
+  readonly phase: 'core_first' | 'catching_up' | 'side_by_side';
+  /** What the extras continue with after the core. */
+  readonly target?: ReadTarget;
+}
+
 /** Longer than the extras need for one refresh of a large cluster. */
 const settlingMs = 10 * 60_000;
 
 export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   const { scope, windowMs, subject = 'all', isKept = false, slackMs = 0 } = settings;
-  const { isCoreOnly = false, file, onProgress, logger = silentLogger } = settings;
+  const { isCoreOnly = () => false, file, onProgress, logger = silentLogger } = settings;
   const alone = pLimit(1);
   let reading: LedgerReading = {
     client: forHistory(settings.client),
@@ -112,17 +122,16 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     logger,
     prepare: async (target) => ({ ...(await prepare(target)), client: coreClient }),
   });
-  /** Set while the core reads: the target that the extras continue with afterwards. */
-  let heldBack: ReadTarget | undefined;
-  /** Extras that are behind wait only for the core's first read, or a slow store would never get to them. */
-  let wereExtrasIdle = true;
+  let order: LaneOrder = { phase: 'side_by_side' };
   let coreWork = Promise.resolve();
   const extras: Lane = createLane({
     tasks: ledgerTasks,
     logger,
     prepare,
     onProgress,
-    isHeldBack: () => heldBack !== undefined && (core.state.caughtUpAtMs === undefined || wereExtrasIdle),
+    isHeldBack: () =>
+      order.phase === 'core_first' ||
+      (order.phase === 'catching_up' && core.state.caughtUpAtMs === undefined),
   });
   /** The times of the last refresh. */
   let latest: Pick<ReadTarget, 'evaluatedAtMs' | 'sampledUntilMs' | 'lag'> | undefined;
@@ -171,16 +180,18 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   /** The service reads the core's part first. No promise holds the target, because its pods would outlive their refresh. */
   function readCoreFirst(target: ReadTarget): Promise<unknown> {
     coreWork = core.workToward(target);
-    if (isCoreOnly) return coreWork;
+    if (isCoreOnly()) return coreWork;
     // If new peaks take longer than the interval, the core never pauses, and the extras would wait forever.
-    heldBack = core.state.step?.name === 'recentPeaks' ? undefined : target;
-    wereExtrasIdle = reading.extras.isIdle();
+    order =
+      core.state.step?.name === 'recentPeaks'
+        ? { phase: 'side_by_side' }
+        : { phase: reading.extras.isIdle() ? 'core_first' : 'catching_up', target };
     return Promise.all([extras.workToward(target), coreWork.finally(continueExtras)]);
   }
 
   function continueExtras(): Promise<void> | undefined {
-    const target = heldBack;
-    heldBack = undefined;
+    const { target } = order;
+    order = { phase: 'side_by_side' };
     return target && extras.workToward(target);
   }
 
@@ -227,7 +238,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     hasCaughtUp: () => extras.state.caughtUpAtMs !== undefined,
     peaksRead: () => coreWork,
     podHistory: (timeMs) => podHistoryAt(reading, stateAt(timeMs)),
-    extraStates: (timeMs) => (isCoreOnly ? [] : extraStatesAt(reading, stateAt(timeMs))),
+    extraStates: (timeMs) => (isCoreOnly() ? [] : extraStatesAt(reading, stateAt(timeMs))),
     read: (timeMs, task) => alone(() => task(historyAt(reading, stateAt(timeMs)))),
     killsSince(afterMs) {
       const { ledger, backlog } = reading;

@@ -53,6 +53,8 @@ export interface BackgroundReading {
   /** Each client has connections of its own, so that no part waits for those of another. */
   createClient(purpose: 'history' | 'extra'): PrometheusClient;
   readonly deadline: Deadline;
+  /** Earlier refreshes have only the core, as with `--extras.disable`. */
+  readonly extrasOffUntilMs?: number;
 }
 
 /** @param background omitted = each refresh waits until everything is read. */
@@ -62,7 +64,9 @@ export function createRefresher(
   logger: Logger,
   background?: BackgroundReading,
 ): Refresher {
-  const { windowMs, teamLabel, refreshIntervalMs, extrasDisable: isDisabled } = config;
+  const { windowMs, teamLabel, refreshIntervalMs } = config;
+  let refreshAtMs = 0;
+  const isCoreOnly = (): boolean => config.extrasDisable || refreshAtMs < (background?.extrasOffUntilMs ?? 0);
   const { createClient = () => backend.client, deadline = () => new Promise<void>(() => undefined) } =
     background ?? {};
   const ledger = createLedgerReader({
@@ -71,7 +75,7 @@ export function createRefresher(
     scope: backend.scope,
     windowMs,
     isKept: true,
-    isCoreOnly: isDisabled,
+    isCoreOnly,
     // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the
     // interval.
     slackMs: background === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
@@ -82,7 +86,7 @@ export function createRefresher(
     logger.error({ error: describeError(error) }, 'reading the history failed'),
   );
   const runner = createExtraRunner({
-    isDisabled,
+    isCoreOnly,
     refreshIntervalMs,
     logger,
     deadline: start.deadline,
@@ -120,6 +124,7 @@ export function createRefresher(
     pastParts,
     async refresh(nowMs, stages, alertFacts) {
       podSpecs = await readPodSpecs?.();
+      refreshAtMs = nowMs;
       runner.begin(nowMs, podCount ?? 0);
       const hasLastData = podCount !== undefined;
       const core = await refreshCore(
@@ -133,7 +138,7 @@ export function createRefresher(
         alertFacts
           ? applyExtras(serviceExtras, store, { ...context, ...alertFacts })
           : applyExtras(snapshotExtras, store, context);
-      const snapshot = isDisabled ? core.snapshot : await stages.measure('extras', addExtras);
+      const snapshot = isCoreOnly() ? core.snapshot : await stages.measure('extras', addExtras);
       const states = sortBy(
         [...runner.states(), ...ledger.extraStates(snapshot.evaluatedAtMs)],
         ({ name }) => name,

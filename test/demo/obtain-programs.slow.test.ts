@@ -1,7 +1,6 @@
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -29,11 +28,22 @@ beforeEach(() => {
 afterEach(() => rmSync(project, { recursive: true }));
 
 function provide(name: string, script: string): void {
-  writeFileSync(join(project, 'bin', name), `#!/bin/sh\nPATH=/usr/bin:/bin\n${script}\n`, { mode: 0o755 });
+  writeFileSync(join(project, 'bin', name), `#!/bin/sh\nset -eu\n${script}\n`, { mode: 0o755 });
 }
 
-const installsInto = (folder: string): string =>
-  `mkdir -p ${folder}; cd ${folder}; echo '#!/bin/sh' | tee prometheus >promtool; chmod +x prom*`;
+/**
+ * A package manager that records its arguments, and installs empty programs. It is also called with `--version`, so
+ * no path comes from its arguments. A link can't overwrite a file.
+ */
+function provideManager(name: string, folder: string): void {
+  mkdirSync(join(project, folder), { recursive: true });
+  provide('empty', '');
+  const links = ['prometheus', 'promtool'].map(
+    (program) => `/bin/ln -s '${join(project, 'bin/empty')}' '${join(project, folder, program)}'`,
+  );
+  const record = `echo ${name} "$@" >>'${join(project, 'calls')}'`;
+  provide(name, ['[ "$1" != --version ] || exit 0', record, ...links].join('\n'));
+}
 
 function obtain(environment: NodeJS.ProcessEnv = {}): SpawnSyncReturns<string> {
   const script = "console.log(JSON.stringify((await import('./scripts/obtain-test-programs.mjs')).skipped))";
@@ -64,15 +74,16 @@ it('refuses a Prometheus that is too old for the rules', () => {
 });
 
 it('prefers conda-forge to Homebrew', () => {
-  provide('micromamba', installsInto('"$5/bin"'));
-  provide('brew', 'echo "$@" >calls');
+  provideManager('micromamba', '.cache/tools/conda/bin');
+  provideManager('brew', 'bin');
   expect(obtain({ CI: 'true' }).status).toBe(0);
-  expect(existsSync(join(project, 'calls'))).toBe(false);
+  const calls = readFileSync(join(project, 'calls'), 'utf8');
+  expect(calls).toMatch(/^micromamba create .*\/tools\/conda .*conda-forge prometheus>=2.42,<4\n$/);
 });
 
 it('uses Homebrew if conda-forge fails', () => {
   provide('conda', 'exit 1');
-  provide('brew', `echo "$@" >calls; ${installsInto('bin')}`);
+  provideManager('brew', 'bin');
   expect(obtain({ CI: 'true' }).status).toBe(0);
-  expect(readFileSync(join(project, 'calls'), 'utf8')).toBe('install prometheus\n');
+  expect(readFileSync(join(project, 'calls'), 'utf8')).toBe('brew install prometheus\n');
 });

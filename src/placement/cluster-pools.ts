@@ -15,6 +15,8 @@ export interface Pool extends NodePool {
   readonly inherited: readonly Moment[];
   readonly isTainted: boolean;
   readonly isAutoscaled: boolean;
+  /** True if it had more pods at some time. */
+  readonly wasBusier: boolean;
   /** Tainted, and without ordinary pods throughout the window. */
   readonly isReserved: boolean;
   /** True if its history is shorter than its cluster's. */
@@ -56,13 +58,15 @@ export function clusterPools(
         nodes.some((node) => taintsOf(node) === other.taints) &&
         (other.past.at(-1)?.atMs ?? 0) >= sinceMs - hourMs,
     );
+    const wasBusier = hadWork(past, now);
     return {
       ...pool,
       now,
+      wasBusier,
       inherited: sumMoments(replaced.map((other) => other.past.filter(({ atMs }) => atMs < sinceMs))),
       isTainted: nodes.every(taintsOf),
       isAutoscaled,
-      isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !hadWork(past, now)),
+      isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !wasBusier),
       isYoung,
     };
   });

@@ -57,6 +57,8 @@ export function* countSpares(
     if (pool.isReserved) return uncounted('nothing_moves');
     if (pool.isTainted && nodes.length === 1 && pools.length > 1) return uncounted('dedicated_node');
     const now = yield* (pool.isTainted ? spareCounter(nodes) : countShared)(nodes);
+    // Such as a control plane without taints.
+    if (now.limit.kind === 'nothing_moves' && !pool.wasBusier) return uncounted('nothing_moves');
     if (now.limit.kind === 'unknown' || pool.past.length + pool.inherited.length === 0)
       return { now, always: now, isFull: now.count === 0 };
     const summed = bySums(pool);

@@ -152,8 +152,10 @@ describe('the pools of the demo cluster', () => {
         memory_usage_bytes: one.usageBytes,
         memory_peak_ratio: expect.closeTo(one.peakRatio ?? 0, 3),
         plan_requests_bytes: one.plannedBytes,
-        spare_nodes: one.spareNodes ?? undefined,
-        plan_spare_nodes: one.plannedSpareNodes ?? undefined,
+        spare_nodes: one.spareNodesNow ?? undefined,
+        busiest_spare_nodes: one.spareNodes ?? undefined,
+        memory_peak_requests_ratio: expect.closeTo(one.peakRequestedRatio ?? 0, 3),
+        plan_spare_nodes: one.plannedSpareNodesNow ?? undefined,
         evictions: one.evictions,
       });
     }

@@ -23,7 +23,7 @@ export function classPriorities(classes: ReadonlyMap<string, number>) {
           subject: priorityClass,
           message: `the value of PriorityClass ${priorityClass} is unknown, so ${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0`,
           remedy:
-            'set --priority-classes=NAME=VALUE,… with the values that kubectl get priorityclasses shows',
+            'set --priority-classes=NAME=VALUE,… with the values that kubectl get priorityclasses shows, or --kubernetes.priority-classes=true to read them from the cluster',
         }),
       ),
   };

@@ -80,7 +80,7 @@ export const options = {
   }),
   kubernetesPriorityClasses: flagOption({
     flag: 'kubernetes.priority-classes',
-    help: 'Read the PriorityClasses from the Kubernetes API at every refresh. They take precedence over --priority-classes. Needs an in-cluster service account that may list them.',
+    help: 'Read the PriorityClasses from the Kubernetes API at every refresh. They take precedence over --priority-classes. In a pod, its service account must be allowed to list them. Elsewhere, kubectl reads them from the context that is current at the start.',
   }),
   kubernetesKubeletThresholds: flagOption({
     flag: 'kubernetes.kubelet-thresholds',

@@ -12,7 +12,7 @@ export const prometheusOptions = {
     flag: 'prometheus.url',
     value: 'URL',
     schema: schema.httpUrl,
-    help: 'Base URL of Prometheus or a compatible query API (required).',
+    help: 'Base URL of Prometheus or a compatible query API (required), as in --prometheus.url=http://localhost:9090. To try evictrank without one, use npm run demo in a clone.',
   }),
   prometheusDialect: option({
     flag: 'prometheus.dialect',

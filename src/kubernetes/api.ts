@@ -142,8 +142,7 @@ export function serviceAccountConnection(
     async open(path, signal) {
       if (!host || !port) {
         throw new KubernetesApiError('no Kubernetes API to query: this is not a pod', {
-          remedy:
-            'set --kubernetes.priority-classes=false and --kubernetes.kubelet-thresholds=false and --kubernetes.pod-specs=false',
+          remedy: 'set --kubernetes.kubelet-thresholds=false and --kubernetes.pod-specs=false',
         });
       }
       // The kubelet rotates the token.

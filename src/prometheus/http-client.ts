@@ -104,7 +104,7 @@ function createClient(
       timeoutMs,
       delaysMs: retryDelaysMs,
       onRetry: ({ kind, message }, delayMs) =>
-        logger.warn({ query: call.id, kind, delayMs }, `retried: ${message}`),
+        logger.debug({ query: call.id, kind, delayMs }, `retried: ${message}`),
     });
   }
 

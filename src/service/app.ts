@@ -4,6 +4,7 @@ import { systemClock } from '../foundation/time.ts';
 import { watchWebConfig } from './access/web-config.ts';
 import { listen, type WebServer } from './listen.ts';
 import { createServiceMetrics } from './metrics/service-metrics.ts';
+import { createProblemLog } from './problem-log.ts';
 import { startRefreshThread } from './refresh-thread.ts';
 import { createWebApp } from './server.ts';
 
@@ -34,6 +35,7 @@ export async function startApp(
   }
   logger.info({ url: web.url, version }, 'listening');
   const service = createServiceMetrics({ version, isCompact: config.metricsCompact });
+  const logProblems = createProblemLog(logger);
   // Not before listening, because Node can crash if it exits while a thread is starting.
   const thread = startRefreshThread({
     config,
@@ -43,6 +45,7 @@ export async function startApp(
       for (const query of queries) service.queryDone(query);
       for (const rank of evictedRanks) service.podEvicted(rank);
       service.refreshDone(state);
+      logProblems(state);
     },
   });
   const app = createWebApp({

@@ -2,6 +2,7 @@ import type { Config } from '../config/options.ts';
 import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
 import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
+import { priorityClassesOfKubectl } from '../kubernetes/kubectl-classes.ts';
 import {
   createKubeletThresholdReader,
   type KubeletThresholdReader,
@@ -34,8 +35,9 @@ export function createPipeline(config: Config, backend: Backend, access?: Cluste
   const settings = snapshotSettings(config);
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
+  const classesApi = process.env.KUBERNETES_SERVICE_HOST ? api : priorityClassesOfKubectl(process.env);
   const readPriorityClasses = createPriorityClassReader(
-    access?.api ?? (config.kubernetesPriorityClasses ? api : undefined),
+    access?.api ?? (config.kubernetesPriorityClasses ? classesApi : undefined),
     config.priorityClasses,
     access?.classesOfPods,
   );

@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { findFreePort } from '../../demo/loopback.ts';
 import { hasProc } from '../support/proc.ts';
 import { startProcess } from '../support/process.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
@@ -23,7 +24,7 @@ describe('the service as a process', () => {
     const { status, stderr, stdout } = run('serve', '--refresh.interval=1', '--review.margin=x');
     expect(status).toBe(2);
     expect(stdout).toBe('');
-    expect(stderr).toContain('--prometheus.url is missing');
+    expect(stderr).toMatch(/--prometheus.url is missing.*=http:\/\/localhost:9090.*npm run demo/s);
     expect(stderr).toContain('--refresh.interval must be');
     expect(stderr).toContain('--review.margin must be');
   });
@@ -40,6 +41,16 @@ describe('the service as a process', () => {
     taken.close();
     expect(status).toBe(1);
     expect(stderr).toContain(`cannot listen on 127.0.0.1:${port} (EADDRINUSE)`);
+  });
+
+  it('logs one line for an unreachable Prometheus', async () => {
+    const url = `http://127.0.0.1:${await findFreePort()}`;
+    const service = startProcess(['serve', `--prometheus.url=${url}`, '--web.listen-address=127.0.0.1:0']);
+    await service.outputWhen(/refresh failed/);
+    await service.stop();
+    expect(service.output().match(/"level":"(warn|error)".*/g)).toEqual([
+      expect.stringMatching(/ECONNREFUSED.*check the Prometheus URL/),
+    ]);
   });
 
   it('gives scrapes priority over the refresh', async ({ skip }) => {
@@ -59,6 +70,6 @@ describe('the service as a process', () => {
     await service.stop();
     expect(await service.ended).toBe(0);
     expect(service.output()).toContain('"msg":"stopping"');
-    expect(service.output()).not.toMatch(/"level":"(warn|error|fatal)"/);
+    expect(service.output()).not.toMatch(/"level":"(warn|error|fatal)"(?!.*"problem":"input_empty")/);
   });
 });

@@ -11,9 +11,15 @@ import { type SettingOptions, settingOptions, settingSources, settingsHelp } fro
 
 /** `evictrank serve`: runs the service until SIGTERM or SIGINT. */
 export function define(command: Command): void {
-  for (const option of settingOptions(Object.values(options))) command.addOption(option);
+  for (const option of settingOptions(Object.values(options))) {
+    // This command has no arguments, so a switch without a value can't swallow one.
+    if (option.flags.endsWith('<BOOL>'))
+      Object.assign(option.preset('true'), { required: false, optional: true });
+    command.addOption(option);
+  }
   command.addHelpText('after', `${settingsHelp}`);
   addExamples(command, [
+    'evictrank serve --prometheus.url=http://localhost:9090 --kubernetes.priority-classes=true',
     'evictrank serve --prometheus.url=http://localhost:9090 --priority-classes=high=1000,low=-10',
   ]);
   command.action((given: SettingOptions) => serve(loadConfig(settingSources(given, process.env))));

@@ -84,7 +84,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
   function failureOf({ name }: ExtraInfo, cause: unknown): Failure {
     if (service === undefined && (!(cause instanceof PrometheusError) || isCanceled(cause))) throw cause;
     const error = describeError(cause);
-    service?.logger.warn({ extra: name, error }, 'an extra failed');
+    service?.logger.debug({ extra: name, error }, 'an extra failed');
     return { error };
   }
 

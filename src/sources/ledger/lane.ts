@@ -79,7 +79,10 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     } catch (error) {
       // The service outlives a bug in one task. A command reports it.
       if (!(error instanceof (reading.isKept ? Error : PrometheusError))) throw error;
-      logger.warn({ kind: error instanceof PrometheusError ? error.kind : error.name }, describeError(error));
+      logger.debug(
+        { kind: error instanceof PrometheusError ? error.kind : error.name },
+        describeError(error),
+      );
       state.failures.set(name, { name, task, error });
     } finally {
       state.step = undefined;

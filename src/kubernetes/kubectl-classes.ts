@@ -1,0 +1,43 @@
+import { type ExecFileException, execFile } from 'node:child_process';
+import { type KubernetesApi, KubernetesApiError } from './api.ts';
+
+/** A refresh waits for kubectl. This leaves time for a login plugin, but not for a person. */
+const timeoutMs = 10_000;
+
+/** Answers the request for the list of PriorityClasses through kubectl, for a process outside a cluster. */
+export function priorityClassesOfKubectl(environment: NodeJS.ProcessEnv): KubernetesApi {
+  // The user may switch to another cluster while the service runs.
+  let context: string | undefined;
+  return async () => {
+    context ??= (await kubectl(['config', 'current-context'], environment)).trim();
+    const text = await kubectl(
+      ['get', 'priorityclasses', `--context=${context}`, '--output=json'],
+      environment,
+    );
+    try {
+      return JSON.parse(text);
+    } catch {
+      throw new KubernetesApiError('kubectl did not answer with JSON');
+    }
+  };
+}
+
+function kubectl(args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const limits = { timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: 16 * 2 ** 20 } as const;
+    const child = execFile('kubectl', args, { env, ...limits }, (error, stdout) => {
+      if (error === null) resolve(stdout);
+      else reject(failureOf(error, `kubectl ${args.slice(0, 2).join(' ')}`));
+    });
+    // A prompt for a password then fails at once.
+    child.stdin?.destroy();
+  });
+}
+
+/** Without kubectl's own message, which may contain a token, and would be served by the API. */
+function failureOf({ code, killed }: ExecFileException, command: string): KubernetesApiError {
+  if (code === 'ENOENT')
+    return new KubernetesApiError('kubectl is not in the PATH', { remedy: 'install it' });
+  const what = killed ? `gave no answer within ${timeoutMs / 1000} s` : 'failed';
+  return new KubernetesApiError(`${command} ${what}`, { remedy: 'run that command to see why' });
+}

@@ -1,0 +1,56 @@
+import type { InputProblem } from '../cluster/problem.ts';
+import type { Logger } from '../foundation/logger.ts';
+import { groupBy } from '../foundation/maps.ts';
+import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
+
+/** A failed scrape job has a problem for each node. */
+const mostLinesPerKind = 10;
+
+/** Without the message, whose counts and names change while the problem lasts. */
+function keyOf({ kind, cluster = '', subject }: InputProblem): string {
+  return JSON.stringify([kind, cluster, subject]);
+}
+
+type Problems = ReadonlyMap<string, InputProblem>;
+
+function without(problems: Problems, others: Problems): InputProblem[] {
+  return [...problems].flatMap(([key, problem]) => (others.has(key) ? [] : problem));
+}
+
+/** Takes the state after each refresh. */
+export type ProblemLog = (state: RefreshState<Pick<SnapshotFacts, 'problems'>>) => void;
+
+/** Logs each input problem when it begins, and when it ends. */
+export function createProblemLog(logger: Logger): ProblemLog {
+  let open: Problems = new Map();
+
+  function logBegun(problems: readonly InputProblem[]): void {
+    for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
+      for (const { cluster, subject, message, remedy } of ofKind.slice(0, mostLinesPerKind)) {
+        logger.warn({ problem: kind, cluster, subject, remedy }, message);
+      }
+      const count = ofKind.length - mostLinesPerKind;
+      if (count > 0) logger.warn({ problem: kind, count }, 'more problems of this kind: see /api/v1/status');
+    }
+  }
+
+  function logEnded(problems: readonly InputProblem[]): void {
+    for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
+      for (const { cluster, subject } of ofKind.slice(0, mostLinesPerKind)) {
+        logger.info({ problem: kind, cluster, subject }, 'the problem has ended');
+      }
+      const count = ofKind.length - mostLinesPerKind;
+      if (count > 0) logger.info({ problem: kind, count }, 'more problems of this kind have ended');
+    }
+  }
+
+  return ({ lastOutcome, snapshot, lastProblems = [] }) => {
+    // A failed refresh doesn't show that any problem has ended.
+    const problems =
+      lastOutcome === 'ok' && snapshot ? snapshot.problems : [...open.values(), ...lastProblems];
+    const current = new Map(problems.map((problem) => [keyOf(problem), problem]));
+    logEnded(without(open, current));
+    logBegun(without(current, open));
+    open = current;
+  };
+}

@@ -70,8 +70,10 @@ async function contentOf(board, choice) {
   const panels = [];
   for (const panel of board.panels.filter((one) => !collapsed.has(one))) {
     const range = rangeOf(board, panel);
-    const answers = panel.type === 'row' ? [] : await module.answersOf(store, panel, chosen, range);
-    panels.push({ panel, answers, range: { ...range, endSeconds: store.endSeconds } });
+    for (const copy of await module.copiesOf(store, board, panel, chosen)) {
+      const answers = panel.type === 'row' ? [] : await module.answersOf(store, panel, copy.chosen, range);
+      panels.push({ panel: copy.panel, answers, range: { ...range, endSeconds: store.endSeconds } });
+    }
   }
   const marks = await module.answersOf(
     store,

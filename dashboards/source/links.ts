@@ -56,15 +56,18 @@ const toEviction: DataLink = {
   url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${cell('Pod')}?cluster=${cell('Cluster')}`,
 };
 
+const toPoolNodes: DataLink = {
+  title: 'Its nodes in evictrank',
+  url: `\${${'page'}}/#/nodes?pool=${cell('Pool')}&cluster=${cell('Cluster')}`,
+};
+
 /** Links of names in tables and tiles. */
 export const links = {
   node: [inRange(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
   pod: [toPage('pods', 'Namespace', 'Pod')],
   nextPod: [toPage('pods', 'Namespace', 'Next pod')],
-  cluster: [toBoard('cluster', {})],
-  workloads: [toBoard('workloads', {})],
+  pool: [{ ...inRange(toBoard('capacity', { pool: 'Pool' })), title: 'Only this pool' }, toPoolNodes],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
-  team: [toBoard('workloads', { cluster: null, team: 'Team' })],
   eviction: [toEviction],
   /** From a dashboard of hours, whose time range would hide the week. */
   workload: [toBoard('workload', ofWorkload)],

@@ -83,7 +83,7 @@ function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | un
 
 function barLook(full: number): DynamicConfigValue[] {
   return [
-    { id: 'custom.cellOptions', value: { type: 'gauge', mode: 'lcd', valueDisplayMode: 'hidden' } },
+    { id: 'custom.cellOptions', value: { type: 'gauge', mode: 'basic', valueDisplayMode: 'text' } },
     { id: 'min', value: 0 },
     { id: 'max', value: full },
     { id: 'color', value: { mode: 'thresholds' } },

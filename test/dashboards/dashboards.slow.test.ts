@@ -248,6 +248,9 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workload.json, Usage of each pod, D': 'its leak gets no patch',
   'workload.json, Pods in each group, A': 'its pods have stats',
   'workload.json, Pods in each group, D': 'its pods can be evicted',
+  ...Object.fromEntries(
+    ['B', 'C', 'D', 'E'].map((id) => [`capacity.json, Unused memory by team, ${id}`, 'no team label is set']),
+  ),
   'node.json, Disk by pod, B': 'tied with A',
   'node.json, Disk by pod, C': 'tied with A',
   'node.json, Disk by pod, E': 'tied with D',

@@ -59,6 +59,19 @@ export function planAnswers(storeOf: () => Store): void {
     });
   });
 
+  test('has its spare nodes and what it frees on Capacity, and the nodes of a chosen pool', async () => {
+    const place = { file: 'capacity.json', title: 'Pools' };
+    const rows = await rowsAt(storeOf(), place);
+    const pools = review.capacity?.[0]?.pools ?? [];
+    expect(pools.length).toBeGreaterThan(1);
+    for (const { pool, spareNodes, nodes } of pools) {
+      expect(rows.find(({ Pool }) => Pool === pool)?.['Spare nodes']).toBe(`${spareNodes ?? '–'}`);
+      expect(await rowsAt(storeOf(), { ...place, title: 'Nodes', choice: { pool } })).toHaveLength(nodes);
+    }
+    const [freed] = await answersOf(storeOf(), panelOf(place.file, 'Can be freed'));
+    expect(freed?.series[0]?.samples[0]?.[1]).toBe(review.plan?.freedBytes);
+  });
+
   test('has the status and the new request of each workload', async () => {
     const rows = await rowsAt(storeOf(), { file, title: 'Workloads by excess over their request' });
     const planned = review.workloads.filter(({ replicas, status }) => replicas > 0 && status !== null);

@@ -30,6 +30,9 @@ export interface Panel {
   readonly maxDataPoints?: number;
   readonly interval?: string;
   readonly timeFrom?: string;
+  /** The variable for whose values Grafana repeats the panel. */
+  readonly repeat?: string;
+  readonly maxPerRow?: number;
   /** Those of a collapsed row. */
   readonly panels?: readonly Panel[];
   readonly transformations?: readonly {
@@ -227,6 +230,34 @@ export async function withHidden(
     all[name] = texts.flatMap((labels) => pattern.exec(`{${labels}}`)?.[1] ?? []).join('|');
   }
   return all;
+}
+
+export interface PanelCopy {
+  readonly panel: Panel;
+  readonly chosen: Chosen;
+}
+
+/** The panel, or its copies from left to right if Grafana repeats it for all values of a variable. */
+export async function copiesOf(
+  store: Reader,
+  board: Board,
+  panel: Panel,
+  chosen: Chosen,
+): Promise<readonly PanelCopy[]> {
+  const { repeat, maxPerRow = 4, gridPos } = panel;
+  if (repeat === undefined) return [{ panel, chosen }];
+  const series = await ask(store, { expr: variableQueries(board).get(repeat) ?? '', instant: true }, chosen);
+  const values = series.flatMap(({ metric }) => metric[repeat] ?? []).sort((a, b) => a.localeCompare(b));
+  const w = 24 / Math.min(maxPerRow, values.length);
+  return values.map((value, i) => ({
+    panel: {
+      ...panel,
+      id: panel.id + i,
+      title: panel.title.replace(`$${repeat}`, value),
+      gridPos: { ...gridPos, w, x: (i * w) % 24 },
+    },
+    chosen: { ...chosen, [repeat]: value },
+  }));
 }
 
 export const isReal = ({ metric }: Series): boolean => !Object.values(metric).includes(placeholder);

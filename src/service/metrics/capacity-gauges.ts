@@ -2,6 +2,7 @@
 import { joinKey } from '../../cluster/keys.ts';
 import type { ClusterCapacity, PoolCapacity } from '../../cluster/pool-figures.ts';
 import { teamOf } from '../../cluster/teams.ts';
+import { workloadText } from '../../cluster/workload.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
@@ -129,6 +130,8 @@ export interface NamespaceFit {
   readonly team: string;
   unusedBytes: number;
   missingBytes: number;
+  /** Undefined without a plan. */
+  freedBytes?: number;
 }
 
 /** One for each team in each namespace. */
@@ -146,6 +149,9 @@ export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
     }));
     fit[requestBytes > peakBytes ? 'unusedBytes' : 'missingBytes'] +=
       replicas * Math.abs(requestBytes - peakBytes);
+    if (snapshot.plan === undefined) continue;
+    const { changeBytes = 0 } = snapshot.plan.get(workloadText(workload)) ?? {};
+    fit.freedBytes = (fit.freedBytes ?? 0) + Math.max(0, -changeBytes);
   }
   return [...fits.values()];
 }
@@ -158,6 +164,12 @@ export const namespaceGauges = {
     labels: ['team'],
     help: 'Sum of (request - peak) * replicas over the workloads that stay within their request.',
     samples: ({ unusedBytes, team }, add) => add(unusedBytes, team),
+  }),
+  namespaceFreed: ofNamespace({
+    name: 'evictrank_namespace_plan_freed_bytes',
+    labels: ['team'],
+    help: 'Memory that the lower requests of the plan free. It is less than the unused memory, because requests keep a margin, and some cannot be lowered safely.',
+    samples: ({ freedBytes, team }, add) => add(freedBytes, team),
   }),
   namespaceMissing: ofNamespace({
     name: 'evictrank_namespace_memory_missing_bytes',

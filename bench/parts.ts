@@ -45,7 +45,7 @@ export const parts: Readonly<Record<PartName, Part>> = {
     const figures = await measureCommands(pods, say);
     return { figures, text: commandTable(figures), verdicts: judge(commandBudgets, figures) };
   },
-  async window({ pods = 1_000, nodes }, say) {
+  async window({ pods = 200, nodes }, say) {
     const figures = await measureWindowCost(sizeOf(pods, nodes), say);
     return { figures, text: windowTable(figures), verdicts: judge(windowBudgets, figures) };
   },

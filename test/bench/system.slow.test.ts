@@ -25,7 +25,10 @@ describe('the dashboards', () => {
   const workloads = readBoards().get('workloads.json') as Board;
   const withoutLimits = {
     ...workloads,
-    panels: workloads.panels.map(({ maxDataPoints: _, ...panel }) => panel),
+    panels: workloads.panels.map(({ maxDataPoints: _, ...panel }) => ({
+      ...panel,
+      gridPos: { ...panel.gridPos, w: 24 },
+    })),
   };
 
   it.each([

@@ -25,23 +25,21 @@ describe('the dashboards', () => {
   const workloads = readBoards().get('workloads.json') as Board;
   const withoutLimits = {
     ...workloads,
-    panels: workloads.panels.map(({ maxDataPoints: _, ...panel }) => ({
-      ...panel,
-      gridPos: { ...panel.gridPos, w: 24 },
-    })),
+    panels: workloads.panels.map(({ maxDataPoints: _, ...panel }) => panel),
   };
 
   it.each([
     ['as many points as their panel allows', workloads, 3_600],
     ['otherwise about a point per pixel', withoutLimits, 300],
   ])('are queried over their default range, with %s', (_what, board, step) => {
-    const { open: queries } = queriesOf(board, {
+    const { open, collapsed } = queriesOf(board, {
       ...choices,
       patterns: '',
       full_patterns: '',
       other_pods: '',
       leaking_pods: '',
     });
+    const queries = [...open, ...collapsed];
     const end = Math.floor(endMs / 1000 / step) * step;
     expect(queries.map(({ times }) => times)).toContainEqual({ start: end - 7 * 86_400, end, step });
     expect(queries.filter(({ query }) => /\$[a-z_]/.test(query))).toEqual([]);

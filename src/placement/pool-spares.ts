@@ -3,6 +3,7 @@ import type { SpareLimit } from '../cluster/pool-figures.ts';
 import type { Steps } from '../foundation/steps.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { Pool } from './cluster-pools.ts';
+import { movingPods } from './node-loss.ts';
 import { isSteady, sumMoments } from './pool-moments.ts';
 import { type Demand, requestsOf, spareBySums, total } from './pool-sums.ts';
 import { fewest, type Spare, spareCounter } from './spare-nodes.ts';
@@ -24,13 +25,25 @@ export function uncounted(kind: SpareLimit['kind']): Spares {
   return { now: none, always: none, isFull: false };
 }
 
+/** If taints are unknown, an empty node is usually taken to be reserved. But in a named pool with work, it is like the others. */
+function hostsOf({ nodes, isGuessed }: Pool, planned?: ReadonlyMap<RankedNode, RankedNode>): RankedNode[] {
+  const isOpen = !isGuessed && nodes.some((ranked) => movingPods(ranked).length > 0);
+  return nodes.map((present) => {
+    const ranked = planned?.get(present) ?? present;
+    const { maxPods, isCordoned, taints } = ranked.node.restrictions ?? {};
+    if (taints !== undefined || !isOpen) return ranked;
+    return { ...ranked, node: { ...ranked.node, restrictions: { maxPods, isCordoned, taints: [] } } };
+  });
+}
+
 /** @param planned each node with the requests of the plan, to count with those. */
 export function* countSpares(
   pools: readonly Pool[],
   planned?: ReadonlyMap<RankedNode, RankedNode>,
 ): Steps<ClusterSpares> {
+  const hosts = new Map(pools.map((pool) => [pool, hostsOf(pool, planned)]));
   const nodesOf = (some: readonly Pool[]): RankedNode[] =>
-    some.flatMap(({ nodes }) => nodes.map((node) => planned?.get(node) ?? node));
+    some.flatMap((pool) => hosts.get(pool) ?? []);
   const shared = pools.filter(
     ({ isTainted, isAutoscaled, nodes }) =>
       !isTainted && !isAutoscaled && nodes.some(({ node }) => !node.platform),

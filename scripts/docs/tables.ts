@@ -32,7 +32,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
   options: () => markdownTable(['Option', 'Default', 'Meaning'], optionRows()),
   inputs: () =>
     markdownTable(
-      ['Input', 'Sources, the first with data is used', 'Without it'],
+      ['Input', 'Sources (the first with data is used)', 'Without it'],
       Object.entries<InputSpec>(inputCatalogue).map(([id, { sources, cost }]) => [
         `\`${id}\``,
         sources.map(({ metric }) => `\`${metric}\``).join(', '),
@@ -57,8 +57,8 @@ export const docTables: Readonly<Record<string, () => string>> = {
   schedule: () => markdownTable(['What', 'At most this old', 'Earlier if'], scheduleRows()),
   extras: () =>
     markdownTable(
-      ['Extra', 'Minutes kept', 'Without it'],
-      allExtras.map(({ name, keptMinutes, cost }) => [`\`${name}\``, String(keptMinutes), cost]),
+      ['Extra', 'What it reads or computes', 'Minutes kept', 'Without it'],
+      allExtras.map(({ name, what, keptMinutes, cost }) => [`\`${name}\``, what, String(keptMinutes), cost]),
     ),
   review_inputs: () => markdownTable(['Input', 'Series', 'Without it'], reviewInputRows()),
   values: () =>

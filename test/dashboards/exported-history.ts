@@ -18,19 +18,26 @@ interface ExportedHistory {
   readonly last: Snapshot;
 }
 
+interface Refreshes {
+  readonly timesMs: readonly number[];
+  readonly windowMs: number;
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
 /**
  * The metrics that evictrank would have exported at each time on the demo cluster, from real refreshes.
  */
 export async function exportedHistory(
   url: string,
   { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
-  { timesMs, windowMs }: { readonly timesMs: readonly number[]; readonly windowMs: number },
+  { timesMs, windowMs, settings }: Refreshes,
 ): Promise<ExportedHistory> {
   const classes = Object.entries(priorityClasses).map((pair) => pair.join('='));
   const flags = {
     'prometheus.url': url,
     'priority-classes': classes.join(),
     'window.duration': `${windowMs / 1000}s`,
+    ...settings,
   };
   const config = loadConfig({ flags, environment: {} });
   const service = createServiceMetrics({ version: packageFile.version });

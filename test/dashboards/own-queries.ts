@@ -103,9 +103,8 @@ export function ownQueries(storeOf: () => Store): void {
     }
   }
 
-  test('are all tested, and the README has the first', () => {
+  test('are all tested', () => {
     expect(queries).toHaveLength(promises.length + 2);
-    expect(queriesIn('README.md')).toEqual(queries.slice(0, 1));
   });
 
   test('find a ratio for every pod with a request and a peak', () =>

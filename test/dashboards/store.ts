@@ -112,6 +112,10 @@ export const inCompact = (expr: string): string => expr.replaceAll(/\bevictrank_
 
 interface StoreOptions extends PrometheusServerOptions {
   readonly nowMs?: number;
+  /** Builds the cluster. Default: all cases of the demo, with few ordinary pods. */
+  readonly clusterAt?: (nowMs: number) => DemoCluster;
+  /** Further settings of the service, by flag. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** With a week of the cluster and the default window. Otherwise, both are about a day. */
   readonly hasWeek?: boolean;
   /** For how long evictrank has run. Before the last six hours, it refreshed only once an hour. */
@@ -122,12 +126,13 @@ interface StoreOptions extends PrometheusServerOptions {
 export async function startStore({
   // A whole second, so that queries at the end see the last refresh.
   nowMs = Math.floor(Date.now() / 1000) * 1000,
+  clusterAt = (timeMs) => withDiskIncident(buildDemoCluster({ nowMs: timeMs, nodes: 16, pods: 1 })),
+  settings = {},
   hasWeek = false,
   installedMs = historyHours * hourMs,
   ...options
 }: StoreOptions = {}): Promise<Store> {
-  // All cases, with few ordinary pods.
-  const cluster = withDiskIncident(buildDemoCluster({ nowMs, nodes: 16, pods: 1 }));
+  const cluster = clusterAt(nowMs);
   const windowMs = hasWeek ? weekMs : 25 * hourMs;
   const prometheus = await startPrometheusWith(
     seriesOf(cluster, {
@@ -142,7 +147,7 @@ export async function startStore({
     .filter((agoMs) => agoMs <= 6 * hourMs || (nowMs - agoMs + stepMs) % hourMs < stepMs)
     .map((agoMs) => nowMs - agoMs)
     .reverse();
-  const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs });
+  const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs, settings });
   const compact = exported.compactSeries
     .filter(({ labels }) => labels.__name__?.startsWith('evictrank_'))
     .map((one) => ({ ...one, labels: { ...one.labels, __name__: inCompact(one.labels.__name__ ?? '') } }));

@@ -60,7 +60,7 @@ services:
       - --storage.tsdb.max-block-duration=31d
     volumes:
       - ./deploy/compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ./alerts/evictrank.rules.yaml:/etc/prometheus/rules/evictrank.rules.yaml:ro
+      - ./deploy/compose/demo.rules.yaml:/etc/prometheus/rules/evictrank.rules.yaml:ro
       - ./alerts/recording.rules.yaml:/etc/prometheus/rules/recording.rules.yaml:ro
       - demo-prometheus:/prometheus
 
@@ -91,6 +91,7 @@ services:
       - --prometheus.url=http://prometheus:9090
       - --web.listen-address=:9896
       - --refresh.interval=15s
+      - --team-label=team
       - --priority-classes=business-critical=100000,interactive=1000,node-agents=500,standard=100,batch-low=-100,preemptible=-1000
     depends_on:
       seeder:

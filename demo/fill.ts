@@ -2,13 +2,12 @@ import { once } from 'node:events';
 import { Command } from 'commander';
 import { describeError, EvictrankError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
-import { buildDemoCluster } from './cluster/demo-cluster.ts';
 import type { DemoCluster } from './cluster/description.ts';
-import { withDiskIncident } from './cluster/disk-incident.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';
 import { addClusterSize } from './options.ts';
 import { remoteWrite } from './remote-write.ts';
+import { buildShownCluster } from './shown-cluster.ts';
 
 /** Prometheus could not be queried. */
 class FillError extends EvictrankError {
@@ -44,11 +43,9 @@ async function fillOnce(): Promise<DemoCluster> {
   if (found !== undefined) {
     const nowMs = found.value * 1000;
     say(`${url} was filled at ${new Date(nowMs).toISOString()}`);
-    return withDiskIncident(
-      buildDemoCluster({ nowMs, nodes: Number(found.labels.nodes), pods: Number(found.labels.pods) }),
-    );
+    return buildShownCluster({ nowMs, nodes: Number(found.labels.nodes), pods: Number(found.labels.pods) });
   }
-  const cluster = buildDemoCluster({ nowMs: systemClock(), nodes, pods });
+  const cluster = buildShownCluster({ nowMs: systemClock(), nodes, pods });
   await writeHistory(url, cluster, say, days);
   const labels = { __name__: record, nodes: String(nodes), pods: String(pods) };
   await remoteWrite([{ labels, timesMs: [cluster.nowMs], values: [cluster.nowMs / 1000] }], { url });

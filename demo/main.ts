@@ -1,11 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { layoutOf } from '../src/cli/terminal/terminal.ts';
 import { describeError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
 import { type ChildServer, ChildServerError } from './child-server.ts';
-import { buildDemoCluster } from './cluster/demo-cluster.ts';
-import { caseNodes } from './cluster/demo-nodes.ts';
-import { withDiskIncident } from './cluster/disk-incident.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';
 import { findFreePort, isPortFree } from './loopback.ts';
@@ -13,7 +9,9 @@ import { readDemoOptions } from './options.ts';
 import { obtainPrometheus } from './prometheus-binary.ts';
 import { startPrometheus } from './prometheus-server.ts';
 import { writeRuleFiles } from './rule-files.ts';
-import { priorityClassesFlag, program, startService } from './service.ts';
+import { commandEnvironment, startService } from './service.ts';
+import { buildShownCluster } from './shown-cluster.ts';
+import { readSummary, summaryLines } from './summary.ts';
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -34,7 +32,7 @@ for (const stop of stops.reverse()) await stop().catch((error) => say(describeEr
 process.exit(exitCode);
 
 /**
- * Prints the dangers and the addresses, runs until a server ends, and rejects. With `--exit`, it prints the ranking of one node.
+ * Prints a summary and the addresses, runs until a server ends, and rejects. With `--exit`, it ends after the summary.
  */
 async function runDemo(): Promise<void> {
   const options = readDemoOptions(process.argv.slice(2));
@@ -45,9 +43,7 @@ async function runDemo(): Promise<void> {
       });
     }
   }
-  const cluster = withDiskIncident(
-    buildDemoCluster({ nowMs: systemClock(), nodes: options.nodes, pods: options.pods }),
-  );
+  const cluster = buildShownCluster({ nowMs: systemClock(), nodes: options.nodes, pods: options.pods });
   const port = options.port ?? (await findFreePort());
   const prometheus = await startPrometheus(obtainPrometheus(say), {
     ...(options.prometheusPort !== undefined && { port: options.prometheusPort }),
@@ -69,25 +65,28 @@ async function runDemo(): Promise<void> {
   const service = await startService(prometheus.url, cluster, port);
   stops.push(service.stop);
 
-  const question = [
-    ...(options.exit ? ['rank', '--node', caseNodes.seed] : []),
-    ...[`--prometheus.url=${prometheus.url}`, priorityClassesFlag(cluster)],
-  ];
-  say(`\n$ node dist/main.js ${question.join(' ')}`);
-  const [status] = await once(spawn(process.execPath, [program, ...question], { stdio: 'inherit' }), 'exit');
-  if (status !== 0) throw new ChildServerError('evictrank failed');
+  say('Waiting for it to read the history');
+  const environment = commandEnvironment(prometheus.url, cluster);
+  const lines = summaryLines(
+    await readSummary(service.url, environment),
+    layoutOf({
+      isOutputTerminal: process.stdout.isTTY === true,
+      environment: process.env,
+      columns: process.stdout.columns || 80,
+    }),
+  );
+  process.stdout.write(`\n${lines.join('\n')}\n`);
   if (options.exit) return;
+  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   process.stdout.write(`
-page        ${service.url}/
-metrics     ${service.url}/metrics
-Prometheus  ${prometheus.url}/
-alerts      ${prometheus.url}/alerts
+Web UI        ${service.url}/
+Metrics       ${service.url}/metrics
+Prometheus    ${prometheus.url}/alerts
 
-For commands in another terminal, in this folder:
-export EVICTRANK_PROMETHEUS_URL=${prometheus.url} EVICTRANK_PRIORITY_CLASSES=${priorityClassesFlag(cluster).split('=').slice(1).join('=')}
-node dist/main.js
+Paste this into another terminal, then try: node dist/main.js pods
+export ${variables.join(' ')}
 `);
-  say('\nCtrl-C stops everything.');
+  say('Ctrl-C stops everything.');
   await Promise.race([endOf('Prometheus', prometheus), endOf('evictrank', service)]);
 }
 

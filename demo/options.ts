@@ -8,7 +8,7 @@ export interface DemoOptions {
   /** Port of the service; undefined = any free one. */
   readonly port: number | undefined;
   readonly prometheusPort: number | undefined;
-  /** Stop once the ranking is printed. */
+  /** Stop once the summary is printed. */
   readonly exit: boolean;
 }
 
@@ -20,7 +20,7 @@ export function readDemoOptions(argv: readonly string[]): DemoOptions {
     )
     .option('--port <N>', 'port of the service (default: any free one)', wholeNumber(1, 65_535))
     .option('--prometheus-port <N>', 'port of Prometheus (default: any free one)', wholeNumber(1, 65_535))
-    .option('--exit', 'print the ranking of one node, and stop everything', false)
+    .option('--exit', 'print the table and the summary, and stop everything', false)
     .option('--yes', 'install Prometheus without asking if it is missing', false)
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   return command.parse(argv, { from: 'user' }).opts<DemoOptions>();

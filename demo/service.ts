@@ -16,6 +16,14 @@ export function priorityClassesFlag({ priorityClasses }: Pick<DemoCluster, 'prio
   return `--priority-classes=${classes.join(',')}`;
 }
 
+/** The variables that give commands the settings of the demo's service. */
+export function commandEnvironment(prometheusUrl: string, cluster: DemoCluster): Record<string, string> {
+  return {
+    EVICTRANK_PROMETHEUS_URL: prometheusUrl,
+    EVICTRANK_PRIORITY_CLASSES: priorityClassesFlag(cluster).replace('--priority-classes=', ''),
+  };
+}
+
 /** Starts the built service against a Prometheus and waits for its first snapshot. */
 export async function startService(
   prometheusUrl: string,

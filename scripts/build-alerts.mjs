@@ -25,6 +25,9 @@ const { set, out, check } = command.parse().opts();
 
 const files = set === undefined ? await allFiles() : await classicFiles(set);
 for (const { name, text } of files) (check ? compare : write)(join(out, name), text);
+if (set === undefined && out === join(root, 'alerts')) {
+  (check ? compare : write)(join(root, 'deploy/compose/demo.rules.yaml'), printed('--team-label=team'));
+}
 if (!check && out === join(root, 'alerts')) copyToChart('alerts');
 if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);
 
@@ -39,10 +42,14 @@ async function classicFiles(settings) {
   }
 }
 
+function printed(...args) {
+  return execFileSync(process.execPath, [join(root, 'dist/main.js'), 'alerts', ...args], {
+    encoding: 'utf8',
+  });
+}
+
 async function allFiles() {
   const classic = new Map((await classicFiles([])).map(({ name, text }) => [name, text]));
-  const printed = (...args) =>
-    execFileSync(process.execPath, [join(root, 'dist/main.js'), 'alerts', ...args], { encoding: 'utf8' });
   const { chartTemplate } = await load('src/alerts/chart-template.ts');
   return Object.entries({
     'evictrank.rules.yaml': printed(),

@@ -1,7 +1,7 @@
 import type { Alert, AlertSetting } from './alert.ts';
 import { coveringAlerts, inModes, modesOf, withoutCover, withoutDefaultWait } from './default-lines.ts';
 
-// The chart does the same in templates/_rules.tpl. test/deploy/alert-settings.test.ts compares the results.
+// The chart does the same in templates/_rules.tpl. test/deploy/alert-settings.slow.test.ts compares the results.
 
 /** Values by alert and setting. */
 export type Overrides = Record<string, Record<string, string>>;

@@ -1,9 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { missingBuild } from '../support/build.ts';
+import { runProcess } from '../support/process.ts';
 
 /** The demo runs the built program, so it can be tested only if the build matches the sources. */
 const needsBuild = missingBuild();
@@ -50,11 +52,22 @@ class Demo {
 }
 
 describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
-  test('prints the dangers and the addresses, and runs until Ctrl-C', async () => {
+  test('ends on one screen with the table of the guide, has no data gaps, and runs until Ctrl-C', async () => {
     const demo = new Demo();
     await demo.prints('Ctrl-C stops everything');
-    expect(demo.output).toMatch(/^now +ip-10-0-1-61 +out of memory\n +System services use /m);
-    const page = /^page +(\S+)$/m.exec(demo.output)?.[1];
+    const screen = demo.output.slice(demo.output.indexOf('If node'));
+    expect(screen.match(/.{1,80}\n?|\n/g)?.length).toBeLessThan(24);
+    const guide = readFileSync('docs/demo.md', 'utf8');
+    expect(guide).toContain(screen.split('\n\n')[0]);
+    expect(screen).toMatch(/^Ratio alerts +[1-9]\d* alerts .* teams\.\nCapacity +.*at the busiest time/m);
+    expect(screen).toMatch(/^Dangers +ip-10-0-/m);
+    const settings = Object.fromEntries(
+      [...screen.matchAll(/(EVICTRANK_\w+)=(\S+)/g)].map((match) => match.slice(1)),
+    );
+    const check = await runProcess(['check'], settings);
+    expect(check.status, check.output).toBe(0);
+    const page = /^Web UI +(\S+)$/m.exec(screen)?.[1];
+    expect(await (await fetch(`${page}api/v1/status`)).json()).toMatchObject({ data: { problems: [] } });
     const metrics = await (await fetch(`${page}metrics`)).text();
     expect(metrics).toMatch(/^evictrank_pod_eviction_risk_rank\{.*log-shipper.*basis="now".*\} 1$/m);
     expect(await demo.hasPrometheus()).toBe(true);
@@ -71,7 +84,7 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     const demo = new Demo('--exit', '--days=1');
     expect(await demo.exitCode()).toBe(0);
     expect(demo.output).toMatch(/Writing a day of .*Wrote [01]\.\d million samples/s);
-    expect(demo.output).toMatch(/1 +logging\/log-shipper .*\n2 +ingress\/ingress-nginx /);
+    expect(demo.output).toMatch(/^logging\/log-shipper .* 1\ningress\/ingress-nginx .* 2$/m);
     expect(demo.output).not.toContain('Ctrl-C');
     expect(await demo.hasPrometheus()).toBe(false);
   });

@@ -1,0 +1,21 @@
+import { buildDemoCluster, type DemoClusterOptions, type SpecialCaseName } from './cluster/demo-cluster.ts';
+import type { DemoCluster, DemoPod } from './cluster/description.ts';
+import { withDiskIncident } from './cluster/disk-incident.ts';
+
+const casesWithGaps: readonly SpecialCaseName[] = ['pod-level-resources', 'unmapped-priority-class'];
+
+function causesGap({ specialCase, deletedMs }: DemoPod): boolean {
+  // The series of the deleted pod overlap with those of its successor.
+  if (specialCase === 'recreated-pod') return deletedMs !== undefined;
+  return casesWithGaps.some((name) => name === specialCase);
+}
+
+/** The cluster that users see. It lacks the data gaps that the tests need, which would make the demo look broken. */
+export function buildShownCluster(options: DemoClusterOptions): DemoCluster {
+  const cluster = withDiskIncident(buildDemoCluster(options));
+  return {
+    ...cluster,
+    nodes: cluster.nodes.map((node) => ({ ...node, cadvisorGoneFromMs: undefined })),
+    pods: cluster.pods.filter((pod) => !causesGap(pod)),
+  };
+}

@@ -1,0 +1,79 @@
+/** The screen on which the demo ends. All of it comes from the built program. */
+import { execFile } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { count } from '../src/advice/words/wording.ts';
+import type { TeamPreview } from '../src/alerts/preview.ts';
+import type { DangerList } from '../src/answers/dangers.ts';
+import type { PodList } from '../src/answers/pods.ts';
+import type { PoolList } from '../src/answers/pools.ts';
+import type { Status } from '../src/answers/status.ts';
+import { wrap } from '../src/cli/terminal/table.ts';
+import type { Layout } from '../src/cli/terminal/terminal.ts';
+import { ratioTable } from '../src/cli/views/ratio-table.ts';
+import { ChildServerError } from './child-server.ts';
+import { caseNodes } from './cluster/demo-nodes.ts';
+import { program } from './service.ts';
+
+export interface Summary {
+  readonly pods: PodList['pods'];
+  readonly teams: readonly TeamPreview[];
+  readonly pools: PoolList;
+  readonly dangers: DangerList['dangers'];
+}
+
+const longestWaitMs = 10 * 60_000;
+
+async function answerWhen<Answer>(
+  url: string,
+  isComplete: (answer: Answer) => boolean = () => true,
+): Promise<Answer> {
+  for (const endMs = Date.now() + longestWaitMs; Date.now() < endMs; await delay(500)) {
+    const response = await fetch(url);
+    const answer = (await response.json()) as Answer;
+    if (response.ok && isComplete(answer)) return answer;
+  }
+  throw new ChildServerError(`${url} gave no complete answer within ${longestWaitMs / 60_000} minutes`, {
+    remedy: 'try a smaller demo: npm run demo -- --days=2 --pods=300',
+  });
+}
+
+/** Waits until the service has read the history. @param env the settings for commands. */
+export async function readSummary(serviceUrl: string, env: NodeJS.ProcessEnv): Promise<Summary> {
+  const api = `${serviceUrl}/api/v1`;
+  const preview = [program, 'alerts', '--preview', '--team-label=team', '--output=json'];
+  const running = promisify(execFile)(process.execPath, preview, { env, maxBuffer: 64 * 2 ** 20 });
+  process.once('exit', () => running.child.kill());
+  const { teams } = JSON.parse((await running).stdout) as Pick<Summary, 'teams'>;
+  await answerWhen<Status>(`${api}/status`, ({ data }) => data?.windowCoverageRatio === 1);
+  const pools = await answerWhen<PoolList>(`${api}/pools`, ({ capacity }) => Boolean(capacity?.[0]?.busiest));
+  const { pods } = await answerWhen<PodList>(`${api}/pods?node=${caseNodes.seed}&limit=4`);
+  const { dangers } = await answerWhen<DangerList>(`${api}/dangers`);
+  return { pods, teams, pools, dangers };
+}
+
+function alertsText(teams: Summary['teams']): string {
+  const alerted = teams.filter(({ team, alerts }) => team && alerts.length > 0);
+  const total = teams.flatMap(({ alerts }) => alerts).length;
+  return `${count(total, 'alert')} would fire, for ${count(alerted.length, 'team')}.`;
+}
+
+function dangersText([first, ...others]: Summary['dangers']): string {
+  return first === undefined
+    ? 'None.'
+    : `${first.subject} ${first.predicate}. The web UI lists ${others.length} more.`;
+}
+
+export function summaryLines({ pods, teams, pools, dangers }: Summary, layout: Layout): string[] {
+  const indent = 14;
+  const labeled = (label: string, text = 'Unknown.'): string[] =>
+    wrap(text, layout, { indent }).map((line, row) => (row === 0 ? label + line.slice(label.length) : line));
+  return [
+    ...wrap(`If node ${caseNodes.seed} runs out of memory, the kubelet evicts these pods first:`, layout),
+    ...ratioTable(pods, { windowSeconds: pools.windowSeconds }, layout),
+    '',
+    ...labeled('Ratio alerts', alertsText(teams)),
+    ...labeled('Capacity', pools.capacity?.[0]?.summary[0]),
+    ...labeled('Dangers', dangersText(dangers)),
+  ];
+}

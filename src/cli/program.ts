@@ -197,7 +197,7 @@ export async function runProgram(
 Examples:
   $ evictrank pods               # ratio, QoS class, group and rank
   $ evictrank alerts --preview   # which ratio alerts would fire
-  $ evictrank review             # is there enough memory, and what to change
+  $ evictrank review             # capacity, and which requests to change
   $ evictrank                    # what is in danger, and why
   $ evictrank shop/checkout      # any node, pod or workload, running or gone
 

@@ -22,7 +22,8 @@ export function similarCommand(
   [word = '', second, ...more]: readonly string[],
 ): string | undefined {
   const names = commandNames(program);
-  const near = closest(word, [...names]);
+  // The first of equally near names wins, and the first letter is rarely the typo.
+  const near = closest(word, [...names.filter((name) => name[0] === word[0]), ...names]);
   // A verb of kubectl, such as in `get pods`.
   if (second !== undefined && names.includes(second)) return [program.name(), second, ...more].join(' ');
   const ofTopic = Object.keys(topics).find((command) => topics[command]?.includes(word));

@@ -1,6 +1,7 @@
 // Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from the demo cluster.
-// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [output folder] [node or namespace/workload...]
+// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [--small] [output folder] [node or namespace/workload...]
 // --open opens all rows. --new shows them ten minutes after the first install, instead of a week.
+// --small leaves out most ordinary pods and nodes of the demo, which is faster.
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 // Install Grafana's font, Inter, or texts are narrower than in Grafana.
 import { existsSync, mkdirSync } from 'node:fs';
@@ -19,6 +20,7 @@ const { values: screen, positionals } = parseArgs({
     theme: { type: 'string', default: 'dark' },
     open: { type: 'boolean' },
     new: { type: 'boolean' },
+    small: { type: 'boolean' },
   },
 });
 const output = resolve(positionals[0] ?? join(root, 'docs/images/dashboards'));
@@ -31,9 +33,26 @@ const load = (file) => runnerImport(join(root, file), { configFile: false, logLe
 const { module } = await load('test/dashboards/store.ts');
 const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
 const { durationMs } = (await load('bench/system/duration.ts')).module;
-const store = await module.startStore({ hasWeek: true, installedMs: durationMs(screen.new ? '10m' : '7d') });
+const { buildShownCluster } = (await load('demo/shown-cluster.ts')).module;
+const store = await module.startStore({
+  clusterAt: (nowMs) => buildShownCluster({ nowMs, ...(screen.small && { nodes: 16, pods: 1 }) }),
+  settings: { 'team-label': 'team' },
+  hasWeek: true,
+  installedMs: durationMs(screen.new ? '10m' : '7d'),
+});
 const boards = module.readBoards();
+const workloads = boards.get('workloads.json');
 const pictures = [
+  // A README is about 900 pixels wide, so its picture is narrow, and ends after the first table.
+  {
+    name: 'pod-table',
+    board: {
+      ...workloads,
+      panels: workloads.panels.slice(0, workloads.panels.findIndex(({ type }) => type === 'table') + 1),
+    },
+    width: 1200,
+    scale: 1.5,
+  },
   ...[...boards].map(([file, board]) => ({
     name: file.replace('.json', ''),
     board,
@@ -112,15 +131,15 @@ const server = await preview(config);
 const browser = await launchChromium();
 try {
   mkdirSync(output, { recursive: true });
-  const page = await browser.newPage({
-    viewport: { width: Number(screen.width), height: 5000 },
-    deviceScaleFactor: 0.8,
-  });
-  // Grafana's components take a while to load on a busy machine.
-  page.setDefaultTimeout(300_000);
-  page.on('console', (message) => message.type() === 'error' && console.error(`console: ${message.text()}`));
-  page.on('pageerror', (error) => console.error(`page: ${error.message}`));
-  for (const { name, board, choice } of pictures) {
+  for (const { name, board, choice, width = Number(screen.width), scale = 0.8 } of pictures) {
+    const page = await browser.newPage({ viewport: { width, height: 5000 }, deviceScaleFactor: scale });
+    // Grafana's components take a while to load on a busy machine.
+    page.setDefaultTimeout(300_000);
+    page.on(
+      'console',
+      (message) => message.type() === 'error' && console.error(`console: ${message.text()}`),
+    );
+    page.on('pageerror', (error) => console.error(`page: ${error.message}`));
     current = await contentOf(board, choice);
     await page.goto(`${server.resolvedUrls.local[0]}?theme=${screen.theme}`);
     await page.waitForSelector('[data-panel]');
@@ -128,6 +147,7 @@ try {
     // Tables render only visible rows, after a short delay.
     await page.waitForTimeout(1000);
     await writeWebp(browser, await page.locator('#root').screenshot(), join(output, `${name}.webp`));
+    await page.close();
   }
 } finally {
   await browser.close();

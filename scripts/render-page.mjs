@@ -1,5 +1,5 @@
-// Takes the pictures of the page and the review in docs/images. Without an address, it starts the demo and stops it afterwards.
-// Usage: node scripts/render-page.mjs [output folder] [address of a running demo's page]
+// Takes the pictures of the web UI and the review in docs/images. Without an address, it starts the demo and stops it afterwards.
+// Usage: node scripts/render-page.mjs [output folder] [address of a running demo's web UI]
 import { spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -24,7 +24,7 @@ const pictures = {
 
 async function addressOf(demo) {
   for await (const line of createInterface(demo.stdout)) {
-    const [, url] = /^page +(\S+)/.exec(line) ?? [];
+    const [, url] = /^Web UI +(\S+)/.exec(line) ?? [];
     if (url !== undefined) return url;
   }
   throw new Error('the demo ended before it printed its address');
@@ -33,7 +33,8 @@ async function addressOf(demo) {
 async function waitForHistory(url) {
   for (const endMs = Date.now() + timeoutMs; Date.now() < endMs; await delay(2000)) {
     const metrics = await (await fetch(new URL('metrics', url))).text();
-    if (/^evictrank_window_coverage_ratio (?:1|0\.99)/m.test(metrics)) return;
+    const hasWeek = /^evictrank_window_coverage_ratio (?:1|0\.99)/m.test(metrics);
+    if (hasWeek && /^evictrank_pool_plan_requests_bytes/m.test(metrics)) return;
   }
   throw new Error(`${url} has not read its history in time`);
 }

@@ -65,7 +65,7 @@ function listOf(names: readonly string[]): string {
 
 function readmeLines(run: Run, { withoutSpecs }: Scores): string {
   const { evictions } = summaryOf(run);
-  return `Real kubelets evicted ${evictions} pods for memory. The plugin had ranked ${hits(run, 'wasFirst')} of them first, and ${evictions - withoutSpecs.length} were first from Prometheus alone ([accuracy](docs/evidence.md#accuracy)).`;
+  return `In a test cluster, real kubelets evicted ${evictions} pods for memory. With access to the Kubernetes API, evictrank had ranked ${hits(run, 'wasFirst')} of them first. With Prometheus data alone, it had ranked ${evictions - withoutSpecs.length} first ([accuracy](docs/evidence.md#accuracy)).`;
 }
 
 function evidenceTable(run: Run, { withSpecs, withoutSpecs, history }: Scores): string {

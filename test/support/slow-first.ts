@@ -10,6 +10,7 @@ const slowFiles: readonly string[] = [
   'web/one-recommendation',
   'past/demo-night',
   'demo/demo',
+  'docs/demo-examples',
   'dashboards/dashboards',
   'service/bad-backends',
   'past/recorded-incidents',

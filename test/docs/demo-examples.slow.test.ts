@@ -1,0 +1,119 @@
+/** Blocks of the manual that are marked `demo` show real output for the cluster of `npm run demo`. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { writeHistory } from '../../demo/history.ts';
+import { priorityClassesFlag } from '../../demo/service.ts';
+import { buildShownCluster } from '../../demo/shown-cluster.ts';
+import { startSession } from '../cli/session.ts';
+import { repositoryWith } from '../repository/sample-repository.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
+import { remembering } from '../support/remembering-proxy.ts';
+import { startServiceAt } from '../support/service.ts';
+
+interface Example {
+  readonly page: string;
+  readonly command: string;
+  readonly shown: string;
+}
+
+const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n');
+
+function examplesOf(program: string): Example[] {
+  const block = new RegExp(`\`\`\`console demo\\n\\$ ${program} ?(.*)\\n([^\`]*)\`\`\``, 'g');
+  return pages.flatMap((page) =>
+    [...readFileSync(page, 'utf8').matchAll(block)].map(([, command = '', shown = '']) => ({
+      page,
+      command,
+      shown,
+    })),
+  );
+}
+
+/** Examples name dates and weekdays, so the day is fixed too. */
+const nowMs = Date.parse('2026-06-17T10:30:00Z');
+const cluster = buildShownCluster({ nowMs });
+const classesFlag = priorityClassesFlag(cluster);
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWith([]);
+  await writeHistory(prometheus.url, cluster, () => undefined);
+  prometheus = await remembering(prometheus);
+});
+afterAll(() => prometheus?.stop());
+
+const manifest = `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: fraud-scorer, namespace: payments }
+spec:
+  template:
+    spec:
+      containers:
+        - name: app
+          image: fraud-scorer
+          resources:
+            requests:
+              memory: 256Mi
+`;
+
+/** An example may leave out lines, marked by `…`, and may wrap them differently. */
+function expectExcerpt(printed: string, shown: string): void {
+  const unwrapped = (text: string): string => ` ${text} `.replaceAll(/\s+/g, ' ');
+  let rest = unwrapped(printed);
+  for (const part of shown.split(/^ *…$/m).map(unwrapped)) {
+    expect(rest.includes(part), `"${part}" is not in:\n${printed}`).toBe(true);
+    rest = rest.slice(rest.indexOf(part) + part.length - 1);
+  }
+}
+
+async function outputOf(command: string, columns: number): Promise<string> {
+  const environment = {
+    NO_COLOR: '1',
+    PATH: process.env.PATH ?? '',
+    EVICTRANK_PROMETHEUS_URL: prometheus.url,
+    EVICTRANK_PRIORITY_CLASSES: classesFlag.replace('--priority-classes=', ''),
+  };
+  const session = startSession({ nowMs, isTerminal: true, columns, environment });
+  onTestFinished(() => session.end());
+  const inRepository = (folder: string): string =>
+    join(repositoryWith({ [`${folder}/fraud-scorer.yaml`]: manifest }), folder);
+  const words = command.split(' ').filter(Boolean);
+  const { stdout, stderr } = await session.run(
+    ...words.map((word, i) => (words[i - 1] === '--write' ? inRepository(word) : word)),
+  );
+  return stdout + stderr;
+}
+
+test.each(examplesOf('(?:kubectl )?evictrank'))(
+  '$page shows the output of $command',
+  async ({ command, shown }) => {
+    expectExcerpt(await outputOf(command, 100), shown);
+  },
+);
+
+test('the README opens with rows of the table of pods', async () => {
+  const rows = /^POD [^`]+(?=\n```)/m.exec(readFileSync('README.md', 'utf8'))?.[0].split('\n') ?? [];
+  expect(rows).toHaveLength(5);
+  expectExcerpt(await outputOf('pods', 80), rows.join('\n…\n'));
+});
+
+test('the manual shows real metrics, and a real response of the API', async () => {
+  const service = await startServiceAt(nowMs, prometheus.url, [classesFlag, '--extras.disable=true']);
+  onTestFinished(() => service.stop());
+  await vi.waitUntil(
+    async () => /^evictrank_peak_coverage_ratio 1$/m.test((await service.get('/metrics')).body),
+    { timeout: 240_000, interval: 500 },
+  );
+  const examples = examplesOf('curl');
+  expect(examples).not.toEqual([]);
+  for (const { command, shown } of examples) {
+    const { body } = await service.get(/:9896([^' ]+)/.exec(command)?.[1] ?? '');
+    if (command.endsWith('| jq')) expect(JSON.parse(body)).toMatchObject(JSON.parse(shown));
+    else
+      expect(body.split('\n')).toEqual(
+        expect.arrayContaining(shown.split('\n').filter((line) => line !== '…')),
+      );
+  }
+});

@@ -37,7 +37,7 @@ export const capacityGauges = {
   }),
   clusterPeakRequests: cluster({
     name: 'evictrank_cluster_memory_peak_requests_ratio',
-    help: 'Highest lasting requests in the window / allocatable then, without reserved pools.',
+    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. Pools with the verdict reserved are left out.",
     samples: ({ peakRequestedRatio }, add) => add(shortened(peakRequestedRatio)),
   }),
   clusterPeak: cluster({
@@ -92,7 +92,7 @@ export const capacityGauges = {
   ),
   poolPeakRequests: ofPools(
     'evictrank_pool_memory_peak_requests_ratio',
-    'Highest lasting requests in the window / allocatable then.',
+    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row.",
     (pool) => shortened(pool.peakRequestedRatio),
   ),
   poolSpareInfo: cluster({

@@ -102,7 +102,7 @@ function requestsText(pool: PoolCapacity): string | undefined {
     // If the plan closes little of the gap, its largest change would only seem to be the remedy.
     const step =
       addedBytes < gapBytes / 2
-        ? 'Most of that is in pods that the plan does not raise.'
+        ? "The plan doesn't close that gap."
         : raise && `Raise ${raise.namespace}/${raise.workload} first.`;
     return sentences(
       `Pods used ${over ? `up to ${size(gapBytes)} ` : ''}more than they requested.`,

@@ -1,12 +1,14 @@
 /** The sentences that open a capacity review: whether a cluster has enough memory, and where nodes can be removed. */
-import { enumerate, sentences, size } from '../advice/words/wording.ts';
+import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
 import type { ClusterCapacity, PoolCapacity } from '../cluster/pool-figures.ts';
 import { dayAndTime, isNearlyUsedUp, wholePercent } from './pool-wording.ts';
+
+const mostNames = 3;
 
 const namesOf = (pools: readonly PoolCapacity[]): string =>
   enumerate(
     pools.map(({ pool }) => pool),
-    3,
+    mostNames,
   );
 
 export function capacitySummary(cluster: ClusterCapacity, windowSeconds: number): readonly string[] {
@@ -39,8 +41,11 @@ function removalText({ pools }: ClusterCapacity): string | undefined {
   const proven = roomy.filter(({ busiest, sinceMs }) => busiest !== undefined && sinceMs === undefined);
   const full = pools.filter(({ spareNodes }) => spareNodes === 0);
   const warning = full.length === 0 ? '' : ` There is no room for a node failure in ${namesOf(full)}.`;
-  if (proven.length > 0)
-    return `You can remove nodes from ${namesOf(proven)}, but keep one spare node for failures.${warning}`;
+  const choices = proven
+    .slice(0, mostNames)
+    .map(({ pool, spareNodes = 0 }) => `${count(spareNodes - 1, 'node')} from ${pool}`);
+  if (choices.length > 0)
+    return `You can remove ${choices.join(' or ')}, which leaves one spare for a failure.${warning}`;
   if (roomy.length > 0)
     return `The history of ${namesOf(roomy)} is too short to say whether nodes can be removed.${warning}`;
   if (pools.some(({ spareLimit }) => spareLimit?.kind === 'unknown'))

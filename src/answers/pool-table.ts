@@ -46,7 +46,7 @@ export function clusterTable(clusters: Clusters): PoolTable {
   };
 }
 
-/** For a pipe, which keeps the released columns, and a total for each cluster that has several pools. */
+/** For the details: the released columns, and a total for each cluster that has several pools. */
 export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTable {
   const rows = clusters.flatMap((cluster): PoolRow[] => {
     const pools = rowsOf(cluster, clusters);
@@ -65,7 +65,6 @@ export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTa
     { title: 'Spare nodes', align: 'right', text: (row) => spareText(row, row.plannedSpareNodes) },
     evictions,
     { title: 'Verdict', text: ({ verdict }) => (verdict ? poolVerdicts[verdict] : '?') },
-    peakRequested,
   ];
   return { columns, rows };
 }
@@ -135,12 +134,17 @@ const symbols: readonly (readonly [cell: RegExp, meaning: string])[] = [
   [/^-$/, '"-" is not counted'],
 ];
 
-/** The legend of the symbols in a table, and what else its reader must know. */
-export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
+/** Empty if the table has no symbols. */
+export function legendOf({ columns, rows }: PoolTable): readonly string[] {
   const cells = columns.slice(1).flatMap(({ text }) => rows.map((row) => text(row)));
   const meanings = symbols.flatMap(([cell, meaning]) =>
     cells.some((text) => cell.test(text)) ? meaning : [],
   );
+  return sentences(meanings.length > 0 && `${enumerate(meanings)}.`);
+}
+
+/** The legend of a table, and what else its reader must know. */
+export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
   const guessed = rows.filter(({ isGuessed, verdict }) => isGuessed && verdict !== 'reserved');
   const subject =
     guessed.length === rows.length
@@ -150,7 +154,7 @@ export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
           3,
         )} ${guessed.length === 1 ? 'is' : 'are'}`;
   return sentences(
-    meanings.length > 0 && `${enumerate(meanings)}.`,
+    ...legendOf({ columns, rows }),
     rows.filter((row) => 'pool' in row && row.spareNodes).length > 1 &&
       'Pools can share their room, so spare nodes do not add up.',
     guessed.length > 0 &&

@@ -42,7 +42,7 @@ function answerFor(...changes: readonly Change[]): Clusters {
 test('opens with whether there is enough, and names a full pool next to a roomy one', () => {
   expect(answerFor({}, { pool: 'db', spareNodes: 0 })[0]?.summary).toEqual([
     'Enough memory: at the busiest time (Tue 14:10 UTC), pods used 44% of 100 GiB and requested 63%.',
-    'You can remove nodes from general, but keep one spare node for failures. There is no room for a node failure in db.',
+    'You can remove 1 node from general, which leaves one spare for a failure. There is no room for a node failure in db.',
   ]);
 });
 
@@ -82,7 +82,7 @@ test.each<[string, Change]>([
     'Lowering shop/api frees 7 GiB',
     { verdict: 'over_requested', largestDecrease: { ...workload, changeBytes: -7 * gibibyte } },
   ],
-  ['pods that the plan does not raise', underRequested],
+  ["The plan doesn't close that gap", underRequested],
   ['Raise shop/api first', { ...underRequested, plannedBytes: 75 * gibibyte }],
 ])('gives the reason: %s', (words, change) => {
   expect(answerFor(change)[0]?.pools[0]?.advice).toContain(words);

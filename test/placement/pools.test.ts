@@ -67,7 +67,7 @@ test('the table shows what the plan changes, and what is unknown', () => {
     86_400,
   );
   expect(rows.map((row) => columns.map(({ text }) => text(row)))).toEqual([
-    ['worker-12Gi', '3', '30 GiB', '90%', '?', '40%', '0 → 1', '?', 'full', '≥ 90%'],
+    ['worker-12Gi', '3', '30 GiB', '90%', '?', '40%', '0 → 1', '?', 'full'],
   ]);
 });
 

@@ -255,7 +255,8 @@ describe('the plan for the demo cluster', () => {
   test('has its statuses as the headings of the screen', async () => {
     const groups =
       (await screen('review'))
-        .split('\n\n')[2]
+        .split('\n\n')
+        .find((block) => block.startsWith('WORKLOAD'))
         ?.split(/\n(?=\S)/)
         .slice(1) ?? [];
     const shown = statusesIn(

@@ -173,7 +173,7 @@ const teams = timeSeries({
     orderedBy: byTeam(`${select(metrics.namespaceUnused.name, inClusters)} @ end()`),
   },
 })
-  .legend(legendLine('lastNotNull'))
+  .legend(legendLine())
   .maxDataPoints(hoursOfWeek);
 
 const byNamespace = (metric: MetricFamily): string => sumBy('cluster, namespace', ofNamespace(metric));

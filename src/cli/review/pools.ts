@@ -2,6 +2,7 @@
 import { sentences } from '../../advice/words/wording.ts';
 import {
   clusterTable,
+  legendOf,
   type PoolRow,
   poolTable,
   tableNotes,
@@ -21,7 +22,7 @@ const longestName = 20;
 export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   const clusters = openingCapacity(report);
   if (clusters.length === 0) return [];
-  const all = layout.isFolded ? poolTable(clusters) : widePoolTable(clusters, report.windowSeconds ?? 0);
+  const all = poolTable(clusters);
   const isCut = !showsDetails(layout) && all.rows.length > mostRows;
   const isByCluster = isCut && clusters.length > 1;
   const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
@@ -32,22 +33,31 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
     shown.length < rows.length && `${rows.length - shown.length} more with --verbose.`,
     ...tableNotes({ columns, rows: shown }),
   );
+  const advice = adviceLines(
+    shown.filter((row) => row.advice),
+    layout,
+  );
+  const gap = advice.length > 0 ? [''] : [];
   return [
     isByCluster ? [] : summaryLines(clusters).flatMap((line) => wrap(line, layout).map(layout.colors.bold)),
     [
       ...screenTable(columns, shown, layout),
-      ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : []),
+      ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : gap),
+      ...advice,
     ],
-    adviceLines(
-      shown.filter(({ advice }) => advice),
-      layout,
-    ),
+  ];
+}
+
+/** The requests of now and of the plan, and the verdicts. */
+export function poolDetails(report: Report, layout: Layout): Block {
+  const { columns, rows } = widePoolTable(openingCapacity(report), report.windowSeconds ?? 0);
+  return [
+    ...screenTable(columns, rows, layout),
+    ...legendOf({ columns, rows }).flatMap((text) => foldedLines(text, layout)),
   ];
 }
 
 function adviceLines(rows: readonly PoolRow[], layout: Layout): Block {
-  // A script that selects a row by its first word must not find a second line.
-  if (!layout.isFolded) return rows.flatMap(({ name, advice }) => wrap(`Pool ${name}: ${advice}`, layout));
   const indent =
     2 + Math.max(0, ...rows.map(({ name }) => name.length).filter((length) => length <= longestName));
   return rows.flatMap(({ name, advice }) => {

@@ -10,7 +10,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { isForMemory } from '../../history/evictions.ts';
 import { headlineOf } from '../../report/plan-section.ts';
-import type { Report } from '../../report/report.ts';
+import { openingCapacity, type Report } from '../../report/report.ts';
 import { bindingText, savingAside } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { ownEvictions, workloadOf } from '../../report/window-events.ts';
@@ -65,11 +65,16 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
 /** A reason gets its own line if it would have fewer characters next to its row. */
 const leastReasonWidth = 28;
 
+/** If there are more, each shows only its first row, so that the plan and the pools fit on one screen. */
+const mostGroupsBelowPools = 4;
+
 /** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
 function planLines(report: Report, layout: Layout): Block {
   const groups = groupsOf(report).filter(({ rows }) => rows.length > 0);
   const { width = Number.POSITIVE_INFINITY, colors } = layout;
-  const shown = groups.flatMap(({ title, rows, most }) => {
+  const isCrowded = groups.length > mostGroupsBelowPools && openingCapacity(report).length > 0;
+  const shown = groups.flatMap(({ title, rows, most: wanted }) => {
+    const most = isCrowded ? 1 : wanted;
     const heading = rows.length > most ? `${title} (${most} of ${rows.length})` : title;
     return rows.slice(0, most).map((row, i) => ({ ...row, heading: i === 0 ? heading : undefined }));
   });

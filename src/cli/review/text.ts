@@ -15,6 +15,7 @@ import type { WorkloadReview } from '../../review/review.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { poolDetails } from './pools.ts';
 import { inWindow, reviewBlocks } from './screen.ts';
 
 /** More would push the workloads off the second screen. */
@@ -71,6 +72,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     : [];
   const blocks = (): readonly Block[] => [
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
+    poolDetails(report, layout),
     // The plan has taken the place of the changes to make first.
     ...sections.filter(({ title }) => ![firstChangesTitle, trend.title].includes(title)).map(sectionLines),
     titled('Notes', bullets(notes, layout), layout),

@@ -51,7 +51,7 @@ export function NodesPage({ address }: { readonly address: Address }) {
                   {rows.length < nodes.length && `${wholeText(rows.length)} of `}
                   {wholeText(nodes.length)} nodes
                 </p>
-                <MemoryLegend parts={memoryParts(nodes.filter(({ complete }) => complete))} />
+                <MemoryLegend parts={memoryParts(rows.filter(({ complete }) => complete))} />
               </div>
               <SortedTable label="Nodes" address={address} columns={columns} rows={rows} />
             </>

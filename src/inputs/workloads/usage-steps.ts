@@ -12,6 +12,13 @@ export const usageStepMs = 7 * 60_000;
 export const startingWith = (prefixes: readonly string[]): string =>
   `(${[...new Set(prefixes)].map(quoteRegex).join('|')}).*`;
 
+const firstStepAfter = (hour: number): number => Math.ceil((hour * hourMs) / usageStepMs) * usageStepMs;
+
+/** How many samples a pod has that ran throughout this hour. */
+export function stepsIn(hour: number): number {
+  return (firstStepAfter(hour) - firstStepAfter(hour - 1)) / usageStepMs;
+}
+
 export interface StepsQuestion extends Backend {
   readonly usage: UsageSource;
   readonly cluster: string | undefined;
@@ -41,7 +48,6 @@ export async function askUsageSteps({
       ...(excluded.length === 0 ? [] : [labelMatcher(keys.pod, '!~', startingWith(excluded))]),
     ]),
   );
-  const firstStepAfter = (hour: number): number => Math.ceil((hour * hourMs) / usageStepMs) * usageStepMs;
   const { rows } = await client.range({
     id: 'time_over',
     query: ofPods,

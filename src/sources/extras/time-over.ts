@@ -18,7 +18,7 @@ export const timeOver: SnapshotExtra<TimeShares, CoreFacts, TimeOverReader> = {
   needs: [sizing],
   interval: every(
     60,
-    'Usage of workloads in new hours with a peak over their request',
+    'Usage of workloads in new hours with a peak over their request; daily, in such hours that lacked samples',
     'another workload exceeds its request',
   ),
   createMemory: (_client, { ledger }) => createTimeOverReader(ledger),

@@ -93,10 +93,8 @@ export async function readBatch(
  * An hour counts as its worst pod, so that brief spikes of many replicas don't add up. Pods that follow each other within the hour
  * do add up, so it counts at least as the average of the pods at each step.
  */
-function count(
-  { counts: { firstHour, samples, over }, requests, unreadHours }: Subject,
-  pods: readonly Series[],
-): void {
+function count({ counts, requests, unreadHours }: Subject, pods: readonly Series[]): void {
+  const { firstHour, samples, over } = movedTo(counts.firstHour, counts.samples.length, undefined);
   const unread = new Set(unreadHours);
   const steps = new Map<number, { pods: number; podsOver: number }>();
   const sums = new Float64Array(over.length);
@@ -121,4 +119,7 @@ function count(
     samples[i] = (samples[i] ?? 0) + 1;
     keepHigher(i, step.podsOver / step.pods);
   }
+  // A store that has fewer samples than before has only dropped them.
+  for (const [i, read] of samples.entries())
+    if (read > (counts.samples[i] ?? 0)) [counts.samples[i], counts.over[i]] = [read, over[i] ?? 0];
 }

@@ -1,4 +1,4 @@
-/** Measures the time that workloads spend over their requests. Each hour is read once, and only if its peak was over. */
+/** Measures the time that workloads spend over their requests. An hour is read only if its peak was over. */
 
 import { joinKey } from '../../cluster/keys.ts';
 import { prefixLookup } from '../../cluster/pod-prefixes.ts';
@@ -9,6 +9,7 @@ import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
 import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
+import { stepsIn } from '../../inputs/workloads/usage-steps.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
 import { allWorkloads, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
@@ -29,8 +30,9 @@ export interface TimeOverReader {
 
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 100;
-/** Young hours without samples are read again, because their samples may be late. */
+/** An hour that lacks samples is read again while it is this young, because they may be late, and then daily, for a backfill. */
 const retriedHours = 3;
+const dayOf = (hour: number): number => Math.floor(hour / 24);
 
 const keyOf = ({ workload, requestBytes }: WorkloadSummary): string =>
   joinKey(workloadText(workload), String(requestBytes));
@@ -99,6 +101,7 @@ function* subjectsOf(
   const running = groupPods(nodes);
   yield;
   const findPrefixes = prefixLookup([...history.owners(), ...workloads.map(({ workload }) => workload)]);
+  const lastHour = lastCompleteHour(evaluatedAtMs);
   const subjects: Subject[] = [];
   for (const [index, summary] of due.entries()) {
     if (index % workloadsAtOnce === 0) yield;
@@ -111,12 +114,19 @@ function* subjectsOf(
     const requests = exceededRequests(history.ofWorkload(summary.workload, pods), summary.requestBytes ?? 0);
     const before = known.get(keyOf(summary));
     const counts = movedTo(hourAt(evaluatedAtMs) - requests.length + 1, requests.length, before?.counts);
-    const settledHour = before?.share === undefined ? 0 : before.lastHour - retriedHours;
+    const settledHour =
+      before?.share === undefined || dayOf(before.lastHour) < dayOf(lastHour)
+        ? 0
+        : before.lastHour - retriedHours;
     // The other hours of a job are read too, because it runs only for a part of them.
     const isNeeded = summary.workload.kind === 'CronJob' ? (bytes: number) => bytes > 0 : Number.isFinite;
     const unreadHours = requests
-      .flatMap((bytes, i) => (isNeeded(bytes) && counts.samples[i] === 0 ? counts.firstHour + i : []))
-      .filter((hour) => hour > settledHour && hour <= lastCompleteHour(evaluatedAtMs));
+      .flatMap((bytes, i) =>
+        isNeeded(bytes) && (counts.samples[i] ?? 0) < stepsIn(counts.firstHour + i)
+          ? counts.firstHour + i
+          : [],
+      )
+      .filter((hour) => hour > settledHour && hour <= lastHour);
     subjects.push({ summary, prefixes, requests, counts, unreadHours });
   }
   return subjects;

@@ -61,14 +61,18 @@ export function movingPods({ pods }: RankedNode): readonly Pod[] {
   return pods.map(({ pod }) => pod).filter((pod) => !isOfNode(pod));
 }
 
-/** Each pod keeps its current usage. */
+/**
+ * Each pod keeps its current usage.
+ * @param arePoolsKnown true if `nodes` are only the pools that the pods may move to. Otherwise, taints stand for pools.
+ */
 export function movePods(
   nodes: readonly RankedNode[],
   lost: readonly RankedNode[],
   facts: SchedulingFacts,
+  arePoolsKnown = false,
 ): Move {
   const isShared = ({ node }: RankedNode): boolean => !isMadeForPod(node);
-  const pods = lost.filter(isShared).flatMap((node) => recreatedPods(node, facts));
+  const pods = lost.filter(isShared).flatMap((node) => recreatedPods(node, facts, arePoolsKnown));
   const withOwnNode = lost
     .filter((node) => !isShared(node))
     .flatMap(movingPods)
@@ -91,9 +95,9 @@ export function movePods(
   };
 }
 
-function recreatedPods(node: RankedNode, facts: SchedulingFacts): readonly NewPod[] {
+function recreatedPods(node: RankedNode, facts: SchedulingFacts, arePoolsKnown: boolean): readonly NewPod[] {
   const tolerations = inferredTolerations(facts.ofNode(node.node));
-  const taints = taintText(facts.ofNode(node.node).taints);
+  const taints = arePoolsKnown ? '' : taintText(facts.ofNode(node.node).taints);
   return movingPods(node)
     .filter(isOwned)
     .map((pod) => {

@@ -66,7 +66,7 @@ export function spareCounter(all: readonly RankedNode[]): SpareCounter {
   const emptiestOfAll = emptiest(nodes);
   /** Undefined if the nodes can be lost. */
   function limitOn(others: readonly RankedNode[], lost: readonly RankedNode[]): SpareLimit | undefined {
-    const { hosts, pending } = movePods(others, lost, facts);
+    const { hosts, pending } = movePods(others, lost, facts, true);
     const stranded = pending.find(isAtStake);
     if (stranded !== undefined) return limitOfObstacles(stranded.obstacles);
     const overloaded = hosts.find(({ isOutOfMemory, evicted }) => isOutOfMemory || evicted.some(isAtStake));
@@ -81,7 +81,8 @@ export function spareCounter(all: readonly RankedNode[]): SpareCounter {
       (ranked) => isCounted(ranked) && !seemsReserved(ranked, facts.ofNode(ranked.node)),
     );
     const own = open.filter((ranked) => !isCordoned(ranked) || hasPods(ranked));
-    if (!own.some(canHost)) return { count: undefined, limit: { kind: 'unknown' } };
+    const withData = among.filter((ranked) => isCounted(ranked) && canHost(ranked));
+    if (withData.length === 0) return { count: undefined, limit: { kind: 'unknown' } };
     if (!own.some(hasPods)) return { count: undefined, limit: { kind: 'nothing_moves' } };
     const sizes = new Map(
       own.map((one) => [one, movingPods(one).reduce((sum, pod) => sum + (memoryOf(pod) ?? 0), 0)]),

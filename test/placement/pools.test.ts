@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { capacityRows } from '../../src/answers/pool-rows.ts';
 import { widePoolTable } from '../../src/answers/pool-table.ts';
+import { joinKey } from '../../src/cluster/keys.ts';
 import { type NodeTraits, poolNameOf } from '../../src/cluster/pools.ts';
 import { workloadText } from '../../src/cluster/workload.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
@@ -49,6 +50,18 @@ function clusterOf(requests: readonly number[]): Snapshot {
 
 test('nodes without requests are spare', () => {
   expect(countSpareNodes(clusterOf([2, 0, 0]).nodes)).toBe(2);
+});
+
+test('pods may leave a node of their pool that was tainted for maintenance', () => {
+  const taints = [{ key: 'maintenance', effect: 'NoSchedule' }];
+  const restrictions = { taints, maxPods: 110, isCordoned: false };
+  const nodes = clusterOf([3, 1, 1]).nodes.map((ranked) =>
+    ranked.node.name === 'n0' ? { ...ranked, node: { ...ranked.node, restrictions } } : ranked,
+  );
+  const traits = new Map(
+    nodes.map(({ node: { name } }) => [joinKey('', name), { name, label: 'web', roles: [], taints: [] }]),
+  );
+  expect(finishAtOnce(capacityInSteps({ nodes }, { traits }))[0]?.spareNodesNow).toBe(2);
 });
 
 test.each([20, 400])('the spare nodes among %i agree with lose-node', (length) => {

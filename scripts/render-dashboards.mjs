@@ -50,6 +50,8 @@ const pictures = [
       ...workloads,
       panels: workloads.panels.slice(0, workloads.panels.findIndex(({ type }) => type === 'table') + 1),
     },
+    // Its first rows have pods without a request, over it, and within it.
+    choice: { namespace: 'payments' },
     width: 1200,
     scale: 1.5,
   },

@@ -140,7 +140,7 @@ export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
   for (const { workload, requestBytes, peakBytes, replicas, isStatic } of snapshot.workloads) {
     if (isStatic || requestBytes === undefined || peakBytes === undefined) continue;
     const [{ cluster, namespace }, team = ''] = [workload, teamOf(snapshot, workload)];
-    const fit = valueAt(fits, joinKey(cluster, namespace, team), () => ({
+    const fit: NamespaceFit = valueAt(fits, joinKey(cluster, namespace, team), () => ({
       cluster,
       namespace,
       team,

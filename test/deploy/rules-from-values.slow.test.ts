@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { requireTool } from '../../demo/tools.ts';
 import { type SessionResult, startSession } from '../cli/session.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, objectsOf, only, requiredValues } from './helm.ts';
@@ -55,7 +56,8 @@ describe.skipIf(missingProgram('helm'))(`the chart and the command${missingProgr
     expect(manifest).not.toContain('The rules take');
     expect(JSON.stringify(spec).length).toBeLessThan(256 * 1024);
     for (const { rules } of spec.groups) expect(rules.length).toBeLessThanOrEqual(20);
-    execFileSync('promtool', ['check', 'rules', '--lint-fatal', session.file('rules.json', spec)], {
+    const promtool = requireTool('promtool');
+    execFileSync(promtool, ['check', 'rules', '--lint-fatal', session.file('rules.json', spec)], {
       stdio: 'pipe',
     });
   });

@@ -1,6 +1,7 @@
 import type { InputProblem } from '../cluster/problem.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { noAnswerYet } from '../inputs/refresh/extras.ts';
 import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 
 /** A failed scrape job has a problem for each node. */
@@ -48,7 +49,11 @@ export function createProblemLog(logger: Logger): ProblemLog {
     // A failed refresh doesn't show that any problem has ended.
     const problems =
       lastOutcome === 'ok' && snapshot ? snapshot.problems : [...open.values(), ...lastProblems];
-    const current = new Map(problems.map((problem) => [keyOf(problem), problem]));
+    // A query that is only late is usual after a start. If it hangs, its timeout is logged.
+    const real = problems.filter(
+      (problem) => open.has(keyOf(problem)) || !problem.message.includes(noAnswerYet),
+    );
+    const current = new Map(real.map((problem) => [keyOf(problem), problem]));
     logEnded(without(open, current));
     logBegun(without(current, open));
     open = current;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { type InputProblem, problem } from '../../src/cluster/problem.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
+import { noAnswerYet } from '../../src/inputs/refresh/extras.ts';
 import { createProblemLog } from '../../src/service/problem-log.ts';
 
 const gap = (subject: string, message = 'no usage'): InputProblem =>
@@ -46,4 +47,12 @@ it('counts all but ten problems of one kind', () => {
     [{ count: 4990 }],
     [{ count: 4990 }],
   ]);
+});
+
+it('logs a late query only when it fails', () => {
+  const query = (error: string): InputProblem[] => [
+    problem('input_failed', { subject: 'pools', message: error, remedy: 'retry' }),
+  ];
+  const lines = logged(query(noAnswerYet), query('timeout'), query(noAnswerYet));
+  expect(lines).toMatchObject([[], [{ msg: 'timeout' }], []]);
 });

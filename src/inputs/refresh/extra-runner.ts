@@ -7,7 +7,7 @@ import { valueAt } from '../../foundation/maps.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import type { Question } from '../queries/ask-in-parts.ts';
-import type { Extra, ExtraInfo, ExtraState, Own } from './extras.ts';
+import { type Extra, type ExtraInfo, type ExtraState, noAnswerYet, type Own } from './extras.ts';
 import { type Timer, timerFor } from './schedule.ts';
 
 /** Resolves when a refresh has waited this long. */
@@ -171,7 +171,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     if (slot.result && isExpired(extra, slot.result)) slot.result = undefined;
     // Waiting for the end of its first refresh is no failure.
     if (room !== undefined && !isOverdue && slot.durationSeconds === undefined) return;
-    const error = isOverdue || slot.result === undefined ? 'no answer yet' : undefined;
+    const error = isOverdue || slot.result === undefined ? noAnswerYet : undefined;
     use(extra, slot.result, slot.failure ?? { error });
   }
 

@@ -67,3 +67,6 @@ export interface ExtraState extends ExtraName {
 export function hasResult(states: readonly ExtraState[], name: string): boolean {
   return states.some((state) => state.name === name && state.ageSeconds !== undefined);
 }
+
+/** The error of an extra that is still running. */
+export const noAnswerYet = 'no answer yet';

@@ -6,7 +6,7 @@ import { workloadText } from '../../cluster/workload.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
-import type { ExtraInfo, ExtraState } from '../../inputs/refresh/extras.ts';
+import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../inputs/refresh/extras.ts';
 import type { TaskName } from '../../inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { type Cursor, type Ledger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
@@ -142,7 +142,7 @@ export function extraStatesAt(
       return { ...extra, error: failure.error.message, isReported: true, durationSeconds };
     // They take turns, so a step that hangs stops both.
     if (step !== undefined && timeMs - step.atMs > slackMs)
-      return { ...extra, error: 'no answer yet', isReported: !isOwn(step.name), durationSeconds };
+      return { ...extra, error: noAnswerYet, isReported: !isOwn(step.name), durationSeconds };
     return {
       ...extra,
       error: undefined,

@@ -1,4 +1,4 @@
-// Compares the ratio alert with three simpler rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
+// Compares the ratio alert with two plain rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
 
 import { defaultRuleSettings } from '../../src/alerts/rules.ts';
 import { overRequestAlert, workloadAlerts } from '../../src/alerts/workload-alerts.ts';
@@ -8,7 +8,8 @@ import { readText } from '../../src/foundation/files.ts';
 import { parseDurationMs } from '../../src/foundation/time.ts';
 import { usageStepMs } from '../../src/inputs/workloads/usage-steps.ts';
 import { overRequestThresholds } from '../../src/review/excess.ts';
-import { excessOfHours, type TimeOver, timeOverOf } from '../../src/sizing/time-over.ts';
+import { sumsOf } from '../../src/sizing/lasting-excess.ts';
+import { excessOfHours, timeOverOf } from '../../src/sizing/time-over.ts';
 import { parseSamples, TraceError } from './trace.ts';
 
 const stepMs = 5 * 60_000;
@@ -25,20 +26,23 @@ function firing(condition: Timeline, wait = '0s', hold = '0s'): Timeline {
   const [waitSteps = 0, holdSteps = 0] = [wait, hold].map((text) => (parseDurationMs(text) ?? 0) / stepMs);
   let [trueSteps, falseSteps, isFiring] = [0, 0, false];
   return condition.map((holds) => {
-    [trueSteps, falseSteps] = holds ? [trueSteps + 1, 0] : [0, falseSteps + 1];
+    trueSteps = holds ? trueSteps + 1 : 0;
+    falseSteps = holds ? 0 : falseSteps + 1;
     isFiring = isFiring ? falseSteps <= holdSteps : trueSteps > waitSteps;
     return isFiring;
   });
 }
 
-/** Judges the week before each full hour. */
+/** Judges the week before each full hour. `holds` gets the number of its samples above `bytes`. */
 function byWeek(
   usage: readonly number[],
-  holds: (past: readonly number[], first: number) => boolean,
+  bytes: number,
+  holds: (above: number, first: number) => boolean,
 ): Timeline {
+  const countAbove = sumsOf(usage.map((used) => Number(used > bytes)));
   let last = false;
   return usage.slice(week).map((_, i) => {
-    if (i % hour === 0) last = holds(usage.slice(i, i + week), i);
+    if (i % hour === 0) last = holds(countAbove(i, i + week), i);
     return last;
   });
 }
@@ -46,53 +50,53 @@ function byWeek(
 const alert = workloadAlerts(defaultRuleSettings).find((one) => one.alert === overRequestAlert);
 const above: Rule = (usage, request) => usage.slice(week).map((bytes) => bytes > request);
 
-/** The alert, as the service measures it. @param shareOf chooses the share that is compared with the threshold. */
-function ownRule(shareOf: (time: TimeOver) => number): Rule {
+/** The alert, as the service measures it. */
+function ownRule(usage: readonly number[], request: number): Timeline {
   const { ratio, share, timeOver } = overRequestThresholds;
-  return (usage, request) => {
-    const hours = Array.from({ length: usage.length / hour }, (_, index) => {
-      const own = usage.slice(index * hour, (index + 1) * hour);
-      if (!own.some((bytes) => bytes > request))
-        return { exceeded: own.some((bytes) => bytes >= 0) ? Infinity : Number.NaN, samples: 0, over: 0 };
-      const read = own.filter(
-        (bytes, i) => bytes >= 0 && ((index * hour + i) * stepMs) % usageStepMs < stepMs,
-      );
-      return {
-        exceeded: request,
-        samples: read.length,
-        over: read.filter((bytes) => bytes > request).length,
-      };
+  const hours = Array.from({ length: usage.length / hour }, (_, index) => {
+    const own = usage.slice(index * hour, (index + 1) * hour);
+    if (!own.some((bytes) => bytes > request))
+      return { exceeded: own.some((bytes) => bytes >= 0) ? Infinity : Number.NaN, samples: 0, over: 0 };
+    const read = own.filter((bytes, i) => bytes >= 0 && ((index * hour + i) * stepMs) % usageStepMs < stepMs);
+    return {
+      exceeded: request,
+      samples: read.length,
+      over: read.filter((bytes) => bytes > request).length,
+    };
+  });
+  const condition = byWeek(usage, ratio * request, (samplesAbove, first) => {
+    if (samplesAbove === 0) return false;
+    const ofWeek = hours.slice(first / hour, (first + week) / hour);
+    const requests = ofWeek.map(({ exceeded }) => exceeded);
+    const time = timeOverOf(requests, {
+      samples: ofWeek.map(({ samples }) => samples),
+      over: ofWeek.map(({ over }) => over),
     });
-    const condition = byWeek(usage, (past, first) => {
-      if (!past.some((bytes) => bytes > ratio * request)) return false;
-      const ofWeek = hours.slice(first / hour, (first + week) / hour);
-      const requests = ofWeek.map(({ exceeded }) => exceeded);
-      const time = timeOverOf(requests, {
-        samples: ofWeek.map(({ samples }) => samples),
-        over: ofWeek.map(({ over }) => over),
-      });
-      return time ? shareOf(time) > share : excessOfHours([...requests, Number.NaN]).byHours.ratio > timeOver;
-    });
-    return firing(condition, alert?.for, alert?.keepFiringFor);
-  };
+    return time
+      ? time.lasting.ratio > share
+      : excessOfHours([...requests, Number.NaN]).byHours.ratio > timeOver;
+  });
+  return firing(condition, alert?.for, alert?.keepFiringFor);
 }
 
 const rules: Readonly<Record<string, Rule>> = {
-  evictrank: ownRule(({ lasting }) => lasting.ratio),
-  '20% of the week': ownRule(({ share }) => share),
-  '7-day peak': (usage, request) => byWeek(usage, (past) => past.some((bytes) => bytes > request)),
+  evictrank: ownRule,
+  '7-day peak': (usage, request) => byWeek(usage, request, (samples) => samples > 0),
   '15 minutes': (usage, request) => firing(above(usage, request), '15m'),
 };
 
-const quarterOfWeek: Rule = (usage, bytes) =>
-  byWeek(usage, (past) => past.filter((one) => one > bytes).length > week / 4);
+const quarterOfWeek: Rule = (usage, bytes) => byWeek(usage, bytes, (samples) => samples > week / 4);
 const excesses: Readonly<Record<string, Rule>> = {
   '10% over, quarter of a week': (usage, request) => quarterOfWeek(usage, 1.1 * request),
   'over, quarter of a week': quarterOfWeek,
   '10% over, a day on end': (usage, request) => firing(above(usage, 1.1 * request), '24h'),
 };
 
-const startsOf = (line: Timeline): number[] => line.flatMap((isOn, i) => (isOn && !line[i - 1] ? i : []));
+function startsOf(line: Timeline): number[] {
+  const starts: number[] = [];
+  for (let i = 0; i < line.length; i++) if (line[i] && !line[i - 1]) starts.push(i);
+  return starts;
+}
 
 /** For each excess, whether the rule fired while it lasted, or within a day of it. */
 function caught(excess: Timeline, fired: Timeline): boolean[] {

@@ -5,7 +5,7 @@ import { lookUp, subjectBy } from './wording.ts';
 
 const label = (name: string): string => `{{ urlquery $labels.${name} }}`;
 const clusterAs = (parameter: string): string =>
-  `{{ with $labels.cluster }}${parameter}={{ . | urlquery }}{{ end }}`;
+  `{{ with $labels.cluster }}${parameter}={{ urlquery . }}{{ end }}`;
 const cluster = clusterAs('?cluster');
 
 export const pages = {
@@ -20,13 +20,14 @@ export const pages = {
 export type Page = keyof typeof pages;
 
 const ofNode = `/d/evictrank-node?var-node=${label('node')}${clusterAs('&var-cluster')}`;
-const ofNamespace = `/d/evictrank-workload?var-namespace=${label('namespace')}${clusterAs('&var-cluster')}`;
+const ofNamespace = `?var-namespace=${label('namespace')}${clusterAs('&var-cluster')}`;
 
 export const dashboards: Readonly<Record<Page, string>> = {
   node: ofNode,
-  pod: `${ofNamespace}${subjectBy(podNameKey)}${lookUp(everyPod('%[1]s'), '&var-workload={{ urlquery .Labels.workload }}')}`,
+  // Without the pod's workload, as in Grafana-managed alerts, it opens the list of the namespace.
+  pod: `/d/${subjectBy(podNameKey)}${lookUp(everyPod('%[1]s'), `evictrank-workload${ofNamespace}&var-workload={{ urlquery .Labels.workload }}`, `evictrank-workloads${ofNamespace}`)}`,
   evictions: ofNode,
-  workload: `${ofNamespace}&var-workload=${label('workload')}`,
+  workload: `/d/evictrank-workload${ofNamespace}&var-workload=${label('workload')}`,
   nodes: `/d/evictrank-cluster${clusterAs('?var-cluster')}`,
   service: '/d/evictrank-itself',
 };

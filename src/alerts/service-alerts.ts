@@ -3,7 +3,7 @@ import { maxBy, select } from '../prometheus/promql.ts';
 import { alertsWithoutExtras } from '../service/full-heap.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
-import { everyPod, nodeKey } from './promql.ts';
+import { nodeKey } from './promql.ts';
 import { inCluster, listOf } from './wording.ts';
 
 /** Of the instances that name no cluster, because they have had no data yet. */
@@ -20,6 +20,9 @@ const fullest = `printf \`topk(1, ${select(metrics.nodeMemoryRequests.name, 'clu
 /** Alerts that teams don't get: about the whole cluster, and about evictrank itself, which the others depend on. */
 export function serviceAlerts(): readonly Alert[] {
   const complete = (matcher = '') => maxBy(nodeKey, select(metrics.nodeComplete.name, matcher));
+  const renamed = [metrics.podInfo, metrics.podComparatorGroup].map(({ name }) =>
+    select(name, 'exported_namespace!=""'),
+  );
   const notQuiet = `kind!~"${quietKinds.join('|')}"`;
   const contradictions = 'kind=~"sources_disagree|clusters_mixed"';
   const problems = select(metrics.inputProblems.name, notQuiet);
@@ -117,7 +120,7 @@ or min by (cluster) (${metrics.windowCoverage.name}) < 0.9`,
     {
       alert: 'EvictrankLabelsRenamed',
       severity: 'warning',
-      expr: `count by (cluster, job) ${everyPod('exported_namespace!=""')} > 0`,
+      expr: `count by (cluster, job) (${renamed.join(' or ')})`,
       for: '10m',
       keepFiringFor: '5m',
       summary: 'evictrank is scraped without honor_labels.',

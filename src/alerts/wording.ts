@@ -16,11 +16,17 @@ export const gibibytes = '{{ printf "%.1fGi" .Value }}';
 /** The value of the alert, with one decimal from 1 GiB on. */
 export const manyBytes = `{{ range printf "vector(%f)/2^30>1" $value | query }}${gibibytes}{{ else }}${bytes}{{ end }}`;
 
+const matchersOf = (key: string): string => key.replaceAll(/\w+/g, '$&=%q').replaceAll(' ', '');
+const valuesOf = (key: string): string => key.replaceAll(/\w+/g, '$$labels.$&').replaceAll(',', '');
+
 /** Sets `$of` to matchers for these labels of the alert, which `lookUp` needs. */
 export function subjectBy(key: string): string {
-  const labels = key.split(', ');
-  const values = labels.map((label) => `$labels.${label}`).join(' ');
-  return `{{ $of := printf "${labels.map((label) => `${label}=%q`).join()}" ${values} }}`;
+  return `{{ $of := printf "${matchersOf(key)}" ${valuesOf(key)} }}`;
+}
+
+/** Replaces `subjectBy` and `lookUp` in a text that reads only one metric. */
+export function lookUpBy(key: string, metric: string, text: string, otherwise = ''): string {
+  return lookUp(`${metric}{${matchersOf(key)}}`, text, otherwise).replace('$of', () => valuesOf(key));
 }
 
 /**

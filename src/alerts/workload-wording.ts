@@ -1,9 +1,9 @@
 /** Descriptions of the alerts about workloads. */
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
 import { workloadKey } from './promql.ts';
-import { bytes, lookUp, manyBytes, nameIn, run, subjectBy } from './wording.ts';
+import { bytes, lookUp, lookUpBy, manyBytes, nameIn, run, subjectBy } from './wording.ts';
 
-const opening = `${subjectBy(workloadKey)}{{ $labels.namespace }}/{{ $labels.workload }}`;
+const subject = '{{ $labels.namespace }}/{{ $labels.workload }}';
 const own = ({ name }: MetricFamily): string => `${name}{%s}`;
 /** `urlquery` would spoil the names of roles and groups. */
 const review = run(
@@ -13,8 +13,6 @@ const review = run(
 /** In the unit of manifests. */
 const inMebibytes = (metric: MetricFamily, before: string, after = ''): string =>
   lookUp(`round(${own(metric)}/2^20)`, `${before}{{ .Value }}Mi${after}`);
-const advised = (verb: string): string =>
-  inMebibytes(metrics.workloadAdvisedRequest, ` ${verb} the request to `, '.');
 
 const request = `${metrics.workloadMemoryRequest.name}{%[1]s}`;
 const amounts = `${inMebibytes(metrics.workloadMemoryPeak, '')}${inMebibytes(metrics.workloadMemoryRequest, ' of ')}`;
@@ -27,33 +25,30 @@ const ratio = `round(100*${own(metrics.workloadMemoryPeak)}/(${request}>0))`;
 const peaked = ` peaked at {{ .Value }}% of its request (${amounts})`;
 
 export const overRequestText = [
-  opening,
-  lookUp(
-    ratio,
-    `${peaked}${duration}.`,
-    ` was up to ${bytes} over its request${lookUp(`${request}==0`, ' of 0')}.`,
-  ),
+  subjectBy(workloadKey),
+  subject,
+  lookUp(ratio, `${peaked}${duration}.`, ` was up to ${bytes} over its request.`),
   lookUp(
     `${own(metrics.workloadExcessPriority)}>=@priority@`,
     ' Its priority protects it only within its request.',
   ),
   inMebibytes(metrics.workloadNodeHeadroom, ' {{ title .Labels.place }} in line on a node with ', ' left.'),
   lookUp(own(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
-  advised('Raise'),
+  inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to ', '.'),
   review,
 ].join('');
 
 export const belowRequestText = [
-  `${opening}${lookUp(ratio, `${peaked}, and`)} could free ${manyBytes} in total.`,
-  advised('Lower'),
-  lookUp(own(metrics.workloadMemoryUnused), ' Confidence: {{ .Labels.confidence }}.'),
+  `${subject} could free ${manyBytes}.`,
+  lookUpBy(workloadKey, metrics.workloadCutNote.name, ' {{ .Labels.note }}'),
   review,
 ].join('');
 
 export const killedText = [
-  `${opening} was OOM-killed`,
-  lookUp(
-    own(metrics.workloadRecentKills),
+  `${subject} was OOM-killed`,
+  lookUpBy(
+    workloadKey,
+    metrics.workloadRecentKills.name,
     `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }}${run('{{ . }}')}{{ end }}`,
     `.${run(`kubectl evictrank evictions --kills -n ${nameIn('namespace')}`)}`,
   ),

@@ -115,7 +115,11 @@ export function workloadListOf(
   { cluster, namespace, kind, team, workload: name }: WorkloadChoice,
 ): Unwritten<WorkloadList> {
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
-  const inScope = reviewed.filter(
+  // Only by name, because its alert links here. Lists and their totals have the workloads with pods.
+  const resting = (snapshot.resting ?? [])
+    .filter(({ workload }) => workload.name === name)
+    .map((summary) => ({ summary, findings: [], amounts: undefined }));
+  const inScope = [...reviewed, ...resting].filter(
     ({ summary: { workload } }) =>
       (cluster === undefined || workload.cluster === cluster) &&
       (namespace === undefined || workload.namespace === namespace) &&

@@ -131,7 +131,8 @@ const kindOfStatus: Readonly<Record<number, FailureKind>> = {
   499: 'unavailable',
   502: 'unavailable',
   503: 'unavailable',
-  504: 'unavailable',
+  // A proxy gave up on a slow query, which may succeed in parts.
+  504: 'timeout',
 };
 
 /** @param text the backend's message, without credentials */

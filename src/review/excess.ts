@@ -63,6 +63,7 @@ export function excessNote(summary: WorkloadSummary): string | undefined {
   const { leak, hasMemoryAutoscaler, excess, hourly } = summary;
   if (!peaksOverRequest(summary)) return undefined;
   if (leak !== undefined) return 'It grows like a leak.';
+  if (summary.requestBytes === 0) return 'It requests no memory at all.';
   if (hasMemoryAutoscaler)
     return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
   const isRecent = (excess?.byTime?.ratio ?? 0) > wholeDayShare && (hourly?.excessTimeRatio ?? 1) < 0.5;

@@ -21,7 +21,7 @@ export const wholeDayShare = 0.9;
 export type OfHours<Figure = number> = (from: number, to: number) => Figure;
 
 export function sumsOf(amounts: readonly number[]): OfHours {
-  const sums = new Float64Array(amounts.length + 1);
+  const sums = new Array<number>(amounts.length + 1).fill(0);
   for (let i = 0; i < amounts.length; i++) sums[i + 1] = (sums[i] ?? 0) + (amounts[i] ?? 0);
   return (from, to) => (sums[Math.max(0, to)] ?? 0) - (sums[Math.max(0, from)] ?? 0);
 }
@@ -43,6 +43,7 @@ export function lastingShare({ length, observed, share }: ExcessHours): LastingS
     const ofWindow = Math.min(share(0, end), recentWeight * share(end - recentHours, end));
     return ofDay > wholeDayShare ? Math.max(ofDay, ofWindow) : ofWindow;
   }
-  const ofHold = Array.from({ length: holdHours + 1 }, (_, hoursAgo) => ratioUntil(length - hoursAgo));
-  return { ratio: ratioUntil(length), heldRatio: Math.max(...ofHold) };
+  let heldRatio = 0;
+  for (let end = length - holdHours; end <= length; end++) heldRatio = Math.max(heldRatio, ratioUntil(end));
+  return { ratio: ratioUntil(length), heldRatio };
 }

@@ -1,4 +1,5 @@
 /** Made-up series in a real Prometheus, the service's loop, and the printed rules with their waits and holds. */
+
 import { expect, onTestFinished, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
@@ -6,6 +7,8 @@ import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { TeamPreview } from '../../src/alerts/preview.ts';
 import { overRequestAlert } from '../../src/alerts/workload-alerts.ts';
+import { requestAdviceOf } from '../../src/answers/request-advice.ts';
+import { workloadListOf } from '../../src/answers/workloads.ts';
 import { ago, deployed, nowMs } from '../ledger/world.ts';
 import { loopAt, minutesAgo, named } from '../service/loop-at.ts';
 import type { GaugeSample } from '../simulation/views.ts';
@@ -149,7 +152,14 @@ test('a workload without pods keeps its ratio, team and opt-out, and is in no su
     [...etl, api],
     [...etl.map((pod) => labeled(pod, ofData)), labeled(api, optedOut)],
   );
-  const { gauges } = await start().at(0);
+  const { gauges, snapshot } = await start().at(0);
+  expect(workloadListOf(snapshot, {}).totals.workloads).toBe(1);
+  expect(workloadListOf(snapshot, { workload: 'etl' }).workloads).toMatchObject([
+    { replicas: 0, team: 'data' },
+  ]);
+  expect(snapshot.resting?.map((summary) => requestAdviceOf(summary, snapshot)?.step).join()).toMatch(
+    /^Raise/,
+  );
   expect(workloadsOf(gauges, 'memory_peak_request_ratio')).toEqual(['other', 'etl', 'api']);
   expect(workloadsOf(gauges, 'team_info')).toEqual(['etl']);
   expect(workloadsOf(gauges, 'exempt')).toEqual(['api']);

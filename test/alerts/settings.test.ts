@@ -210,11 +210,11 @@ test.each([
         [ofShop('memory_request_bytes')]: 250 * MiB,
         [ofShop('memory_peak_bytes')]: 150 * MiB,
         [ofShop('replicas')]: replicas,
-        [ofShop('memory_unused_bytes').replace('}', ',confidence="low"}')]: replicas * 50 * MiB,
+        [ofShop('cut_info').replace('}', ',note="Lower the request to 200Mi."}')]: 1,
         [ofShop('window_coverage_ratio')]: 0.5,
       },
       [{ ...workload('shop'), severity: 'info' }],
-      `shop/api peaked at 60% of its request (150Mi of 250Mi), and could free ${freed} in total. Lower the request to 200Mi. Confidence: low. ${review}`,
+      `shop/api could free ${freed}. Lower the request to 200Mi. ${review}`,
     ),
 );
 

@@ -41,8 +41,15 @@ await once(receiver, 'listening');
 
 const { route, receivers } = guide.find((one) => one.route);
 const alertmanager = await startAlertmanager(requireTool('alertmanager'), {
-  route: { ...route, group_wait: '1s', group_interval: '1s' },
-  receivers: receivers.map(({ name }: { name: string }) => ({
+  // Appended to the defaults of kube-prometheus-stack.
+  route: {
+    receiver: 'null',
+    group_by: ['namespace'],
+    routes: [{ receiver: 'null', matchers: ['alertname="Watchdog"'] }, ...route.routes],
+    group_wait: '1s',
+    group_interval: '1s',
+  },
+  receivers: [{ name: 'null' }, ...receivers].map(({ name }: { name: string }) => ({
     name,
     webhook_configs: [{ url: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/${name}` }],
   })),
@@ -172,7 +179,12 @@ it('fires what the preview lists, for generated settings', async () => {
       ...own,
     );
     for (const { team, alerts } of JSON.parse(stdout).teams as TeamPreview[]) {
-      previewed.push(...alerts.map((one) => [`0s-${i}`, one.alert, one.workload, one.severity, team].join()));
+      // The rules were only just loaded, so they hold nothing from the past.
+      previewed.push(
+        ...alerts
+          .filter(({ dependsOn }) => dependsOn !== 'hold')
+          .map((one) => [`0s-${i}`, one.alert, one.workload, one.severity, team].join()),
+      );
       for (const { reason } of alerts) reasons.add(reason);
     }
   }

@@ -115,10 +115,12 @@ it("links to Grafana's dashboards, given its address", async () => {
   expect(texts.EvictrankContainerNearingLimit?.dashboard_url).toBe(
     'https://grafana.example/d/evictrank-workload?var-namespace=shop&var-cluster=c1&var-workload=web',
   );
+  const withoutLookups = await expand('', '--grafana.url=https://grafana.example/');
+  expect(withoutLookups.EvictrankContainerNearingLimit?.dashboard_url).toContain('/d/evictrank-workloads?');
   const boards = readdirSync('dashboards')
     .filter((name) => name.endsWith('.json'))
     .map((name) => JSON.parse(readFileSync(`dashboards/${name}`, 'utf8')));
-  for (const { dashboard_url: link = '' } of Object.values(texts)) {
+  for (const { dashboard_url: link = '' } of [texts, withoutLookups].flatMap(Object.values)) {
     const { pathname, searchParams } = new URL(link);
     const { templating } = boards.find(({ uid }) => pathname === `/d/${uid}`);
     expect(templating.list.map(({ name }: { name: string }) => `var-${name}`)).toEqual(

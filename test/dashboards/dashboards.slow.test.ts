@@ -189,6 +189,7 @@ describe('the committed dashboards', () => {
       metrics.podDanger,
       metrics.nodeDanger,
       metrics.nodeDangerDistance,
+      metrics.workloadMemoryUnused,
       metrics.oomKills,
       metrics.workloadTotalExcess,
       metrics.qosInversions,

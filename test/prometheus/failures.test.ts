@@ -11,6 +11,7 @@ import { type Answerer, ONE_SAMPLE, sendJson, startWireServer } from './wire-ser
 test.each<[FailureKind, number, string]>([
   ['too_large', 422, 'query processing would load too many samples into memory in query execution'],
   ['too_large', 400, 'exceeded maximum resolution of 11,000 points per timeseries.'],
+  ['timeout', 504, 'upstream request timeout'],
   ['timeout', 503, 'query timed out in expression evaluation'],
   ['bad_query', 400, 'invalid parameter "query": 1:3: parse error'],
   ['bad_query', 422, 'found duplicate series for the match group'],

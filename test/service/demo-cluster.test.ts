@@ -118,6 +118,7 @@ describe('the service on the demo cluster', () => {
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
       metrics.workloadPlanPending.name,
+      metrics.workloadCutNote.name,
       metrics.workloadLeakKills.name,
       // No workload has opted out, and the service has no --team-label.
       'evictrank_workload_exempt',

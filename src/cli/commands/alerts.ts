@@ -17,11 +17,12 @@ import { httpUrl, labelName } from '../../config/schemas.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { fileTitle } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
+import type { Snapshot } from '../../ranking/snapshot.ts';
 import { merged } from '../../repository/data.ts';
 import { readNeededNodes } from '../../sources/load.ts';
 import { ratioAlertExtras } from '../../sources/refresher/extra-list.ts';
 import { requireTeams } from '../../sources/workloads/owner-labels.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
+import { addExamples, type CommandContext, CommandError } from '../command-context.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
 import type { SettingOptions } from '../source-options.ts';
 import { addPrometheusOptions, givenConfig, prometheusSource, repeatable } from '../source-options.ts';
@@ -110,6 +111,7 @@ export function define(command: Command, context: CommandContext): void {
     const needs = { needsWindow: true, extras: ratioAlertExtras };
     const { snapshot } = await readNeededNodes(source, sourceContext(context), needs);
     if (config.teamLabel && snapshot.teams) requireTeams(config.teamLabel, snapshot.teams);
+    requireExtras(snapshot);
     noteProblems({ snapshot, source, isOfWorkloads: true }, context);
     requireHistory(snapshot, 'workloads');
     const teams = previewAlerts(snapshot, settings, tuning);
@@ -120,6 +122,14 @@ export function define(command: Command, context: CommandContext): void {
       ...dataFormats({ teams, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() }),
     });
   });
+}
+
+/** Without teams, opt-outs or the plan, the preview would list other alerts than the rules send. @throws CommandError */
+function requireExtras({ problems }: Snapshot): void {
+  const failed = problems.find(
+    ({ kind, subject }) => kind === 'input_failed' && ['teams', 'opt_outs', 'plan'].includes(subject),
+  );
+  if (failed !== undefined) throw new CommandError(failed.message, { remedy: 'run evictrank check' });
 }
 
 const previewFormats = ['table', 'json', 'yaml'] as const;

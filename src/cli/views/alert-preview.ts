@@ -104,14 +104,13 @@ function otherThresholds(teams: readonly TeamPreview[], rows: readonly Row[]): s
   const counts = otherRatios.map((_, i) =>
     teams.reduce((sum, { atOtherRatios }) => sum + (atOtherRatios[i]?.alerts ?? 0), 0),
   );
-  const either = (items: readonly (string | number)[]): string =>
-    `${items.slice(0, -1).join(', ')} or ${items.at(-1)}`;
-  const isSame = counts.every((alerts) => alerts === over);
-  if (isSame && over === 0) return [];
-  const result = isSame
-    ? 'the same alerts would fire'
-    : `${either(counts)} workloads would be reported as over their request, instead of ${over}`;
-  return [`With a threshold of ${either(otherRatios.map((ratio) => percentText(ratio)))}, ${result}.`];
+  if (over === 0 && counts.every((alerts) => alerts === 0)) return [];
+  const results = otherRatios.map((ratio, i) => `${counts[i]} at ${percentText(ratio)}`).join(', ');
+  const note =
+    counts.at(-1) && rows.some(({ priority = 0 }) => priority > 0)
+      ? ['Workloads with an important priority alert at any threshold.']
+      : [];
+  return [`With other thresholds, this many would alert as over their request: ${results}.`, ...note];
 }
 
 function notAlertedLines(teams: readonly TeamPreview[]): string[] {

@@ -56,7 +56,7 @@ export const excessGauges = {
   workloadExcessNote: workload({
     name: 'evictrank_workload_excess_info',
     labels: ['note'],
-    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, is autoscaled on memory, or has got worse in the last day.',
+    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, requests nothing, is autoscaled on memory, or has got worse in the last day.',
     samples({ summary }, add) {
       const note = excessNote(summary);
       if (note !== undefined) add(1, note);

@@ -1,8 +1,12 @@
 /** The plan of changes. Workloads that can stay as they are have no series. */
+
 import { workloadText } from '../../cluster/workload.ts';
+import { mebibyte } from '../../foundation/byte-units.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import { gaugesOf } from './gauge.ts';
+import { leastUnusedMib } from './workload-gauges.ts';
 
 export interface PlannedWorkload {
   readonly summary: WorkloadSummary;
@@ -38,6 +42,19 @@ function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined
   return isOpen ? (entry.requestBytes ?? summary.recommendedRequestBytes) : undefined;
 }
 
+/** Its amounts change a few times a week, so they can be in a label. */
+function cutNote(planned: PlannedWorkload): string | undefined {
+  const { peakBytes, requestBytes = 0, replicas, confidence } = planned.summary;
+  const advisedBytes = advisedRequest(planned) ?? requestBytes;
+  if (peakBytes === undefined || (requestBytes - advisedBytes) * replicas < leastUnusedMib * mebibyte)
+    return undefined;
+  const [peak, request, advised] = [peakBytes, requestBytes, advisedBytes].map(
+    (bytes) => `${Math.round(bytes / mebibyte)}Mi`,
+  );
+  const usage = `It peaked at ${percentText(peakBytes / requestBytes)} of its request (${peak} of ${request}).`;
+  return `${usage} Lower the request to ${advised}.${confidence ? ` Confidence: ${confidence}.` : ''}`;
+}
+
 const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');
 
 export const planGauges = {
@@ -63,6 +80,15 @@ export const planGauges = {
     name: 'evictrank_workload_plan_change_bytes',
     help: "Memory that the review's patch adds to the requests of all pods of the workload; negative if it frees memory. Absent without a patch. The sums equal the totals of the review.",
     samples: ({ entry }, add) => add(entry?.requestBytes === undefined ? undefined : entry.changeBytes),
+  }),
+  workloadCutNote: workload({
+    name: 'evictrank_workload_cut_info',
+    labels: ['note'],
+    help: `Always 1. The note has the ratio, peak and requests for the alert, if the advised request frees at least ${leastUnusedMib} MiB.`,
+    samples(planned, add) {
+      const note = cutNote(planned);
+      if (note !== undefined) add(1, note);
+    },
   }),
   workloadAdvisedRequest: workload({
     name: 'evictrank_workload_advised_request_bytes',

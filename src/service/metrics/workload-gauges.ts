@@ -12,7 +12,7 @@ export function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): num
 }
 
 /** Nearly every workload could request a little less, and each would take a series. */
-const leastUnusedMib = 256;
+export const leastUnusedMib = 256;
 
 function windowCoverage(windowHours: number): Gauge<WorkloadSummary> {
   return workload({

@@ -12,7 +12,7 @@ import {
 import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { allWorkloads, type Snapshot } from '../../ranking/snapshot.ts';
 import { yamlText } from '../../report/yaml-text.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';
 import { reviewDownload } from './review-download.ts';
@@ -62,7 +62,7 @@ function adviceFor(row: Unwritten<WorkloadRow>, snapshot: Snapshot): Unwritten<R
     kind: row.workloadKind,
     name: row.workload,
   });
-  const summary = snapshot.workloads.find(({ workload }) => workloadText(workload) === key);
+  const summary = allWorkloads(snapshot).find(({ workload }) => workloadText(workload) === key);
   const advice = summary && requestAdviceOf(summary, snapshot);
   const patchJson = snapshot.plan?.get(key)?.patchJson;
   return advice && { ...advice, yaml: patchJson && yamlText(JSON.parse(patchJson)) };

@@ -1,0 +1,57 @@
+/** The examples of the guide to ratio alerts are real output. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { requireTool } from '../../demo/tools.ts';
+import { belowRequestAlert, overRequestAlert } from '../../src/alerts/workload-alerts.ts';
+import { startSession } from '../cli/session.ts';
+import { loopAt, minutesAgo } from '../service/loop-at.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { teamFlags, teamsCluster } from './teams-cluster.ts';
+import { scrapesOf } from './timeline.ts';
+
+// The share of time depends a little on where the samples fall, so the time is always the same.
+const nowMs = Date.parse('2026-01-07T10:30:00Z');
+const [over, below, preview] = [
+  ...readFileSync('docs/ratio-alerts.md', 'utf8').matchAll(/```text\n(.+?)```/gs),
+].map(([, text = '']) => text);
+const prometheus = await startPrometheusWith(teamsCluster(nowMs));
+const session = startSession({ nowMs, isTerminal: true, columns: 100, environment: { NO_COLOR: '1' } });
+afterAll(async () => {
+  session.end();
+  await prometheus.stop();
+});
+
+it('shows the preview', async () => {
+  const flags = Object.entries({ ...teamFlags, 'prometheus.url': prometheus.url }).map(
+    ([name, value]) => `--${name}=${value}`,
+  );
+  expect((await session.run('alerts', '--preview', '--team=web=web-.*', ...flags)).stdout).toBe(preview);
+});
+
+it.each([
+  [overRequestAlert, over],
+  [belowRequestAlert, below],
+])('shows the text of %s', async (alertname, text) => {
+  const { snapshot } = await loopAt(prometheus.url, teamFlags).at((minutesAgo(0) - nowMs) / 60_000);
+  const samples = [
+    ...scrapesOf([snapshot])
+      .join('')
+      .matchAll(/^(evictrank_workload.*) (\S+)$/gm),
+  ];
+  const file = session.file('test.json', {
+    rule_files: [resolve('alerts/evictrank.rules.yaml')],
+    evaluation_interval: '30m',
+    tests: [
+      {
+        interval: '30m',
+        input_series: samples.map(([, series, value]) => ({ series, values: `${value}x2` })),
+        alert_rule_test: [{ alertname, eval_time: '1h' }],
+      },
+    ],
+  });
+  // No alert is expected, so promtool prints those that fire.
+  const { stdout, stderr } = spawnSync(requireTool('promtool'), ['test', 'rules', file]);
+  expect(`${stdout}${stderr}`).toContain(`description="${text?.trim().replaceAll('\n', ' ')}"`);
+});

@@ -26,7 +26,7 @@ export function workloadAlerts(
 ): readonly Alert[] {
   const request = metrics.workloadMemoryRequest.name;
   const share = metrics.workloadLastingTime.name;
-  const manyHours = `${metrics.workloadLastingHours.name} > @timeOver@`;
+  const manyHours = `${metrics.workloadLastingPeaks.name} > @timeOver@`;
   const unlessExempt = `unless on (${workloadKey}) ${metrics.workloadExempt.name}`;
   return [
     {

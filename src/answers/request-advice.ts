@@ -28,7 +28,8 @@ export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
 export function requestAdviceOf(summary: WorkloadSummary, snapshot: Snapshot): AdviceInWords | undefined {
   const key = workloadText(summary.workload);
   const entry = snapshot.plan?.get(key);
-  const isPlanned = snapshot.plan !== undefined && !snapshot.unplanned?.has(key);
+  // The plan covers only the workloads with pods.
+  const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
   const note =
     entry?.note &&

@@ -176,7 +176,7 @@ evictrank_workload_window_coverage_ratio{${owner}} 0.98`,
     series: `evictrank_workload_memory_peak_bytes{${owner}} ${1500 * MiB}
 evictrank_workload_memory_request_bytes{${owner}} ${1000 * MiB}
 evictrank_workload_memory_peak_request_ratio{${owner}} 1.5
-evictrank_workload_lasting_hours_ratio{${owner}} 0.5`,
+evictrank_workload_lasting_peaks_ratio{${owner}} 0.5`,
     firesAt: 30,
     labels: workload,
     silentIf: {

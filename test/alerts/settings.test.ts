@@ -31,7 +31,7 @@ function podOver(namespace: string, ratio: number): Series {
     [`evictrank_workload_memory_peak_bytes{${labels}}`]: 100 * ratio * MiB,
     [`evictrank_workload_memory_request_bytes{${labels}}`]: 100 * MiB,
     [`evictrank_workload_memory_peak_request_ratio{${labels}}`]: ratio,
-    [`evictrank_workload_lasting_hours_ratio{${labels}}`]: 0.5,
+    [`evictrank_workload_lasting_peaks_ratio{${labels}}`]: 0.5,
   };
 }
 

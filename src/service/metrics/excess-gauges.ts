@@ -48,8 +48,8 @@ export const excessGauges = {
     help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full. It is 0 with less than five hours of data.',
     samples: ({ summary }, add) => add(shortened(summary.excess?.byTime?.ratio)),
   }),
-  workloadLastingHours: workload({
-    name: 'evictrank_workload_lasting_hours_ratio',
+  workloadLastingPeaks: workload({
+    name: 'evictrank_workload_lasting_peaks_ratio',
     help: 'Like evictrank_workload_lasting_time_ratio, but each hour with a peak over the request counts as a whole. Absent if it is 0.',
     samples: ({ summary }, add) => add(shortened(summary.excess?.byHours.ratio || undefined)),
   }),

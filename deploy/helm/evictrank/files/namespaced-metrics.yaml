@@ -42,11 +42,15 @@
 - evictrank_workload_plan_pending
 - evictrank_workload_plan_request_bytes
 - evictrank_workload_plan_change_bytes
+- evictrank_workload_cut_info
 - evictrank_workload_advised_request_bytes
 - evictrank_workload_adjusted_peak_ratio
 - evictrank_workload_leak_oom_kills
 - evictrank_workload_excess_priority
 - evictrank_workload_excess_time_ratio
+- evictrank_workload_lasting_time_ratio
+- evictrank_workload_lasting_peaks_ratio
+- evictrank_workload_excess_info
 - evictrank_workload_exposed
 - evictrank_workload_node_headroom_bytes
 - evictrank_workload_exempt

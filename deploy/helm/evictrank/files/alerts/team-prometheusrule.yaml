@@ -103,7 +103,7 @@ spec:
               and (
                 (evictrank_workload_adjusted_peak_ratio or evictrank_workload_memory_peak_request_ratio) > 1.1
                 and (evictrank_workload_lasting_time_ratio > 0.2
-                  or evictrank_workload_lasting_hours_ratio > 0.25 unless on (cluster, namespace, workload_kind, workload) evictrank_workload_lasting_time_ratio)
+                  or evictrank_workload_lasting_peaks_ratio > 0.25 unless on (cluster, namespace, workload_kind, workload) evictrank_workload_lasting_time_ratio)
                 or evictrank_workload_excess_priority >= 1000
               )
               unless evictrank_workload_leak_oom_kills

@@ -71,7 +71,7 @@ export function loadSnapshot(file: string, { withProgress }: SourceContext): Pro
 export async function readNeededNodes(
   source: PrometheusSource,
   context: SourceContext,
-  { needsWindow = false, isAbout, needsNodeDays = false, extras, scope }: Needs,
+  { needsWindow = false, isCoreOnly = false, isAbout, needsNodeDays = false, extras, scope }: Needs,
 ): Promise<PrometheusReading> {
   const { clock, presentMs } = context;
   const podSpecs = await readPodSpecs(source, context);
@@ -81,6 +81,7 @@ export async function readNeededNodes(
         atMs: clock(),
         presentMs,
         needsWindow,
+        isCoreOnly,
         isAbout,
         needsNodeDays,
         extras,

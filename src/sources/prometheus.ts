@@ -19,6 +19,7 @@ export interface PrometheusQuestion {
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;
   readonly needsWindow: boolean;
+  readonly isCoreOnly?: boolean;
   /** The history is read only for the workloads of these pods, and for their nodes. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   readonly needsNodeDays?: boolean;
@@ -40,13 +41,25 @@ export interface PrometheusReading {
 export async function readPrometheus(
   source: PrometheusSource,
   backend: SourceBackend,
-  { atMs, presentMs, needsWindow, isAbout, needsNodeDays, extras, node, podSpecs }: PrometheusQuestion,
+  {
+    atMs,
+    presentMs,
+    needsWindow,
+    isCoreOnly = false,
+    isAbout,
+    needsNodeDays,
+    extras,
+    node,
+    podSpecs,
+  }: PrometheusQuestion,
 ): Promise<PrometheusReading> {
   const { windowMs, teamLabel } = source.config;
   const subject = node === undefined ? (isAbout ?? 'all') : 'running';
   const parts: RefreshParts = {
     ...(await refreshParts(source, backend)),
-    ledger: needsWindow ? createLedgerReader({ ...backend, windowMs, subject }) : undefined,
+    ledger: needsWindow
+      ? createLedgerReader({ ...backend, windowMs, subject, isCoreOnly: () => isCoreOnly })
+      : undefined,
     node,
     isAbout,
     podSpecs,

@@ -74,6 +74,8 @@ export interface SourceContext {
 export interface Needs {
   /** Whether to read peaks, which takes longer. */
   readonly needsWindow?: boolean;
+  /** Of the window, only the peaks and requests of pods are read. Nothing is then known about the past of workloads. */
+  readonly isCoreOnly?: boolean;
   /** Peaks are read only for the workloads of these pods, and for their nodes. */
   readonly isAbout?: ((pod: Pod) => boolean) | undefined;
   /** Whether to read how close each node came to its threshold on the days of the window. */

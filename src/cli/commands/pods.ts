@@ -99,6 +99,7 @@ async function listPods(
     scope: { pod: namespace && `${namespace}/` },
     needsWindow: peaks !== 'none',
     isAbout: isScreen && namespace !== undefined ? podFilter({ namespace }) : undefined,
+    isCoreOnly: isScreen,
     extras: [],
   };
   for await (const loaded of loadRounds(source, context, needs, given)) {

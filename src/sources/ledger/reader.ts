@@ -233,7 +233,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         sampledUntilMs: target.sampledUntilMs,
         lag: target.lag,
       };
-      return (isKept ? readCoreFirst(target) : readAll(target)).then(saveIfDue);
+      return (isKept || isCoreOnly() ? readCoreFirst(target) : readAll(target)).then(saveIfDue);
     },
     hasCaughtUp: () => extras.state.caughtUpAtMs !== undefined,
     peaksRead: () => coreWork,

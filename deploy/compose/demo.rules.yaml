@@ -16,7 +16,7 @@ groups:
           summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran out of memory.
           description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} ran out of memory.{{ range printf `topk(1,evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1,evictrank_danger_cause_bytes{%s,kind="memory"}/2^30>0.05)` $of | query }} ({{ printf "%.1fGi" .Value }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderMemoryPressure
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankNodeNearEviction
         expr: |-
           min by (cluster, node) (evictrank_node_eviction_headroom_bytes
@@ -30,7 +30,7 @@ groups:
           summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on memory.
           description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had at most {{ humanize1024 $value }} of memory left.{{ range printf `topk(1,evictrank_danger_position{%s,kind="memory"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1,evictrank_danger_cause_bytes{%s,kind="memory"}/2^30>0.05)` $of | query }} ({{ printf "%.1fGi" .Value }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearEviction
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankPodsEvicted
         expr: |-
           max by (cluster, node) (
@@ -46,9 +46,9 @@ groups:
           severity: warning
         annotations:
           summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} evicted pods.
-          description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} evicted pods {{ range printf `topk(1,evictrank_node_recent_evictions{%s})` $of | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ urlquery $labels.node }}`.'
+          description: "Node {{ $labels.node }} evicted pods {{ range printf `topk(1,evictrank_node_recent_evictions{cluster=%q,node=%q})` $labels.cluster $labels.node | query }}({{ $value }} in 15 minutes){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}{{ else }}(at least {{ $value }} in 15 minutes).{{ end }} Run `kubectl evictrank evictions --node {{ urlquery $labels.node }}`."
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankPodsEvicted
-          dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/evictions{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankNodeUnderDiskPressure
         expr: |-
           (
@@ -63,7 +63,7 @@ groups:
           summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran short of disk space or inodes.
           description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} reported DiskPressure, which keeps new pods out.{{ range printf `topk(1,evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1,evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"}/2^30>0.05)` $of | query }} ({{ printf "%.1fGi" .Value }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeUnderDiskPressure
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankNodeNearDiskEviction
         expr: |-
           min by (cluster, node) (
@@ -80,7 +80,7 @@ groups:
           summary: Node {{ $labels.node }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} ran low on disk.
           description: '{{ $of := printf "cluster=%q,node=%q" $labels.cluster $labels.node }}Node {{ $labels.node }} had {{ humanizePercentage $value }} of its disk left before evictions.{{ range printf `topk(1,evictrank_danger_position{%s,kind=~"disk|inodes"})` $of | query }} Cause: {{ .Labels.cause }}{{ range printf `topk(1,evictrank_danger_cause_bytes{%s,kind=~"disk|inodes"}/2^30>0.05)` $of | query }} ({{ printf "%.1fGi" .Value }}){{ end }}.{{ if .Labels.hit }} Next: {{ .Labels.hit }}{{ with .Labels.stake }}, {{ . }}{{ end }}.{{ end }}{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank node {{ urlquery $labels.node }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
-          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
   - name: evictrank-workloads
     interval: 5m
     rules:
@@ -115,9 +115,9 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} exceeds its memory request."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,round(100*evictrank_workload_memory_peak_bytes{%s}/(evictrank_workload_memory_request_bytes{%[1]s}>0)))` $of | query }} peaked at {{ .Value }}% of its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}){{ range printf `topk(1,round(100*evictrank_workload_excess_time_ratio{%s}))` $of | query }}, and was over it {{ or .Value "<1" }}% of the time{{ end }}.{{ else }} was up to {{ humanize1024 $value }} over its request{{ range printf `topk(1,evictrank_workload_memory_request_bytes{%[1]s}==0)` $of | query }} of 0{{ end }}.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_priority{%s}>=1000)` $of | query }} Its priority protects it only within its request.{{ end }}{{ range printf `topk(1,round(evictrank_workload_node_headroom_bytes{%s}/2^20))` $of | query }} {{ title .Labels.place }} in line on a node with {{ .Value }}Mi left.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_info{%s})` $of | query }} {{ .Labels.note }}{{ end }}{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Raise the request to {{ .Value }}Mi.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
+          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,round(100*evictrank_workload_memory_peak_bytes{%s}/(evictrank_workload_memory_request_bytes{%[1]s}>0)))` $of | query }} peaked at {{ .Value }}% of its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}){{ range printf `topk(1,round(100*evictrank_workload_excess_time_ratio{%s}))` $of | query }}, and was over it {{ or .Value "<1" }}% of the time{{ end }}.{{ else }} was up to {{ humanize1024 $value }} over its request.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_priority{%s}>=1000)` $of | query }} Its priority protects it only within its request.{{ end }}{{ range printf `topk(1,round(evictrank_workload_node_headroom_bytes{%s}/2^20))` $of | query }} {{ title .Labels.place }} in line on a node with {{ .Value }}Mi left.{{ end }}{{ range printf `topk(1,evictrank_workload_excess_info{%s})` $of | query }} {{ .Labels.note }}{{ end }}{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Raise the request to {{ .Value }}Mi.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOverRequest
-          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankWorkloadFarBelowRequest
         expr: |-
           (max by (cluster, namespace, workload_kind, workload) (
@@ -143,9 +143,9 @@ groups:
           severity: info
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} requests too much memory."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }}{{ range printf `topk(1,round(100*evictrank_workload_memory_peak_bytes{%s}/(evictrank_workload_memory_request_bytes{%[1]s}>0)))` $of | query }} peaked at {{ .Value }}% of its request ({{ range printf `topk(1,round(evictrank_workload_memory_peak_bytes{%s}/2^20))` $of | query }}{{ .Value }}Mi{{ end }}{{ range printf `topk(1,round(evictrank_workload_memory_request_bytes{%s}/2^20))` $of | query }} of {{ .Value }}Mi{{ end }}), and{{ end }} could free {{ range printf "vector(%f)/2^30>1" $value | query }}{{ printf "%.1fGi" .Value }}{{ else }}{{ humanize1024 $value }}{{ end }} in total.{{ range printf `topk(1,round(evictrank_workload_advised_request_bytes{%s}/2^20))` $of | query }} Lower the request to {{ .Value }}Mi.{{ end }}{{ range printf `topk(1,evictrank_workload_memory_unused_bytes{%s})` $of | query }} Confidence: {{ .Labels.confidence }}.{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
+          description: '{{ $labels.namespace }}/{{ $labels.workload }} could free {{ range printf "vector(%f)/2^30>1" $value | query }}{{ printf "%.1fGi" .Value }}{{ else }}{{ humanize1024 $value }}{{ end }}.{{ range printf `topk(1,evictrank_workload_cut_info{cluster=%q,namespace=%q,workload_kind=%q,workload=%q})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }} {{ .Labels.note }}{{ end }} Run `kubectl evictrank review -n {{ urlquery $labels.namespace }} {{ reReplaceAll "^-+|[^\\w.:=+-]" "" $labels.workload }}`.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadFarBelowRequest
-          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ urlquery . }}{{ end }}
       - alert: EvictrankWorkloadOomKilled
         expr: |-
           (max by (cluster, namespace, workload_kind, workload) (evictrank_workload_recent_oom_kills{namespace!="kube-system"} unless on (cluster, instance) (evictrank_cluster_up == 0 and on (cluster) evictrank_cluster_up == 1)) > 0
@@ -158,9 +158,9 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.workload_kind }} {{ $labels.namespace }}/{{ $labels.workload }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} was OOM-killed."
-          description: '{{ $of := printf "cluster=%q,namespace=%q,workload_kind=%q,workload=%q" $labels.cluster $labels.namespace $labels.workload_kind $labels.workload }}{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1,evictrank_workload_recent_oom_kills{%s})` $of | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ urlquery $labels.namespace }}`.{{ end }}'
+          description: "{{ $labels.namespace }}/{{ $labels.workload }} was OOM-killed{{ range printf `topk(1,evictrank_workload_recent_oom_kills{cluster=%q,namespace=%q,workload_kind=%q,workload=%q})` $labels.cluster $labels.namespace $labels.workload_kind $labels.workload | query }}: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }}. Run `kubectl evictrank evictions --kills -n {{ urlquery $labels.namespace }}`.{{ end }}"
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankWorkloadOomKilled
-          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/workloads/{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}?kind={{ urlquery $labels.workload_kind }}{{ with $labels.cluster }}&cluster={{ urlquery . }}{{ end }}
   - name: evictrank-containers
     rules:
       - alert: EvictrankContainerNearingLimit
@@ -184,7 +184,7 @@ groups:
           summary: Pod {{ $labels.namespace }}/{{ $labels.pod }}{{ with $labels.cluster }} of cluster {{ . }}{{ end }} is growing into its memory limit.
           description: '{{ $of := printf "cluster=%q,namespace=%q,pod=%q" $labels.cluster $labels.namespace $labels.pod }}Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}{{ range query "time()" }} (as of {{ humanizeTimestamp .Value | printf "%.16s" }} UTC){{ end }}.{{ range printf `topk(1,evictrank_danger_position{kind="memory_limit"} and on (cluster, namespace, workload) (evictrank_pod_info{%s} or evictrank_pod_comparator_group{%[1]s}))` $of | query }}{{ with .Labels.caution }} {{ . }}.{{ end }}{{ with .Labels.step }} Run `{{ . }}`.{{ end }}{{ else }} Run `kubectl evictrank {{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}`.{{ end }}'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankContainerNearingLimit
-          dashboard_url: http://127.0.0.1:9896/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}{{ with $labels.cluster }}?cluster={{ . | urlquery }}{{ end }}
+          dashboard_url: http://127.0.0.1:9896/#/pods/{{ urlquery $labels.namespace }}/{{ urlquery $labels.pod }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
   - name: evictrank-service
     rules:
       - alert: EvictrankNoSpareNode
@@ -287,7 +287,7 @@ groups:
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsIncomplete
           dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankLabelsRenamed
-        expr: count by (cluster, job) (evictrank_pod_info{exported_namespace!=""} or on (cluster, namespace, pod, node) evictrank_pod_comparator_group{workload!="",exported_namespace!=""}) > 0
+        expr: count by (cluster, job) (evictrank_pod_info{exported_namespace!=""} or evictrank_pod_comparator_group{exported_namespace!=""})
         for: 10m
         keep_firing_for: 5m
         labels:

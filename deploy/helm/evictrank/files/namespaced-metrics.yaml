@@ -60,6 +60,7 @@
 - evictrank_oom_kills_last_hour
 - evictrank_oom_kills_total
 - evictrank_namespace_memory_unused_bytes
+- evictrank_namespace_plan_freed_bytes
 - evictrank_namespace_memory_missing_bytes
 - evictrank_workload_memory_total_usage_bytes
 - evictrank_workload_memory_total_request_bytes

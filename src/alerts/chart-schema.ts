@@ -2,6 +2,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { z } from 'zod';
 import { options } from '../config/options.ts';
+import { teamLabelKey } from '../config/workload-labels.ts';
 
 /** Refuses other keys, as Helm does. @param unchecked keys with any value. */
 function section<Shape extends z.ZodRawShape>(
@@ -39,7 +40,7 @@ const onlyDefault = 'only the default alerts are supported';
 
 export const valuesSchema = section(
   {
-    teamLabel: text,
+    teamLabel: teamLabelKey.nullish(),
     externalUrl: text,
     config: section(
       { 'metrics.compact': switchSetting.nullable() },

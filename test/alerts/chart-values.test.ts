@@ -71,6 +71,7 @@ test.each<[string, unknown[]]>([
   ['"prometheusRules"; did you mean prometheusRule?', [{ prometheusRules: {} }]],
   ['evictrank.ingress: unknown key "hosts"', [{ evictrank: { ingress: { hosts: [] } } }]],
   ['did you mean team-label?', [{ config: { 'team-labels': 'team' } }]],
+  ['teamLabel: must be the name of a label', [{ teamLabel: 'my team' }]],
   ['uses an alias', [{ memory: values }]],
   ['no HelmRelease or Application', [{ kind: 'ConfigMap' }]],
   ['2 releases', [release('evictrank-a', { values }), release('evictrank-b', { values })]],

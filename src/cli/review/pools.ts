@@ -23,6 +23,12 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   const clusters = openingCapacity(report);
   if (clusters.length === 0) return [];
   const all = poolTable(clusters);
+  // Programs find the released table by its header, and a row by its first word.
+  if (!layout.isFolded) {
+    const sentencesOfPools = all.rows.flatMap(({ name, advice }) => (advice ? `- ${name}: ${advice}` : []));
+    const words = [...summaryLines(clusters), ...sentencesOfPools, ...tableNotes({ ...all, columns: [] })];
+    return [poolDetails(report, layout), words.flatMap((line) => wrap(line, layout))];
+  }
   const isCut = !showsDetails(layout) && all.rows.length > mostRows;
   const isByCluster = isCut && clusters.length > 1;
   const { columns, rows } = isByCluster ? clusterTable(clusters) : all;

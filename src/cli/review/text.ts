@@ -72,7 +72,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     : [];
   const blocks = (): readonly Block[] => [
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
-    poolDetails(report, layout),
+    layout.isFolded ? poolDetails(report, layout) : [],
     // The plan has taken the place of the changes to make first.
     ...sections.filter(({ title }) => ![firstChangesTitle, trend.title].includes(title)).map(sectionLines),
     titled('Notes', bullets(notes, layout), layout),

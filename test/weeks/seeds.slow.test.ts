@@ -8,7 +8,7 @@ import { testWeeks } from './run.ts';
 import { fixes, stories } from './stories.ts';
 import { describeWeek, weekOf } from './week.ts';
 
-testWeeks([1, 2, 3, 5], { mustExercise: true });
+testWeeks([1, 2, 3, 17], { mustExercise: true });
 
 test('twenty weeks have every kind of pool, story and fix', () => {
   const text = Array.from({ length: 20 }, (_, i) => describeWeek(weekOf(i + 1))).join();

@@ -3,7 +3,7 @@
  * backfilled hours and responses that were wrongly empty.
  */
 import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
-import type { HourRange } from '../../inputs/queries/hours.ts';
+import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';
@@ -64,11 +64,15 @@ export function takeTurn(reading: LedgerReading, target: ReadTarget): void {
   const hours = hoursIn(complete);
   const { nextChecked = complete.last } = backlog;
   const last = hours.includes(nextChecked) ? nextChecked : complete.last;
-  backlog.nextChecked = last - Math.max(leastHoursPerTurn, Math.ceil(hours.length / turnsPerRound));
+  // After a pause, or with rare refreshes, one turn makes up for those that were missed.
+  const turns = Math.max(1, Math.floor((target.evaluatedAtMs - (backlog.lastTurnMs ?? Infinity)) / hourMs));
+  const count = turns * Math.max(leastHoursPerTurn, Math.ceil(hours.length / turnsPerRound));
+  [backlog.nextChecked, backlog.lastTurnMs] = [last - count, target.evaluatedAtMs];
   for (const hour of hours) {
     const totals = ledger.totals.get(hour);
     const isEmpty = totals?.pods === 0 || totals?.[peakTotalOf(target)] === 0;
-    if (isEmpty || (hour > backlog.nextChecked && hour <= last)) backlog.unchecked.add(hour);
+    if (isEmpty || count >= hours.length || (hour > last - count && hour <= last))
+      backlog.unchecked.add(hour);
   }
 }
 

@@ -63,6 +63,7 @@ export interface Backlog {
   readonly unchecked: Set<number>;
   /** The newest hour of that check's next turn. */
   nextChecked?: number;
+  lastTurnMs?: number;
   /** Hours that are not trusted until a check finds that they match the store, each with its number of failed checks. */
   readonly doubted: Map<number, number>;
   /** For each of these tasks, the oldest hour that has been read since the task last ran. */

@@ -42,8 +42,7 @@ export function* countSpares(
   planned?: ReadonlyMap<RankedNode, RankedNode>,
 ): Steps<ClusterSpares> {
   const hosts = new Map(pools.map((pool) => [pool, hostsOf(pool, planned)]));
-  const nodesOf = (some: readonly Pool[]): RankedNode[] =>
-    some.flatMap((pool) => hosts.get(pool) ?? []);
+  const nodesOf = (some: readonly Pool[]): RankedNode[] => some.flatMap((pool) => hosts.get(pool) ?? []);
   const shared = pools.filter(
     ({ isTainted, isAutoscaled, nodes }) =>
       !isTainted && !isAutoscaled && nodes.some(({ node }) => !node.platform),

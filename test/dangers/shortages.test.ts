@@ -106,6 +106,7 @@ test('beyond the ten newest workloads, a kill is still due to its full node, and
   expect(causes[10]).toEqual({
     type: 'node',
     name: 'node out of memory',
-    sentence: 'The kernel killed container app. The node ran out of memory: the container has no limit that it could have reached.',
+    sentence:
+      'The kernel killed container app. The node ran out of memory: the container has no limit that it could have reached.',
   });
 });

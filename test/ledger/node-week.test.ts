@@ -37,7 +37,7 @@ test('reads each old hour again once a day, and forgets what leaves the window',
   await readAt(nodeWeek, 1000);
   const asked: number[] = [];
   for (let hour = 1001; hour <= 1024; hour++) asked.push(...(await readAt(nodeWeek, hour)));
-  expect(asked.filter((hour) => hour >= 976 && hour < 1000).sort()).toEqual(
+  expect(asked.filter((hour) => hour >= 976 && hour < 1000).sort((a, b) => a - b)).toEqual(
     hoursIn({ first: 976, last: 999 }),
   );
   expect([nodeWeek.hours.peaks.size, nodeWeek.nodes.size]).toEqual([49, 49]);

@@ -60,7 +60,9 @@ it('dates a kill by the first scrape that shows it', async () => {
 it('does not advise a higher limit for a container without one', async () => {
   const { stdout, status } = await run('evictions', 'spike/api');
   expect(stdout).toMatch(/^OOM-KILLED: spike\/api-\S+, container main, 2 times, last at 2026-12-25 21:5/);
-  expect(stdout).toContain('The node ran out of memory: the container has no limit that it could have reached.');
+  expect(stdout).toContain(
+    'The node ran out of memory: the container has no limit that it could have reached.',
+  );
   expect(stdout).toMatch(/^do +Request 512Mi per pod/m);
   expect(stdout).not.toMatch(/raise the limit/i);
   expect(status).toBe(1);

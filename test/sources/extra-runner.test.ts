@@ -28,10 +28,16 @@ function service(deadline: Deadline = () => new Promise(() => undefined), pods =
 
 /** With the timing of an extra, and its context as its work. */
 const timedLike = ({ name, keptMinutes, interval, answersOnce, restMsPerPod }: Partial<ExtraInfo>) =>
-  ({ name, keptMinutes, interval, answersOnce, restMsPerPod, run: async (_, work) => work() }) as Extra<
-    unknown,
-    () => unknown
-  >;
+  ({
+    name,
+    what: '',
+    cost: '',
+    keptMinutes,
+    interval,
+    answersOnce,
+    restMsPerPod,
+    run: async (_, work) => work(),
+  }) as Extra<unknown, () => unknown>;
 
 const hourly = timedLike({ name: 'hourly', keptMinutes: 5, interval: every(60, '') });
 const fail = () => {

@@ -189,7 +189,8 @@ const unknownToSnapshots: ReadonlySet<string> = new Set([
 
 describe('the report', () => {
   test('has the spare nodes of the metrics', async () => {
-    const [, spare] = /^evictrank_busiest_spare_nodes (\d+)$/m.exec((await service.get('/metrics')).body) ?? [];
+    const [, spare] =
+      /^evictrank_busiest_spare_nodes (\d+)$/m.exec((await service.get('/metrics')).body) ?? [];
     expect(fromPrometheus.spareNodes).toEqual([{ nodes: 16, spareNodes: Number(spare) }]);
   });
 

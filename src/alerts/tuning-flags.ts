@@ -80,7 +80,7 @@ function addOverride(text: string, tuning: Tuning, settings: RuleSettings): void
   if (!alertName || !key) throw new UsageError(`--set "${text}" must be written [TEAM.]ALERT.SETTING=VALUE`);
   const team = tuning.teams.find(({ name }) => name === teamName);
   if (teamName !== undefined && team === undefined) {
-    throw new UsageError(`--set: team ${teamName} is unknown`, {
+    throw new UsageError(`team ${teamName} is unknown`, {
       remedy: `add --team=${teamName}=NAMESPACE, or --team-label`,
     });
   }
@@ -89,7 +89,7 @@ function addOverride(text: string, tuning: Tuning, settings: RuleSettings): void
     team !== undefined &&
     ![...workloadAlerts(settings), ...containerAlerts('')].some(({ alert }) => alert === alertName)
   ) {
-    throw new UsageError(`--set: ${alertName} is not about workloads, so a team can't change it`, {
+    throw new UsageError(`${alertName} is not about workloads, so a team can't change it`, {
       remedy: `set it for all teams with --set=${alertName}.${key}=${value}`,
     });
   }
@@ -102,7 +102,7 @@ function findAlert(name: string, settings: RuleSettings): Alert {
   const found = alerts.find(({ alert }) => alert === name);
   if (found !== undefined) return found;
   const names = alerts.map(({ alert }) => alert);
-  throw new UsageError(`--set: these rules have no alert ${name}`, {
+  throw new UsageError(`these rules have no alert ${name}`, {
     remedy: `did you mean ${names.find((one) => one.endsWith(name)) ?? closest(name, names)}?`,
   });
 }
@@ -111,11 +111,11 @@ function checkValue(alert: Alert, key: string, value: string): void {
   const known = new Map(Object.entries(settingsOf(alert)));
   const setting = known.get(key);
   if (setting === undefined) {
-    throw new UsageError(`--set: ${alert.alert} has no setting ${key}`, {
+    throw new UsageError(`${alert.alert} has no setting ${key}`, {
       remedy: `it has ${[...known.keys()].join(', ')}`,
     });
   }
   const { pattern, expected } = valueKinds[setting.kind];
   if (!new RegExp(pattern).test(value))
-    throw new UsageError(`--set: ${alert.alert}.${key} "${value}" must be ${expected}`);
+    throw new UsageError(`${alert.alert}.${key} "${value}" must be ${expected}`);
 }

@@ -191,9 +191,11 @@ test('a workload without pods has the containers of its last pod', () => {
 
 test('a service reads no complete hour twice', async () => {
   const starts: number[] = [];
-  const range: PrometheusClient['range'] = (query) => {
-    starts.push(query.startMs);
-    return client.range(query);
+  const range: PrometheusClient['range'] = async (query) => {
+    const answer = await client.range(query);
+    // An hour without any node is not complete, and is asked for again.
+    if (query.id !== 'node_lives' || answer.rows.length > 0) starts.push(query.startMs);
+    return answer;
   };
   const refresh = refresherOf({ instant: (query) => client.instant(query), range });
   await refresh(2);

@@ -144,6 +144,7 @@ describe('a snapshot', () => {
         abstention: undefined,
         isStatic: false,
         seenReplicas: 2,
+        excess: { byHours: { ratio: 1, heldRatio: 1 }, quietHours: 0 },
         hourly: {
           peakBytes: 1_048_576,
           medianBytes: 1_048_576,

@@ -125,6 +125,8 @@ describe('the service on the demo cluster', () => {
       'evictrank_workload_team_info',
       'evictrank_container_team_info',
       ...Object.values(compactGauges).map(({ name }) => name),
+      // The heap was never full.
+      metrics.advisedLimit.name,
     ]);
   });
 

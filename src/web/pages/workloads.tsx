@@ -252,6 +252,13 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
     cell: (row) => <Status row={row} />,
   },
   {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '100px',
+    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
+    cell: (row) => requestRatioText(workloadRatio(row)),
+  },
+  {
     label: 'Peak',
     kind: 'long',
     width: '15%',
@@ -264,13 +271,6 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
     ),
   },
   bytesColumn('Request', (row) => row.requestBytes, { format: formatMebibytes }),
-  {
-    label: 'Peak / request',
-    kind: 'number',
-    width: '100px',
-    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
-    cell: (row) => requestRatioText(workloadRatio(row)),
-  },
   {
     label: 'Recommended',
     kind: 'long',

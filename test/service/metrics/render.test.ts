@@ -28,7 +28,7 @@ async function throughPromClient(text: string): Promise<string> {
         registers: [registry],
       });
     }
-    const sample = /^[a-z_]+\{(.*)\} (\S+)$/.exec(line);
+    const sample = /^[a-z_]+(?:\{(.*)\})? (\S+)$/.exec(line);
     if (sample !== null) family?.inc(labelsOf(sample[1] ?? ''), Number(sample[2]));
   }
   return registry.metrics();

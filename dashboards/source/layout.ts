@@ -25,7 +25,7 @@ import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { type Board, boards, titleOf } from './links.ts';
 import { colors } from './look.ts';
 import { datasource } from './panels.ts';
-import { inClusters, inNamespaces } from './queries.ts';
+import { inClusters, inNamespaces, seenWithin } from './queries.ts';
 
 const tag = 'evictrank';
 
@@ -46,11 +46,11 @@ const page: VariableModel = {
 export function choice(
   name: string,
   label: string,
-  selector: string,
+  selectors: string | readonly string[],
   kind: 'all' | 'one',
   range = '1h',
 ): QueryVariableBuilder {
-  const query = `query_result(${maxBy(name, `last_over_time(${selector}[${range}])`)})`;
+  const query = `query_result(${maxBy(name, seenWithin(range, [selectors].flat()))})`;
   const variable = new QueryVariableBuilder(name)
     .label(label)
     .datasource(datasource)

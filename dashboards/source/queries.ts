@@ -82,3 +82,15 @@ export const inStep = (kind: 'min' | 'max' | 'last', selector: string): string =
 /** `vector` with one more label. */
 export const labeled = (vector: string, label: string, value: string): string =>
   `label_replace(${vector}, "${label}", "${value}", "", "")`;
+
+/** A workload without pods has no replicas, and a new one has no peak. */
+export const workloadMarks: readonly Named[] = [metrics.workloadReplicas, metrics.workloadMemoryPeak];
+
+/** Selectors that together have every workload. */
+export function everyWorkload(...matchers: readonly string[]): readonly string[] {
+  return workloadMarks.map(({ name }) => select(name, ...matchers));
+}
+
+export function seenWithin(range: string, selectors: readonly string[]): string {
+  return selectors.map((selector) => `last_over_time(${selector}[${range}])`).join(' or ');
+}

@@ -1,15 +1,11 @@
 /** The choice of teams. */
 import { workloadKey } from '../../src/alerts/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { anyOf, labeled, workloadValue } from './queries.ts';
+import { anyOf, everyWorkload, labeled, ofChosenWorkloads, workloadMarks } from './queries.ts';
 import { table } from './table.ts';
 
-/** The second metric has no team, so only "All" matches it. */
-const chosen = anyOf(
-  'evictrank_workload_',
-  [metrics.workloadTeam, metrics.workloadReplicas],
-  'team=~"$team"',
-);
+/** Only the first metric has a team, so only "All" matches the others. */
+const chosen = anyOf('evictrank_workload_', [metrics.workloadTeam, ...workloadMarks], 'team=~"$team"');
 
 /** @param vector has no `or` outside of parentheses. */
 export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) ${chosen}`;
@@ -17,7 +13,7 @@ export const ofTeams = (vector: string): string => `${vector} and on (${workload
 /** A table of workloads. One query marks the rows of other teams, so that not every column needs the join. */
 export const tableOfTeams: typeof table = ({ labels = [], ...spec }) => {
   const others = labeled(
-    `${workloadValue(metrics.workloadReplicas)} unless on (${workloadKey}) ${chosen}`,
+    `group by (${workloadKey}) (${everyWorkload(ofChosenWorkloads).join(' or ')}) unless on (${workloadKey}) ${chosen}`,
     'hidden',
     'yes',
   );

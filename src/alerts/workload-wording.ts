@@ -28,10 +28,7 @@ export const overRequestText = [
   subjectBy(workloadKey),
   subject,
   lookUp(ratio, `${peaked}${duration}.`, ` was up to ${bytes} over its request.`),
-  lookUp(
-    `${own(metrics.workloadExcessPriority)}>=@priority@`,
-    ' Its priority protects it only within its request.',
-  ),
+  lookUp(`${own(metrics.workloadExcessPriority)}>=@priority@`, ' It risks eviction despite its priority.'),
   inMebibytes(metrics.workloadNodeHeadroom, ' {{ title .Labels.place }} in line on a node with ', ' left.'),
   lookUp(own(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
   inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to ', '.'),

@@ -32,6 +32,8 @@ const leaking = 'EvictrankWorkloadOverRequest indexer';
 const expected: readonly string[] = [
   'EvictrankContainerNearingLimit',
   'EvictrankInputsIncomplete',
+  // With only 16 nodes, one pool is full.
+  'EvictrankNoSpareNode',
   'EvictrankNodeNearEviction ip-10-0-2-44',
   'EvictrankNodeUnderDiskPressure ip-10-0-2-101',
   'EvictrankNodeUnderMemoryPressure ip-10-0-1-61',

@@ -172,7 +172,7 @@ test.each<[string, Series, string]>([
   [
     'the priority',
     { [ofShop('excess_time_ratio')]: 0.001, [ofShop('excess_priority')]: 1e9 },
-    ', and was over it <1% of the time. Its priority protects it only within its request.',
+    ', and was over it <1% of the time. It risks eviction despite its priority.',
   ],
   [
     'the place',

@@ -211,7 +211,7 @@ describe('evictrank NAME', () => {
 
   test.each([
     ['twin', 'several things are named twin: node/twin and default/Deployment/twin'],
-    ['calm-z', 'no node, pod or workload is named calm-z (did you mean calm-x?)'],
+    ['calm-z', 'no node, pod or running workload is named calm-z (did you mean calm-x?)'],
     ['clam-y', '(did you mean calm-y?)'],
     ['default', '(did you mean -n default?)'],
   ])('exits with 2 for %s', async (name, message) => {

@@ -24,6 +24,7 @@ import {
   answersOf,
   ask,
   choices,
+  isReal,
   type Panel,
   readBoards,
   type Store,
@@ -293,9 +294,15 @@ describe('on a real Prometheus with the demo cluster', () => {
     const answers = await answersOf(store, panel, chosen);
     const [columns = [], ...others] = await textsOf(panel, answers);
     expect(others).toEqual([]);
+    // No single query has every workload: one may lack pods, and another a peak.
+    const all = answers.flatMap(({ series }) => series.filter(isReal).map(({ metric }) => metric));
+    const shared = Object.keys(all[0] ?? {}).filter(
+      (name) => name !== '__name__' && all.every((labels) => name in labels),
+    );
+    const subjects = new Set(all.map((labels) => shared.map((name) => labels[name]).join()));
     return {
       columns: Object.fromEntries(columns),
-      rows: Math.max(...answers.map(({ series }) => series.length)),
+      rows: Math.max(subjects.size, ...answers.map(({ series }) => series.length)),
     };
   }
 
@@ -338,7 +345,9 @@ describe('on a real Prometheus with the demo cluster', () => {
       ({ summary }) => summary.workload.kind !== 'Node',
     );
     expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
-    expect(rows).toHaveLength(listed.length);
+    const resting = (store.snapshot.resting ?? []).map(({ workload }) => workload.name);
+    expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(resting));
+    expect(rows).toHaveLength(listed.length + resting.length);
     for (const { summary, pods } of listed) {
       const { workload, peakBytes, requestBytes } = summary;
       const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);

@@ -15,12 +15,14 @@ import { fixedColor, hoursOfWeek, leastStep, legendLine, timeSeries, week } from
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
   atEnd,
+  everyWorkload,
   groupOf,
   inClusters,
   inStep,
   labeled,
   notStatic,
   podValue,
+  seenWithin,
   workloadValue,
 } from '../queries.ts';
 import { nameStat, stat, statRow, textSizes, tileRow } from '../stats.ts';
@@ -32,20 +34,12 @@ const chosen = `${named},workload_kind=~"$workload_kind"`;
 /** Without a workload the variable is empty, which would match the cgroups of nodes. */
 const itsPods = `${inNamespace},${podsIn('pods')},pod!=""`;
 const workload = workloadValue(metrics.workloadReplicas, chosen);
-const patterns = namePatterns(
-  maxBy(workloadKey, `last_over_time(${select(metrics.workloadReplicas.name, chosen)}[$__range])`),
-);
+const patterns = namePatterns(maxBy(workloadKey, seenWithin('$__range', everyWorkload(chosen))));
 
 const ownVariables = [
-  choice('namespace', 'Namespace', select(metrics.workloadReplicas.name, inClusters, notStatic), 'one'),
-  choice(
-    'workload',
-    'Workload',
-    select(metrics.workloadReplicas.name, inNamespace, notStatic),
-    'one',
-    '$__range',
-  ),
-  choice('workload_kind', 'Kind', select(metrics.workloadReplicas.name, named), 'all'),
+  choice('namespace', 'Namespace', everyWorkload(inClusters, notStatic), 'one'),
+  choice('workload', 'Workload', everyWorkload(inNamespace, notStatic), 'one', '$__range'),
+  choice('workload_kind', 'Kind', everyWorkload(named), 'all'),
   hiddenList('patterns', patterns),
   hiddenList(
     'pods',

@@ -73,7 +73,8 @@ async function explainName(
     return explainPod(named.path, options, context, reading);
   }
   const unknown =
-    misspelled ?? new UsageError(`no node, pod or workload is named ${name}`, { remedy: named.remedy });
+    misspelled ??
+    new UsageError(`no node, pod or running workload is named ${name}`, { remedy: named.remedy });
   if (reading.source.kind === 'snapshot') throw unknown;
   const search = { ...given, since: '7d' };
   try {

@@ -37,7 +37,7 @@ export interface ExtraRunner {
   discard(extra: ExtraInfo, error: unknown): void;
   /** Of the extras of this refresh so far. */
   states(): readonly ExtraState[];
-  /** For each extra whose first run was too late for this refresh: resolves when that run ends. */
+  /** For each extra whose first run, or first with all its needs, was too late for this refresh: resolves when that run ends. */
   firstRuns(): readonly Promise<void>[];
 }
 
@@ -167,7 +167,9 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
         if (room === undefined) await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
       } else if (slot.result && slot.failure === undefined) slot.result.currentAtMs = nowMs;
     }
-    if (slot.running !== undefined && slot.durationSeconds === undefined) firstRuns.push(slot.running);
+    const isSuperseded = slot.result && !slot.failure && slot.result.basis !== basisOf(extra, context);
+    if (slot.running !== undefined && (slot.durationSeconds === undefined || isSuperseded))
+      firstRuns.push(slot.running);
     if (slot.result && isExpired(extra, slot.result)) slot.result = undefined;
     // Waiting for the end of its first refresh is no failure.
     if (room !== undefined && !isOverdue && slot.durationSeconds === undefined) return;

@@ -16,26 +16,33 @@ const entries = {
   'service/password-worker': 'src/service/access/password-worker.ts',
 };
 
-/** The tables of Asian character sets, a tenth of the package. Only express imports them, for parsers that are not used. */
+/** The tables of older character sets, a tenth of the package. Only express imports them, for parsers that are not used. */
 const withoutCharacterTables = {
   name: 'without-character-tables',
-  load: (id) => (/iconv-lite.encodings.dbcs-data\.js$/.test(id) ? 'module.exports = {};' : undefined),
+  load: (id) =>
+    /iconv-lite.encodings.(dbcs-data|sbcs-data-generated)\.js$/.test(id) ? 'module.exports = {};' : undefined,
 };
 
-/** Chunks that are almost only libraries, such as the cloud logins, need no readable lines. */
-const withCompactLibraries = {
-  name: 'with-compact-libraries',
+function compacted(fileName, code, legalComments) {
+  const codegen = { removeWhitespace: true, legalComments };
+  return minifySync(fileName, code, { module: true, compress: false, mangle: false, codegen }).code;
+}
+
+/** Keeps the lines. Returns the code unchanged if a text in it has a line that starts with a tab. */
+function unindented(fileName, code) {
+  const flat = code.replaceAll(/^\t+/gm, '');
+  return compacted(fileName, flat, 'none') === compacted(fileName, code, 'none') ? flat : code;
+}
+
+/** Chunks that are almost only libraries, such as the cloud logins, need no readable lines. The others need no indentation. */
+const withCompactChunks = {
+  name: 'with-compact-chunks',
   generateBundle(_options, bundle) {
     for (const chunk of Object.values(bundle).filter(({ type }) => type === 'chunk')) {
-      const own = chunk.moduleIds.filter((id) => !id.includes('node_modules'));
-      if (own.length > chunk.moduleIds.length / 10) continue;
-      const options = {
-        module: true,
-        compress: false,
-        mangle: false,
-        codegen: { removeWhitespace: true, legalComments: 'inline' },
-      };
-      chunk.code = minifySync(chunk.fileName, chunk.code, options).code;
+      const { fileName, code, moduleIds } = chunk;
+      const own = moduleIds.filter((id) => !id.includes('node_modules'));
+      chunk.code =
+        own.length > moduleIds.length / 10 ? unindented(fileName, code) : compacted(fileName, code, 'inline');
     }
   },
 };
@@ -53,7 +60,7 @@ try {
     configFile: false,
     logLevel: 'warn',
     ssr: { noExternal: true },
-    plugins: [withoutCharacterTables, withCompactLibraries],
+    plugins: [withoutCharacterTables, withCompactChunks],
     build: {
       ssr: true,
       license,

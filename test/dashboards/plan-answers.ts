@@ -66,7 +66,9 @@ export function planAnswers(storeOf: () => Store): void {
     expect(pools.length).toBeGreaterThan(1);
     for (const { pool, spareNodes, nodes } of pools) {
       expect(rows.find(({ Pool }) => Pool === pool)?.['Spare nodes']).toBe(`${spareNodes ?? '–'}`);
-      expect(await rowsAt(storeOf(), { ...place, title: 'Nodes', choice: { pool } })).toHaveLength(nodes);
+      expect(
+        await rowsAt(storeOf(), { ...place, title: 'Nodes of each pool', choice: { pool } }),
+      ).toHaveLength(nodes);
     }
     const [freed] = await answersOf(storeOf(), panelOf(place.file, 'Can be freed'));
     expect(freed?.series[0]?.samples[0]?.[1]).toBe(review.plan?.freedBytes);

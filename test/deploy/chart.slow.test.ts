@@ -398,7 +398,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       expect(status).toBe(0);
       expect(output).toMatch(/1 +a\/x /);
       // Like the service, it reads PriorityClasses from the cluster, but none runs here.
-      expect(output).toContain('no Kubernetes API to query');
+      expect(output).toContain('/priorityclasses: kubectl config current-context failed');
       expect(await runTest(empty.url)).toMatchObject({ status: 1 });
     },
   );

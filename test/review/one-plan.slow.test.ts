@@ -240,11 +240,13 @@ describe('the plan for the demo cluster', () => {
     const { stdout: narrow } = await run(['review'], { isTerminal: true, columns: 100 });
     expect(narrow.trimEnd().split('\n').length, narrow).toBeLessThanOrEqual(40);
     const wordsOf = (text: string): string => text.split(/\s+/).join(' ');
-    for (const text of [
-      await output(),
-      await screen('review', '--verbose'),
-      await screen('review', '--sort=name'),
-    ])
+    // A pipe starts with the released table of pools instead, which is the only one in it.
+    const piped = await output();
+    expect(piped).toMatch(/^POOL +NODES +ALLOCATABLE +REQUESTED /);
+    expect(piped.match(/^(POOL|general) /gm)).toEqual(['POOL ', 'general ']);
+    expect(wordsOf(piped)).toContain(wordsOf(short.split('\n\n')[0] ?? ''));
+    expect(wordsOf(piped)).toContain(wordsOf(short.slice(short.indexOf('\nChange '))));
+    for (const text of [await screen('review', '--verbose'), await screen('review', '--sort=name')])
       expect(wordsOf(text).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
     const priced = await screen('review', '--price-per-gib=4EUR');
     expect(

@@ -60,6 +60,9 @@ it.skipIf(missingBuild() !== '')(
     rmSync(file, { force: true });
     process.kill(service.pid, 'SIGTERM');
     expect(await service.ended).toBe(0);
-    expect(await start().outputWhen(/msg=refreshed/)).toContain('msg="window loaded"');
+    // A refresh waits only a second for the file.
+    expect(await start().outputWhen(/msg="window loaded"|peakCoverageRatio=1/)).toContain(
+      'msg="window loaded"',
+    );
   },
 );

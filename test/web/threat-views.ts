@@ -62,7 +62,7 @@ export function seriesInPanel(
   chosen = {},
   query = 0,
 ): Promise<readonly Series[]> {
-  const panel = panels.find((one) => one.title === title) as Panel;
+  const panel = panels.find((one) => one.title.replace(/ \(.*/, '') === title) as Panel;
   return ask(store, panel.targets[query] as Target, { ...choices, ...chosen });
 }
 

@@ -198,7 +198,7 @@ const inChosenPools = (vector: string): string =>
   `${poolOfNode} * on (cluster, node) group_left () (${vector})`;
 
 const nodes = table({
-  title: 'Nodes',
+  title: 'Nodes of each pool',
   description: 'The nodes of the chosen pools, the emptiest first.',
   width: 12,
   height: 9,

@@ -157,7 +157,7 @@ function failureProblem({ name, task, error }: TaskFailure): InputProblem {
   const remedy =
     (error instanceof PrometheusError && error.remedy) ||
     'see the error of the backend; the query is retried within ten minutes';
-  if (name === 'usage' || name in coreTasks) {
+  if (name === 'usage' || name === 'usageDetails' || name in coreTasks) {
     return problem('window_query_failed', {
       subject: 'pod_peak',
       message: `${error.message}. ${cost}`,

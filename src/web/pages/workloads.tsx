@@ -261,7 +261,7 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Peak',
     kind: 'long',
-    width: '15%',
+    width: '13%',
     value: (row) => row.peakBytes,
     cell: ({ peakBytes, requestBytes }) => (
       <div class="peak">

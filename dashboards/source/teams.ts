@@ -4,16 +4,18 @@ import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { anyOf, everyWorkload, labeled, ofChosenWorkloads, workloadMarks } from './queries.ts';
 import { table } from './table.ts';
 
-/** Only the first metric has a team, so only "All" matches the others. */
-const chosen = anyOf('evictrank_workload_', [metrics.workloadTeam, ...workloadMarks], 'team=~"$team"');
+/** The marks have no team, so only "All" matches them. */
+const chosen = (marks: typeof workloadMarks): string =>
+  anyOf('evictrank_workload_', [metrics.workloadTeam, ...marks], 'team=~"$team"');
 
-/** @param vector has no `or` outside of parentheses. */
-export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) ${chosen}`;
+/** For workloads that have pods. @param vector has no `or` outside of parentheses. */
+export const ofTeams = (vector: string): string =>
+  `${vector} and on (${workloadKey}) ${chosen([metrics.workloadReplicas])}`;
 
 /** A table of workloads. One query marks the rows of other teams, so that not every column needs the join. */
 export const tableOfTeams: typeof table = ({ labels = [], ...spec }) => {
   const others = labeled(
-    `group by (${workloadKey}) (${everyWorkload(ofChosenWorkloads).join(' or ')}) unless on (${workloadKey}) ${chosen}`,
+    `group by (${workloadKey}) (${everyWorkload(ofChosenWorkloads).join(' or ')}) unless on (${workloadKey}) ${chosen(workloadMarks)}`,
     'hidden',
     'yes',
   );

@@ -96,7 +96,7 @@ it('answers a name with its kills, its week and the limit to set', async () => {
 it('has a step for a leak, and for a kill of an earlier pod', async () => {
   expect((await screen('indexer')).stdout).toMatch(/leaks \d+Mi an hour[\s\S]*^do [\s\S]*heap dump/m);
   expect((await screen('sessions')).stdout).toMatch(
-    /^killed +Container app of sessions-[\s\S]* the node ran out of memory[\s\S]*^do +Request/m,
+    /^killed +Container app of sessions-[\s\S]* The\s+node\s+ran\s+out\s+of\s+memory[\s\S]*^do +Find and limit the system service/m,
   );
 });
 

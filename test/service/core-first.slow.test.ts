@@ -198,7 +198,7 @@ test.for([0, 600_000])(
   'ranks are on time if quotas, CPU and the earlier alerts take %s ms',
   async (lateMs) => {
     const { gauge } = await slowService(
-      /kube_resourcequota|kube_node_status_allocatable\{resource="cpu"|evictrank_ends_known/,
+      /kube_resourcequota|kube_node_status_allocatable\{resource!~"memory|evictrank_ends_known/,
       lateMs,
     );
     await expect.poll(() => gauge('pod_eviction_risk_rank'), soon).not.toEqual([]);

@@ -123,6 +123,8 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
       const current = nodes.map(({ sentence, ...node }) =>
         withoutHistory({
           ...node,
+          // Pools are read from Prometheus, and are not in a snapshot.
+          pool: source === 'series' ? node.pool : null,
           sentence: source.endsWith('series') ? sentence : sentence.replace(steady, ''),
         }),
       );
@@ -149,7 +151,7 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
     it('on chosen pods', async () => {
       const { pods } = await api<PodList>('pods?namespace=ops&min_priority=1000&sort=distance');
       expect(await run(source, 'pods -n ops --min-priority 1000 -o json')).toMatchObject({
-        pods: pods.map(({ priorityClass: _class, ...pod }) => withoutHistory(pod)),
+        pods: pods.map(({ priorityClass: _class, shortHistoryHours: _age, ...pod }) => withoutHistory(pod)),
       });
     });
 

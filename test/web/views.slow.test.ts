@@ -436,6 +436,7 @@ describe('a pod', () => {
 
 describe('the workloads', () => {
   it('have a bar of peak against request, and the recommendation next to the request', async () => {
+    await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
     const page = await open('#/workloads?namespace=ingress', 'Recommended');
     const [row] = (await service.json<WorkloadList>('/api/v1/workloads?namespace=ingress')).workloads;
     const widths = await page

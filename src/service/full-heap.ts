@@ -20,7 +20,7 @@ export function extrasOffUntilMs(fullHeap: FullHeap | undefined): number {
   return fullHeap === undefined ? 0 : fullHeap.atMs + retryMs;
 }
 
-/** At least 1.5 times the heap that was full, and about a third more than the benchmark's cluster of this size survives with. */
+/** At least 1.5 times the heap that was full. For 50,000 pods, it gives the limit that docs/evidence.md advises. */
 function advisedHeapMebibytes({ heapMebibytes }: FullHeap, pods: number): number {
   return 64 * Math.ceil(Math.max(1.5 * heapMebibytes, 96 + pods / 200) / 64);
 }

@@ -36,7 +36,7 @@ export function poolsOfLives(lives: readonly NodeLife[]): ReadonlyMap<NodeLife, 
 
 export type PastNodesLookup = (node: Pick<Node, 'cluster' | 'name'>) => PastNodes | undefined;
 
-/** Decides for each pool whether its nodes come on demand. The result is undefined for a cluster of which nothing is to say. */
+/** Decides for each pool whether its nodes come on demand. */
 export function pastNodesLookup(lives: readonly NodeLife[]): PastNodesLookup {
   const clusters = [...groupBy(lives, ({ cluster }) => cluster ?? '')];
   const found = new Map(clusters.map(([cluster, own]) => [cluster, summarize(own)]));

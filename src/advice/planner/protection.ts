@@ -154,7 +154,7 @@ export function* planInSteps(
       limited.length > 0 &&
         `Raise these memory limits first, because a request can't exceed its limit: ${enumerate(limited)}.`,
       reserved.length > 0 &&
-        `On ${count(reserved.length, 'node')}, ${cause}. Move pods that use this much to other nodes: ${enumerate(reserved)}. Then reserve as much for the system (systemReserved of the kubelet), so that no new pods take their place.`,
+        `On ${count(reserved.length, 'node')}, ${cause}. Move pods that use this much off these nodes: ${enumerate(reserved)}. Then reserve as much for the system (systemReserved of the kubelet), so that no new pods take their place.`,
       after.length > 0 &&
         isMostlyChosen(chosen) &&
         'Most pods on their nodes are chosen, and a request or priority only changes which pod is evicted. Choose fewer pods, or add nodes.',

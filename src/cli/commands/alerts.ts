@@ -68,10 +68,10 @@ export function define(command: Command, context: CommandContext): void {
     )
     .option(
       '--web.external-url <URL>',
-      'external address of the page, for links in alerts',
+      'external address of the web UI, for links in alerts',
       defaultRuleSettings.externalUrl,
     )
-    .option('--grafana.url <URL>', 'address of Grafana, to link to its dashboards instead of the page')
+    .option('--grafana.url <URL>', 'address of Grafana, to link to its dashboards instead of the web UI')
     .option('--runbook.url <URL>', 'address of your copy of the runbook, to link to its sections')
     .addOption(repeatable('--label <NAME=VALUE>', 'label for each alert, such as team=sre; may be repeated'))
     .option(
@@ -216,7 +216,7 @@ function printRules(
   if (terminal.progress !== undefined && format !== 'recording' && isLocal) note(localLinks);
 }
 
-const localLinks = `The links of these alerts lead to ${defaultRuleSettings.externalUrl}, which works only on the page's machine or through a forwarded port. Set its address with --web.external-url.`;
+const localLinks = `The links of these alerts lead to ${defaultRuleSettings.externalUrl}, which works only on the service's machine or through a forwarded port. Set its address with --web.external-url.`;
 
 function settingsHelp(): string {
   const line = (name: string, help: string): string => `  ${name.padEnd(19)}${help}`;

@@ -8,6 +8,6 @@ export default defineConfig({
     include: ['test/soak/**/*.soak.ts'],
     maxWorkers: 1,
     // A Prometheus that answers many tiny queries otherwise spends much of its time on garbage and idle threads.
-    env: { GOGC: '800', GOMAXPROCS: '1' },
+    env: { ...commonSettings.env, GOGC: '800', GOMAXPROCS: '1' },
   },
 });

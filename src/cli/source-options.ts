@@ -246,8 +246,10 @@ function remoteSource(
       return { ...common, config: loadConfig(sources) };
     if (url) {
       const names = [...new Set(flags.map(optionName))].join(', ');
-      context.note(`${names}: only used in printed kubectl commands; all data comes from --prometheus.url`);
-      return { ...common, config: loadConfig(sources) };
+      const config = loadConfig(sources);
+      if (!config.kubernetesPriorityClasses)
+        context.note(`${names}: only used in printed kubectl commands; all data comes from --prometheus.url`);
+      return { ...common, config };
     }
   }
   // A login that is stored with its URL is overridden with it.

@@ -5,13 +5,16 @@ import { type KubernetesApi, KubernetesApiError } from './api.ts';
 const timeoutMs = 10_000;
 
 /** Answers the request for the list of PriorityClasses through kubectl, for a process outside a cluster. */
-export function priorityClassesOfKubectl(environment: NodeJS.ProcessEnv): KubernetesApi {
+export function priorityClassesOfKubectl(
+  environment: NodeJS.ProcessEnv,
+  flags: readonly string[] = [],
+): KubernetesApi {
   // The user may switch to another cluster while the service runs.
-  let context: string | undefined;
+  let contextFlag = flags.find((flag) => flag.startsWith('--context='));
   return async () => {
-    context ??= (await kubectl(['config', 'current-context'], environment)).trim();
+    contextFlag ??= `--context=${(await kubectl(['config', 'current-context', ...flags], environment)).trim()}`;
     const text = await kubectl(
-      ['get', 'priorityclasses', `--context=${context}`, '--output=json'],
+      ['get', 'priorityclasses', ...flags, contextFlag, '--output=json'],
       environment,
     );
     try {

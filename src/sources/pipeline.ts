@@ -29,13 +29,20 @@ export interface ClusterAccess {
   readonly classesOfPods: () => Promise<ClassValues>;
 }
 
-export function createPipeline(config: Config, backend: Backend, access?: ClusterAccess): Pipeline {
+export function createPipeline(
+  config: Config,
+  backend: Backend,
+  access?: ClusterAccess,
+  kubectlFlags?: readonly string[],
+): Pipeline {
   const { windowMs } = config;
   const { scope } = backend;
   const settings = snapshotSettings(config);
   // Commands use the service account too: `helm test` ranks pods with the settings of the service.
   const api = serviceAccountApi(process.env);
-  const classesApi = process.env.KUBERNETES_SERVICE_HOST ? api : priorityClassesOfKubectl(process.env);
+  const classesApi = process.env.KUBERNETES_SERVICE_HOST
+    ? api
+    : priorityClassesOfKubectl(process.env, kubectlFlags);
   const readPriorityClasses = createPriorityClassReader(
     access?.api ?? (config.kubernetesPriorityClasses ? classesApi : undefined),
     config.priorityClasses,

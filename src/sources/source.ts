@@ -18,7 +18,7 @@ export interface PrometheusSource {
   readonly priorityClassFiles: readonly string[];
   /** A Service of the running cluster, instead of the URL in the settings. */
   readonly service?: NamedService | 'auto';
-  /** The options of kubectl, for the Service and for pod specs. */
+  /** The options of kubectl, for the Service, pod specs and PriorityClasses. */
   readonly kubectlFlags?: readonly string[];
   /** True if this source is read because access to the kubelets is denied. The user has already been told so. */
   readonly isFallback?: boolean;

@@ -1,11 +1,12 @@
 import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { gi, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { requireTool } from '../../demo/tools.ts';
 import { chartSettings, chartSettingsFile } from '../../scripts/docs/chart-settings.ts';
 import { readChartValues } from '../../scripts/docs/chart-values.ts';
 import { loadConfig, options } from '../../src/config/options.ts';
@@ -392,7 +393,10 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
         const file = join(temporaryFolder(), 'evictrank.yaml');
         writeFileSync(file, settingsOf(objects));
         const args: string[] = only(objects, 'Pod').spec.containers[0].args;
-        return runProcess(args.map((arg) => arg.replace('/etc/evictrank/evictrank.yaml', file)));
+        return runProcess(
+          args.map((arg) => arg.replace('/etc/evictrank/evictrank.yaml', file)),
+          { PATH: dirname(requireTool('kubectl')) },
+        );
       };
       const { status, output } = await runTest(full.url);
       expect(status).toBe(0);

@@ -7,7 +7,7 @@ import { createPriorityClassReader } from '../../src/kubernetes/priority-classes
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
-import { startProcess } from '../support/process.ts';
+import { runProcess, startProcess } from '../support/process.ts';
 import { startWireBackend } from '../support/wire-backend.ts';
 import { smallCluster } from '../support/wire-cluster.ts';
 
@@ -49,6 +49,23 @@ it('stays with its first context', async () => {
   await read();
   setContext(environment.KUBECONFIG, 'another');
   expect(await read()).toEqual({ values: new Map([['high', 1000]]), failure: undefined });
+});
+
+it("reads the cluster that a command's options name", async () => {
+  const { KUBECONFIG: file, ...environment } = await startCluster();
+  setContext(file, 'another');
+  const backend = await startWireBackend(
+    smallCluster((labels, query) =>
+      query.includes('kube_pod_info') ? { ...labels, priority_class: 'high' } : labels,
+    ),
+  );
+  const flags = [`--prometheus.url=${backend.url}`, `--kubeconfig=${file}`, '--context=recorded'];
+  const { output } = await runProcess(['pods', '--output=json', ...flags], {
+    ...environment,
+    EVICTRANK_KUBERNETES_PRIORITY_CLASSES: 'true',
+  });
+  expect(output).toMatch(/"priority": ?1000/);
+  expect(output).not.toContain('all data comes from');
 });
 
 it('says that kubectl is missing', async () => {

@@ -22,7 +22,7 @@ export function startProcess(
 ): TestProcess {
   const child = spawn(process.execPath, [main, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { PATH: process.env.PATH, ...environment },
+    env: { PATH: process.env.PATH, KUBECONFIG: '/dev/null', ...environment },
   });
   let output = '';
   let changed: () => void = () => undefined;

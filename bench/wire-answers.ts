@@ -257,19 +257,20 @@ export function* matrixBody(
 ): Generator<string> {
   const timesMs = Array.from({ length: (endMs - startMs) / stepMs + 1 }, (_, i) => startMs + i * stepMs);
   let text = '{"status":"success","data":{"resultType":"matrix","result":[';
-  const starts = timesMs.map((timeMs) => `[${timeMs / 1000},"`);
+  const between = '"],';
+  const starts = timesMs.map((timeMs) => `${between}[${timeMs / 1000},"`);
   let separator = '';
   const series =
     ledgerSeries(query, cluster) ??
     Array.from(nodeWeekRows(query, cluster, endMs), ([labels, value]) => [labels, () => value] as const);
   for (const [labels, valueAt] of series) {
-    const points: string[] = [];
-    for (const [i, start] of starts.entries()) {
-      const value = valueAt(timesMs[i] ?? 0);
-      if (value !== undefined) points.push(`${start}${value}"]`);
+    let points = '';
+    for (let i = 0; i < starts.length; i++) {
+      const value = valueAt(timesMs[i] as number);
+      if (value !== undefined) points += `${starts[i]}${value}`;
     }
-    if (points.length === 0) continue;
-    text += `${separator}{"metric":${JSON.stringify(labels)},"values":[${points}]}`;
+    if (points === '') continue;
+    text += `${separator}{"metric":${JSON.stringify(labels)},"values":[${points.slice(between.length)}"]]}`;
     separator = ',';
     if (text.length > pieceLength) {
       yield text;

@@ -133,6 +133,7 @@ const rules: readonly (readonly [RegExp, SeriesOfPod | null])[] = [
   ],
 ];
 
+const ofPrefixes = /working_set_bytes\{.*namespace="([^"]+)",pod=~"\(([^)]+)\)/;
 const witnessPart = / or label_replace\(group\(max_over_time\(kube_pod_info.*"evictrank_witness".*$/;
 
 /** Undefined if the query is not one of the ledger's, nor about the store's lag. */
@@ -140,7 +141,7 @@ export function ledgerSeries(query: string, cluster: BenchCluster): WireSeries[]
   if (query.startsWith('max by () (timestamp(')) return [[{}, (timeMs) => timeMs / 1000]];
   if (/^group by \([^)]*\) \(max_over_time\(kube_replicaset_owner/.test(query))
     return ownerSeries(query, cluster);
-  if (query.startsWith('max by (prefix)')) return prefixSeries(query, cluster);
+  if (ofPrefixes.test(query)) return prefixSeries(query, cluster);
   if (!witnessPart.test(query)) return seriesOfPods(query, cluster);
   const own = seriesOfPods(query.replace(witnessPart, ''), cluster) ?? [];
   return [...own, [{ evictrank_witness: 'true' }, () => 1]];
@@ -154,13 +155,17 @@ function seriesOfPods(query: string, cluster: BenchCluster): WireSeries[] | unde
   return podsIn(query, cluster).flatMap((past) => seriesOf(past, rangeMs));
 }
 
-/** One pod stands for all whose names have the prefix. */
+/** For the time over requests. The baseline asks for one series per prefix, and gets that of one pod. */
 function prefixSeries(query: string, cluster: BenchCluster): WireSeries[] {
-  const [, namespace = '', prefixes = ''] = /namespace="([^"]+)",pod=~"\(([^)]+)\)/.exec(query) ?? [];
+  const [, namespace = '', prefixes = ''] = ofPrefixes.exec(query) ?? [];
   const pods = indexOf(cluster).byNamespace.get(namespace);
   return prefixes.split('|').flatMap((prefix): WireSeries[] => {
-    const one = pods?.find(({ pod }) => pod.name.startsWith(prefix));
-    return one ? [[{ prefix }, (timeMs) => usageBytesAt(one.pod, one.index, timeMs)]] : [];
+    const own = pods?.filter(({ pod }) => pod.name.startsWith(prefix)) ?? [];
+    if (query.startsWith('max by (prefix)'))
+      return own
+        .slice(0, 1)
+        .map(({ pod, index }) => [{ prefix }, (timeMs) => usageBytesAt(pod, index, timeMs)]);
+    return own.flatMap((past) => whileRunning(({ name: pod }) => [[{ namespace, pod }]])(past, 0));
   });
 }
 

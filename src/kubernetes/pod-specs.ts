@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { hasPodLevelResources, type PodSpec } from '../kubelet/pod-spec.ts';
@@ -25,6 +26,8 @@ export interface PodSpecList {
   readonly byUid: Map<string, SpecFacts>;
   /** Where a watch continues. */
   resourceVersion: string;
+  /** Of the pod that was added last. Replicas are listed in a row, and share one object. */
+  last?: SpecFacts;
 }
 
 /** A watch of this path reports a pod as deleted when it finishes. */
@@ -51,13 +54,12 @@ export async function listPodSpecs(api: KubernetesApi): Promise<PodSpecList> {
 }
 
 /** A pod that cannot be read is left out, so its series are used. */
-export function addPodSpec({ byUid }: PodSpecList, object: unknown): void {
+export function addPodSpec(specs: PodSpecList, object: unknown): void {
   const { data: pod } = kinds.pods.schema.safeParse(object);
   if (pod?.uid === undefined) return;
   const requestBytes = quantityToNumber(podRequest(pod.spec, 'memory'));
-  byUid.set(pod.uid, {
-    requestBytes,
-    priority: pod.priority,
-    ...(hasPodLevelResources(pod.spec) && { podLevelSpec: pod.spec }),
-  });
+  const facts = { requestBytes, priority: pod.priority };
+  if (hasPodLevelResources(pod.spec)) specs.last = { ...facts, podLevelSpec: pod.spec };
+  else if (!isDeepStrictEqual(specs.last, facts)) specs.last = facts;
+  specs.byUid.set(pod.uid, specs.last ?? facts);
 }

@@ -3,6 +3,7 @@
 import { count, enumerate } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../foundation/steps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { fitsNodes } from '../sizing/gate.ts';
@@ -54,8 +55,9 @@ export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
   return new Map(
     [...plan].flatMap(([{ workload }, { entry, change }]) => {
       if (entry === undefined) return [];
-      const patch = entry.requestBytes !== undefined && { patchJson: JSON.stringify(change?.patch) };
-      return [[workloadText(workload), { ...entry, ...patch }] as const];
+      const hasPatch = entry.requestBytes !== undefined;
+      const kept = hasPatch ? extend(entry, { patchJson: JSON.stringify(change?.patch) }) : entry;
+      return [[workloadText(workload), kept] as const];
     }),
   );
 }

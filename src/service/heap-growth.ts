@@ -47,6 +47,14 @@ export async function limitGrowthOfLargeHeap(nextStage: RefreshStage): Promise<v
     await collectGarbage();
 }
 
+/**
+ * V8 would end the thread after four slow collections that leave the heap 80% full (`Heap::CheckIneffectiveMarkCompact`).
+ * A refresh is that high only for seconds, so the machine's speed would decide whether a cluster fits.
+ */
+export function allowWholeHeap(): void {
+  setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+}
+
 /** Call it when a refresh has ended. */
 export function allowGrowthInPause(): void {
   if (isLarge) allowGrowth(growthInPause);

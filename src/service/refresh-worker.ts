@@ -23,7 +23,7 @@ import { createStageTimes } from '../sources/refresh-stages.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
 import type { FullHeap } from './full-heap.ts';
-import { allowGrowthInPause, limitGrowthOfLargeHeap } from './heap-growth.ts';
+import { allowGrowthInPause, allowWholeHeap, limitGrowthOfLargeHeap } from './heap-growth.ts';
 import type { PackedText } from './metrics/packed-text.ts';
 import { createPodChooser } from './metrics/pods-at-risk.ts';
 import { packSnapshot } from './metrics/render.ts';
@@ -71,6 +71,7 @@ const largePods = 10_000;
 async function runWorker(port: MessagePort, { config, version, fullHeap }: WorkerData): Promise<never> {
   const logger = createLogger(config.logLevel, config.logFormat);
   letServingThreadGoFirst();
+  allowWholeHeap();
   logWarnings(logger);
   const queries: QueryEvent[] = [];
   const createClient = clientFactory(config, {
@@ -127,7 +128,7 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     asking.postMessage(answer, [answer.body.buffer]);
   });
 
-  async function refreshAndPublish(): Promise<void> {
+  async function refreshAndPublish(isLarge: boolean): Promise<void> {
     const startedMs = performance.now();
     const stages = createStageTimes((stage) => {
       logger.debug({ stage }, 'refreshing');
@@ -137,11 +138,13 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     let packed: PackedText | undefined;
     try {
       const refreshed = await refresh(Date.now(), stages);
+      // A failure is reported to the client that asks for the list.
+      if (wasNodeListAsked) await prepareNodeList(refreshed, version).catch(() => undefined);
+      wasNodeListAsked = false;
+      // Frees the previous snapshot before the longest stage. The API is then some seconds ahead of /metrics.
+      if (isLarge) state = { ...state, snapshot: refreshed };
       const { snapshot, packed: text } = await stages.measure('render', () => packRefresh(refreshed, pack));
       packed = text;
-      // A failure is reported to the client that asks for the list.
-      if (wasNodeListAsked) await prepareNodeList(snapshot, version).catch(() => undefined);
-      wasNodeListAsked = false;
       state = { snapshot, lastOutcome: 'ok' };
       const { problems, windowCoverageRatio } = snapshot;
       const figures = {
@@ -178,16 +181,17 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     const startedMs = performance.now();
     const usedBefore = performance.eventLoopUtilization();
     const isLarge = state.snapshot !== undefined && countsOf(state.snapshot).pods >= largePods;
-    await (isLarge ? withoutHeavyWork(refreshAndPublish) : refreshAndPublish());
+    await (isLarge ? withoutHeavyWork(() => refreshAndPublish(true)) : refreshAndPublish(false));
     allowGrowthInPause();
     const times = {
       // From start to start, to keep the interval constant.
       leftMs: config.refreshIntervalMs - (performance.now() - startedMs),
       busyMs: performance.eventLoopUtilization(usedBefore).active,
     };
+    // In a large cluster, a refresh for the first result of one extra would overlap with the heavy work of the others.
     await pauseAfterRefresh(
       times,
-      state.lastOutcome === 'ok' ? { peaks: firstPeaks(), any: firstReading() } : {},
+      state.lastOutcome === 'ok' ? { peaks: firstPeaks(), any: isLarge ? undefined : firstReading() } : {},
     );
   }
 }

@@ -1,4 +1,5 @@
 import type { HourlyPeaks } from '../cluster/workload-figures.ts';
+import { extend } from '../foundation/objects.ts';
 
 export type { HourlyPeaks };
 
@@ -36,7 +37,7 @@ export function summarizeHourlyPeaks(
         : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
   };
   if (ratios === undefined || requestBytes === undefined) return summary;
-  return { ...summary, ...judgeHours(hours, requestBytes, ratios) };
+  return extend(summary, judgeHours(hours, requestBytes, ratios));
 }
 
 function judgeHours(

@@ -103,7 +103,7 @@ it.each([
     for (const one of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
       const stored = storeLedger(one);
       // A later format may add fields, also at the end of a tuple.
-      expect(cutTo(facts, JSON.parse(JSON.stringify(stored.facts)))).toEqual(facts);
+      expect(cutTo(facts, JSON.parse(stored.facts.join('')))).toEqual(facts);
       expect(stored.rows.map((row) => listHours(row, hours))).toEqual(rows);
     }
   },

@@ -40,6 +40,7 @@ export const cpu: SnapshotExtra<KnownCpu, object> = {
   cost: 'Spare nodes are counted without CPU and devices.',
   keptMinutes: 60,
   interval,
+  isHeavy: true,
   isTriggered: ({ snapshot: { nodes, evaluatedAtMs } }, last) =>
     isOld(last, evaluatedAtMs) ||
     (last.workloads.size > 0 && nodes.some((ranked) => !last.nodes.has(keyOfNode(ranked)))),

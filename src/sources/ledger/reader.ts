@@ -2,7 +2,7 @@
 
 import pLimit from 'p-limit';
 import { sampledUntilMs, toleratedLagMs } from '../../cluster/store-lag.ts';
-import { finishInBackground } from '../../foundation/background.ts';
+import { finishInBackground, roomForHeavyWork } from '../../foundation/background.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
@@ -141,8 +141,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   let readAtMs = 0;
 
   // Don't save before the file was loaded: that would overwrite it with an empty ledger.
-  const save = (): Promise<void> =>
-    alone(() => (isLoaded ? file?.save(reading.ledger, readAtMs) : undefined));
+  const write = (): Promise<void> | undefined =>
+    isLoaded ? file?.save(reading.ledger, readAtMs) : undefined;
 
   async function load(timeMs: number): Promise<void> {
     const saved = await file?.load(timeMs);
@@ -203,7 +203,10 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   }
 
   async function saveIfDue(): Promise<void> {
-    if (file?.isDue(reading.ledger, readAtMs)) await save();
+    if (!file?.isDue(reading.ledger, readAtMs)) return;
+    await roomForHeavyWork();
+    // Each refresh during a long read gets here at its end.
+    await alone(() => (file.isDue(reading.ledger, readAtMs) ? write() : undefined));
   }
 
   function targetOf(refresh: LedgerRefresh): ReadTarget {
@@ -261,6 +264,6 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       await loading;
       return reading.ledger.nodeWeek;
     },
-    save,
+    save: () => alone(write),
   };
 }

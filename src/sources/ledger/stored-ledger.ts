@@ -88,10 +88,28 @@ export const factsSchema = z.object({
     .default([]),
 });
 
+type Facts = z.input<typeof factsSchema>;
+
 export interface StoredLedger {
-  readonly facts: z.input<typeof factsSchema>;
+  /** JSON, in pieces outside the heap. As objects and text, the pods would take as much memory again as the ledger. */
+  readonly facts: readonly Buffer[];
   /** Undefined = a row without data. */
   readonly rows: readonly (HourRow | undefined)[];
+}
+
+const pieceLength = 1 << 16;
+
+/** The text between the brackets of a list. */
+function* jsonItems<Item>(items: Iterable<Item>, store: (item: Item) => unknown): Generator<Buffer> {
+  let [piece, separator] = ['', ''];
+  for (const item of items) {
+    piece += separator + JSON.stringify(store(item));
+    separator = ',';
+    if (piece.length < pieceLength) continue;
+    yield Buffer.from(piece);
+    piece = '';
+  }
+  if (piece !== '') yield Buffer.from(piece);
 }
 
 export function storeLedger(ledger: Ledger): StoredLedger {
@@ -106,7 +124,7 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     life.firstPeaks ?? null,
   ];
   const { peaks, usage, kills } = ledger.cursors;
-  const facts: StoredLedger['facts'] = {
+  const others: Omit<Facts, 'pods'> = {
     templates: templates.map(({ spec, firstHour, lastHour, containerPeaks, columns }) => {
       return {
         spec,
@@ -116,12 +134,6 @@ export function storeLedger(ledger: Ledger): StoredLedger {
         columns: [...columns.keys()],
       };
     }),
-    pods: [...ledger.pods].map(([key, one]) => [
-      key,
-      one.mayReturn,
-      one.peaks !== undefined,
-      one.lives.map(storeLife),
-    ]),
     owners: [...ledger.owners],
     killSteps: killStepsOf(ledger),
     examinedKills: [...ledger.examinedKills].map(([key, { examinedAtMs, evidence }]) => {
@@ -140,6 +152,13 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     totals: [...ledger.totals],
     unlistedPods: [...ledger.unlistedPods.values()],
   };
+  const pods = jsonItems(ledger.pods, ([key, named]): Facts['pods'][number] => [
+    key,
+    named.mayReturn,
+    named.peaks !== undefined,
+    named.lives.map(storeLife),
+  ]);
+  const facts = [Buffer.from('{"pods":['), ...pods, Buffer.from(`],${JSON.stringify(others).slice(1)}`)];
   const rows = [
     ...templates.flatMap(({ podPeaks, containerPeaks, columns }) => [
       podPeaks,

@@ -77,10 +77,12 @@ export function* encodeWindow(ledger: Ledger, origin: WindowOrigin): Generator<U
   yield uint32(checksum);
 }
 
+const sizeOf = (parts: readonly ArrayBufferView[]): number =>
+  parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
+
 function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Array> {
   const { hoursKept } = ledger.rows;
   const { facts, rows } = storeLedger(ledger);
-  const names = Buffer.from(JSON.stringify(facts));
   const nodes = storeNodes(ledger.nodeWeek);
   const nodeNames = Buffer.from(JSON.stringify(nodes.facts));
   const newestHour = rows.reduce((newest, row) => Math.max(newest, row?.lastHour ?? 0), hoursKept);
@@ -92,13 +94,13 @@ function* encodeParts(ledger: Ledger, origin: WindowOrigin): Generator<Uint8Arra
       hoursKept,
       newestHour,
       rows: rows.length,
-      namesBytes: names.length,
+      namesBytes: sizeOf(facts),
       nodeNamesBytes: nodeNames.length,
-      nodeArrayBytes: nodes.arrays.reduce((sum, { byteLength }) => sum + byteLength, 0),
+      nodeArrayBytes: sizeOf(nodes.arrays),
     } satisfies Header),
   );
   yield Buffer.concat([firstLine, uint32(header.length), header]);
-  yield names;
+  yield* facts;
   for (let from = 0; from < rows.length; from += rowsAtOnce) {
     const some = rows.slice(from, from + rowsAtOnce);
     const slots = new Float32Array(some.length * hoursKept).fill(Number.NaN);

@@ -6,7 +6,7 @@ import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
 import type { StepsQuestion } from '../../inputs/workloads/usage-steps.ts';
-import { askUsageSteps } from '../../inputs/workloads/usage-steps.ts';
+import { askUsageSteps, usageStepMs } from '../../inputs/workloads/usage-steps.ts';
 import type { Series } from '../../prometheus/client.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 
@@ -17,13 +17,14 @@ export interface Counts {
   readonly over: Uint8Array;
 }
 
+/** All subjects are kept during a read, which can take minutes. So their hours are in typed arrays, outside the heap. */
 export interface Subject {
   readonly summary: WorkloadSummary;
   readonly prefixes: PodPrefixes;
   /** From `exceededRequests`. */
-  readonly requests: readonly number[];
+  readonly requests: Float64Array;
   readonly counts: Counts;
-  readonly unreadHours: readonly number[];
+  readonly unreadHours: Int32Array;
 }
 
 /** Bounds what one query reads. */
@@ -63,7 +64,7 @@ export async function readBatch(
 ): Promise<void> {
   const pods = batch.reduce((sum, { summary }) => sum + Math.max(1, summary.replicas), 0);
   const hoursAtOnce = Math.ceil(mostPodHours / pods);
-  const unread = [...new Set(batch.flatMap(({ unreadHours }) => unreadHours))];
+  const unread = [...new Set(batch.flatMap(({ unreadHours }) => [...unreadHours]))];
   const newest = Math.max(...unread);
   for (const some of groupBy(unread, (hour) => String(Math.floor((newest - hour) / hoursAtOnce))).values()) {
     const asked = batch.filter(({ unreadHours }) => unreadHours.some((hour) => some.includes(hour)));
@@ -89,37 +90,39 @@ export async function readBatch(
   }
 }
 
+interface StepCount {
+  readonly hour: number;
+  pods: number;
+  podsOver: number;
+}
+
 /**
  * An hour counts as its worst pod, so that brief spikes of many replicas don't add up. Pods that follow each other within the hour
  * do add up, so it counts at least as the average of the pods at each step.
  */
 function count({ counts, requests, unreadHours }: Subject, pods: readonly Series[]): void {
-  const { firstHour, samples, over } = movedTo(counts.firstHour, counts.samples.length, undefined);
-  const unread = new Set(unreadHours);
-  const steps = new Map<number, { pods: number; podsOver: number }>();
-  const sums = new Float64Array(over.length);
-  function keepHigher(i: number, added: number): void {
-    sums[i] = (sums[i] ?? 0) + added;
-    over[i] = Math.max(over[i] ?? 0, Math.round(sums[i]));
-  }
+  const { firstHour } = counts;
+  const [worst, ofPod] = [new Uint8Array(requests.length), new Uint8Array(requests.length)];
+  const steps = new Map<number, StepCount>();
   for (const { timesMs, values } of pods) {
-    for (const [position, timeMs] of timesMs.entries()) {
-      if (!unread.has(hourAt(timeMs))) continue;
-      const i = hourAt(timeMs) - firstHour;
-      const step = valueAt(steps, timeMs, () => ({ pods: 0, podsOver: 0 }));
+    ofPod.fill(0);
+    timesMs.forEach((timeMs, position) => {
+      const hour = hourAt(timeMs);
+      const i = hour - firstHour;
+      const step = valueAt(steps, Math.round(timeMs / usageStepMs), () => ({ hour, pods: 0, podsOver: 0 }));
       step.pods++;
-      if (!((values[position] ?? 0) > (requests[i] ?? 0))) continue;
+      if (!((values[position] ?? 0) > (requests[i] ?? 0))) return;
       step.podsOver++;
-      keepHigher(i, 1);
-    }
-    sums.fill(0);
+      ofPod[i] = (ofPod[i] ?? 0) + 1;
+      worst[i] = Math.max(worst[i] ?? 0, ofPod[i]);
+    });
   }
-  for (const [timeMs, step] of steps) {
-    const i = hourAt(timeMs) - firstHour;
-    samples[i] = (samples[i] ?? 0) + 1;
-    keepHigher(i, step.podsOver / step.pods);
+  const byHour = groupBy([...steps.values()], ({ hour }) => String(hour));
+  for (const hour of unreadHours) {
+    const [i, own = []] = [hour - firstHour, byHour.get(String(hour))];
+    // A store that has fewer samples than before has only dropped them.
+    if (own.length <= (counts.samples[i] ?? 0)) continue;
+    const average = own.reduce((sum, step) => sum + step.podsOver / step.pods, 0);
+    [counts.samples[i], counts.over[i]] = [own.length, Math.max(worst[i] ?? 0, Math.round(average))];
   }
-  // A store that has fewer samples than before has only dropped them.
-  for (const [i, read] of samples.entries())
-    if (read > (counts.samples[i] ?? 0)) [counts.samples[i], counts.over[i]] = [read, over[i] ?? 0];
 }

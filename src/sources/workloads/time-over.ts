@@ -4,6 +4,7 @@ import { joinKey } from '../../cluster/keys.ts';
 import { prefixLookup } from '../../cluster/pod-prefixes.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
+import { extend } from '../../foundation/objects.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
@@ -58,7 +59,7 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     for (const batch of batchesOf(await subjects)) {
       await readBatch(batch, question);
       for (const { summary, requests, counts } of batch) {
-        const share = timeOverOf(requests.slice(0, lastHour - counts.firstHour + 1), counts);
+        const share = timeOverOf(Array.from(requests.subarray(0, lastHour - counts.firstHour + 1)), counts);
         known.set(keyOf(summary), { counts, share, lastHour });
       }
     }
@@ -127,7 +128,13 @@ function* subjectsOf(
           : [],
       )
       .filter((hour) => hour > settledHour && hour <= lastHour);
-    subjects.push({ summary, prefixes, requests, counts, unreadHours });
+    subjects.push({
+      summary,
+      prefixes,
+      counts,
+      requests: new Float64Array(requests),
+      unreadHours: new Int32Array(unreadHours),
+    });
   }
   return subjects;
 }
@@ -139,8 +146,8 @@ export function withTimeOver(snapshot: Snapshot, shares: TimeShares | undefined)
     return hourly && time
       ? {
           ...summary,
-          hourly: { ...hourly, excessTimeRatio: time.share },
-          excess: { ...excess, byTime: time.lasting },
+          hourly: extend(hourly, { excessTimeRatio: time.share }),
+          excess: extend(excess, { byTime: time.lasting }),
         }
       : summary;
   }

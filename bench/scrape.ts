@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 export interface Scrape {
   readonly firstByteMs: number;
   readonly totalMs: number;
-  readonly bytes: number;
   readonly etag: string | undefined;
 }
 
@@ -18,20 +17,17 @@ export function scrape(
   return new Promise((resolve, reject) => {
     const startedMs = performance.now();
     const sinceStart = (): number => performance.now() - startedMs;
-    let bytes = 0;
     let firstByteMs: number | undefined;
     get(url, { agent, headers }, (response) => {
       if (response.statusCode !== 200 && response.statusCode !== 304)
         reject(new Error(`${url} answered ${response.statusCode}`));
-      response.on('data', (chunk: Buffer) => {
+      response.on('data', () => {
         firstByteMs ??= sinceStart();
-        bytes += chunk.length;
       });
       response.on('end', () =>
         resolve({
           firstByteMs: firstByteMs ?? sinceStart(),
           totalMs: sinceStart(),
-          bytes,
           etag: response.headers.etag,
         }),
       );

@@ -149,15 +149,11 @@ export async function startMeasuredService(
   };
 }
 
-/** Waits until the service has nothing to do, or until `isOver`. Resolves to whether it is idle. */
-export async function waitUntilIdle(
-  service: MeasuredService,
-  isOver = (): boolean => false,
-): Promise<boolean> {
+/** Waits until the service has nothing to do, or until `isOver`. */
+export async function waitUntilIdle(service: MeasuredService, isOver = (): boolean => false): Promise<void> {
   const giveUpAtMs = performance.now() + longestWaitMs;
   while (!(await service.becomesIdle())) {
-    if (isOver()) return false;
+    if (isOver()) return;
     if (performance.now() > giveUpAtMs) throw new Error('the service does not become idle');
   }
-  return true;
 }

@@ -55,7 +55,7 @@ const filesIn = (path: string): string[] =>
 const samplePods = 400;
 
 /** Changes with the code that writes the store and with the demo's data, but not with the demo's code. */
-export function storeVersion(): string {
+function storeVersion(): string {
   const hash = createHash('sha256').update(fingerprintOf(stackSeries(makeSystemCluster(samplePods))));
   for (const source of ['cluster.ts', 'store'])
     for (const file of filesIn(fileURLToPath(new URL(source, import.meta.url))))

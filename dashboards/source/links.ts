@@ -29,9 +29,9 @@ const label = (column: string): string => `\${__field.labels.${column.toLowerCas
 
 /**
  * To another dashboard with its own time range.
- * @param set variable → title of the column it is set from, or null to keep its value
+ * @param set variable → title of the column it is set from
  */
-function toBoard(board: Board, set: Readonly<Record<string, string | null>>, read = cell): DataLink {
+function toBoard(board: Board, set: Readonly<Record<string, string>>, read = cell): DataLink {
   const values = Object.entries({ datasource: null, page: null, cluster: 'Cluster', ...set }).map(
     ([name, column]) => (column === null ? `\${${name}:queryparam}` : `var-${name}=${read(column)}`),
   );

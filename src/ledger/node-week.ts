@@ -49,7 +49,7 @@ export function createNodeWeek(): NodeWeek {
 }
 
 /** Adds the node if it is new. */
-export function noteNode(week: NodeWeek, key: string, hour: number): KnownNode {
+function noteNode(week: NodeWeek, key: string, hour: number): KnownNode {
   const node = valueAt(week.nodes, key, () => ({ id: week.nextId++, seenHour: hour }));
   node.seenHour = Math.max(node.seenHour, hour);
   return node;

@@ -78,7 +78,7 @@ export function withDays(ranked: RankedNode, peaks: DailyPeaks, timeMs: number):
 }
 
 /** @param peaks of each day, today first. Returns undefined if no day has data. */
-export function summarizeDays(ranked: RankedNode, peaks: readonly NodeUsage[]): NodeDays | undefined {
+function summarizeDays(ranked: RankedNode, peaks: readonly NodeUsage[]): NodeDays | undefined {
   const nowBytes = nearestThreshold(ranked.headroom)?.bytes;
   const known = peaks.flatMap((usage, daysAgo) => {
     const headroom = headroomWith(ranked, usage);

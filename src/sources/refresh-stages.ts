@@ -2,8 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { urgently } from '../foundation/background.ts';
 
 /** Stages of a refresh, in order. */
-export const refreshStages = ['collect', 'join', 'window', 'rank', 'extras', 'render'] as const;
-export type RefreshStage = (typeof refreshStages)[number];
+export type RefreshStage = 'collect' | 'join' | 'window' | 'rank' | 'extras' | 'render';
 
 /** These wait for work in the background. The others go before it. */
 const waitingStages: readonly RefreshStage[] = ['window', 'extras'];

@@ -218,7 +218,9 @@ it('reads only the open hours in a steady refresh, and keeps the days across mid
     hoursAgo.clear();
     return refreshOnce(parts, nowMs - ago * minuteMs);
   };
-  for (const ago of [day + 100, 15, 10, 5]) await refresh(ago);
+  await refresh(day + 100);
+  expect(hoursAgo.size).toBeGreaterThan(0);
+  for (const ago of [15, 10, 5]) await refresh(ago);
   expect([...hoursAgo]).toEqual([]);
   const snapshot = await refresh(0);
   expect(snapshot.nodes.at(-1)?.days).toEqual(row('spiky')?.history);

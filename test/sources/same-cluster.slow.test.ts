@@ -119,6 +119,7 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         'memory.available',
         'allocatableMemory.available',
       ]);
+      expect(nodes.map(({ pool }) => pool)).not.toContain(null);
       // This command reads no history.
       const current = nodes.map(({ sentence, ...node }) =>
         withoutHistory({

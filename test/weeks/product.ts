@@ -37,7 +37,6 @@ export interface PoolRow {
 
 export interface Review {
   readonly atMs: number;
-  readonly spareNodes: number | null;
   readonly pools: readonly PoolRow[];
 }
 

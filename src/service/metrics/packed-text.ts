@@ -14,7 +14,7 @@ export interface PackedText {
 }
 
 /** Level 1: the text is so repetitive that higher levels take several times as long for a few percent. */
-export const deflateLevel = 1;
+const deflateLevel = 1;
 
 /**
  * Compresses each piece while the next one is rendered, so that the whole text is never in memory. It is done with a piece

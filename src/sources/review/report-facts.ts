@@ -1,3 +1,4 @@
+import { allowListRemedy } from '../../cluster/allow-list.ts';
 import { extraProblems } from '../../cluster/extra-problems.ts';
 import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
 import { describeError } from '../../foundation/errors.ts';
@@ -41,7 +42,7 @@ export async function readReportFacts(snapshot: Snapshot, backend: Backend): Pro
   const { poolLabel } = backend.scope;
   if (poolLabel !== undefined && traits && ![...traits.values()].some(({ label }) => label))
     failures.push(
-      `No node has the label ${poolLabel}: add nodes=[${poolLabel}] to --metric-labels-allowlist of kube-state-metrics.`,
+      `No node has the label ${poolLabel}: ${allowListRemedy(`--labels.node-pool=${poolLabel}`)}.`,
     );
   return { evictions, capacity: added.capacity ?? [], failures };
 }

@@ -30,15 +30,17 @@ export function hasNoPods({ rows }: CollectedInputs): boolean {
   );
 }
 
-/** All nodes in the inputs, with their pods, sorted. */
+/** All nodes in the inputs, with their pods, sorted. Empties `living`. */
 export function* buildNodes(
   inputs: CollectedInputs,
-  living: readonly PodSeries[],
+  living: PodSeries[],
   podOf: (series: PodSeries) => Pod,
 ): Steps<Node[]> {
   const { rows } = inputs;
   const { keys } = rows.pods;
   const seriesOf = seriesByNode(living, keys);
+  // Series are freed as their pods are made, because a refresh needs the most memory here.
+  living.length = 0;
   yield;
 
   const findNode = nodeFinder(rows.node_info, rows.node_names);
@@ -64,6 +66,7 @@ export function* buildNodes(
     const [clusterText = '', name = ''] = key.split('\0');
     const cluster = keys.cluster === undefined ? undefined : clusterText;
     const pods = (seriesOf.get(key) ?? []).map(podOf).sort(comparePods);
+    seriesOf.delete(key);
     // If no running pod of the node has usage, the scrape failed: this is not the kubelet's "no stats". If the pods of the
     // cluster are unknown, the node must not look empty.
     const hasUsageData =
@@ -102,7 +105,7 @@ export function* buildNodes(
 }
 
 /** Groups pods by node. Grouping in two levels builds one joined key per node instead of one per pod, which is faster. */
-function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): ReadonlyMap<string, PodSeries[]> {
+function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): Map<string, PodSeries[]> {
   const byNode = new Map<string, PodSeries[]>();
   for (const [cluster, all] of groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
     for (const [node, own] of groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {

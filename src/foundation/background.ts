@@ -17,19 +17,6 @@ export async function urgently<Result>(task: () => Result | Promise<Result>): Pr
   }
 }
 
-let endOfRefresh: Promise<void> | undefined;
-
-/** Keeps work that needs much memory from starting during a refresh, which has two snapshots in memory. */
-export function withoutHeavyWork(refresh: () => Promise<void>): Promise<void> {
-  endOfRefresh = refresh().finally(() => {
-    endOfRefresh = undefined;
-  });
-  return endOfRefresh;
-}
-
-/** Resolves when work that needs much memory may start. Undefined if it may start now. */
-export const roomForHeavyWork = (): Promise<void> | undefined => endOfRefresh;
-
 /** Like `finishInTurns`, but leaves most of the time to urgent work. */
 export async function finishInBackground<Result>(steps: Steps<Result>): Promise<Result> {
   for (;;) {

@@ -14,6 +14,7 @@ import {
   windowAt,
 } from './ledger.ts';
 import { discardNodesFrom } from './node-week.ts';
+import type { RunningKeys } from './running-keys.ts';
 
 /**
  * How many pod names and templates that may never be needed again are kept: this many, or a quarter of the running pods if more.
@@ -23,7 +24,7 @@ const leastSpare = 10_000;
 const exactKillHours = 3;
 
 /** Drops what has left the window, and pods that are gone: their templates keep the peaks. @param running keys of pods. */
-export function forget(ledger: Ledger, timeMs: number, running: ReadonlySet<string>): void {
+export function forget(ledger: Ledger, timeMs: number, running: RunningKeys): void {
   const { first } = windowAt(ledger, timeMs);
   const { peaks, usage, kills } = ledger.cursors;
   for (const hours of [
@@ -52,7 +53,7 @@ interface Retention {
   /** The first hour of the window. */
   readonly first: number;
   readonly mostSpare: number;
-  readonly running: ReadonlySet<string>;
+  readonly running: RunningKeys;
 }
 
 const lastHourOf = ({ lives, peaks }: NamedPods): number =>

@@ -19,6 +19,7 @@ import {
   type Template,
   templateAt,
 } from './ledger.ts';
+import type { RunningKeys } from './running-keys.ts';
 
 export interface PeakAnswers {
   readonly keys: LabelKeys;
@@ -118,7 +119,7 @@ const seriesAtOnce = 2_000;
 export function* recordPeaks(
   ledger: Ledger,
   { keys, podPeaks, containerPeaks, timeMs, hasSpecs }: PeakAnswers,
-  { slices, running }: { readonly slices: readonly SlicePeaks[]; readonly running: ReadonlySet<string> },
+  { slices, running }: { readonly slices: readonly SlicePeaks[]; readonly running: RunningKeys },
 ): Steps<void> {
   for (const { slice, samples, podBytes } of slices) {
     const { life, hour, isShared, afterMs } = slice;
@@ -138,8 +139,9 @@ export function* recordPeaks(
     const { hours, values, labels } = series;
     const container = index < podPeaks.length ? undefined : (labels[keys.container] ?? '');
     const named = podsNamed(ledger, key);
-    const mayRun = running.has(key) || (hours.at(-1) ?? 0) >= lastCompleteHour(timeMs);
-    if (container === undefined && (mayRun || named.mayReturn)) named.peaks ??= ledger.rows.take();
+    const mayRun = named.mayReturn || (hours.at(-1) ?? 0) >= lastCompleteHour(timeMs);
+    if (container === undefined && named.peaks === undefined && (mayRun || running.has(key)))
+      named.peaks = ledger.rows.take();
     if (container === undefined && hasSpecs && named.lives.every(({ specs }) => specs.length === 0))
       noteUnlisted(ledger, key, series, keys);
     const own = sliced.get(labels[keys.pod] ?? '');

@@ -6,13 +6,13 @@ import type { LabelKeys } from '../inputs/queries/scope.ts';
 import { raise } from './hour-rows.ts';
 import { type Ledger, lastCompleteHour, podsNamed } from './ledger.ts';
 import { hoursAroundCreation, type LifeSlice, lookBackMs } from './record-peaks.ts';
+import type { RunningKeys } from './running-keys.ts';
 
 export interface PodPeakAnswer {
   readonly keys: LabelKeys;
   readonly timeMs: number;
   readonly podPeaks: readonly HourlySeries[];
-  /** The keys of the pods that run now. */
-  readonly running: ReadonlySet<string>;
+  readonly running: RunningKeys;
   /** Set if the peaks are only those since this time, not of whole hours. */
   readonly sinceMs?: number;
 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
-import { withoutHeavyWork } from '../../src/foundation/background.ts';
+import { asHeavyWork, withoutHeavyWork } from '../../src/foundation/heavy-work.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
 import { owners } from '../../src/inputs/refresh/extra-inputs.ts';
 import { createExtraRunner, type Deadline } from '../../src/inputs/refresh/extra-runner.ts';
@@ -97,6 +97,29 @@ test('a heavy extra starts after the refresh of a large cluster, and the next re
   });
   await Promise.all(runner.firstRuns());
   expect(await at(1)(extra, fail)).toBe('made');
+});
+
+test('a refresh runs between two pieces of heavy work, even if the first fails', async () => {
+  const order: string[] = [];
+  const piece = (name: string) =>
+    asHeavyWork(async () => {
+      for (const _ of [1, 2, 3]) await nextTurn();
+      order.push(name);
+      throw new Error(name);
+    }).catch(() => undefined);
+  const reading = piece('first').then(() => piece('second'));
+  await nextTurn();
+  await Promise.all([reading, withoutHeavyWork(async () => void order.push('refresh'))]);
+  expect(order).toEqual(['first', 'refresh', 'second']);
+});
+
+test('heavy work that hangs stops no refresh', async () => {
+  let end = () => {};
+  const hanging = asHeavyWork(() => new Promise<void>((resolve) => (end = resolve)));
+  await nextTurn();
+  const refresh = vi.fn(async () => end());
+  await Promise.all([hanging, withoutHeavyWork(refresh, 1)]);
+  expect(refresh).toHaveBeenCalledOnce();
 });
 
 test('rows that are kept as columns come back unchanged', () => {

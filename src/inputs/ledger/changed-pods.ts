@@ -22,21 +22,22 @@ export interface RecentQuestion extends Question {
 const rangeOf = ({ timeMs, sinceMs }: RecentQuestion): string => formatDuration(timeMs - sinceMs);
 
 /**
- * The highest usage of each pod since `sinceMs`, including samples between two refreshes, with one series for each hour.
+ * The highest usage of each pod since `sinceMs`, including samples between two refreshes, in one answer for each hour.
  * @throws PrometheusError
  */
-export async function askRecentPeaks(question: RecentQuestion, usage: UsageSource): Promise<HourlySeries[]> {
+export async function* askRecentPeaks(
+  question: RecentQuestion,
+  usage: UsageSource,
+): AsyncGenerator<HourlySeries[]> {
   const { scope } = question;
-  let found: HourlySeries[] = [];
   for (let sinceMs = question.sinceMs; sinceMs < question.timeMs; sinceMs = hourAt(sinceMs) * hourMs) {
     const hours = [hourAt(sinceMs)];
     const part = { ...question, sinceMs, timeMs: Math.min(question.timeMs, hourAt(sinceMs) * hourMs) };
     const samples = await askInParts(scope.labels.cadvisor.pod, (matchers) =>
       askSamples('recent_peaks', usage.peakQuery(narrow(scope, matchers), rangeOf(part)), part),
     );
-    found = found.concat(samples.map(({ labels, value }) => ({ labels, hours, values: [value] })));
+    yield samples.map(({ labels, value }) => ({ labels, hours, values: [value] }));
   }
-  return found;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Decides when each extra runs, and gives it a deadline, a catch, connections of its own, and a place for its last result. */
 
-import { roomForHeavyWork } from '../../foundation/background.ts';
 import { describeError } from '../../foundation/errors.ts';
+import { asHeavyWork, isHeavyWorkPaused } from '../../foundation/heavy-work.ts';
 import type { Logger } from '../../foundation/logger.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import type { PrometheusClient } from '../../prometheus/client.ts';
@@ -113,17 +113,24 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     extra: Extra<unknown, Context>,
     slot: Slot,
     question: Question,
-    given: Launch<Context>,
+    context: Context,
   ): Promise<void> {
     const { scope, timeMs } = question;
     const { client = question.client, memory, result } = slot;
-    const run: Run = { atMs: nowMs, basis: basisOf(extra, given.context) };
+    const run: Run = { atMs: nowMs, basis: basisOf(extra, context) };
     let startedMs = performance.now();
-    void given.room?.then(() => (startedMs = performance.now()));
+    const onStart = (): void => {
+      startedMs = performance.now();
+    };
     const reportGap = ({ message }: Error): void => {
       run.gap = { error: message, isReported: true };
     };
-    return launch(extra, { client, scope, timeMs }, given, { last: result?.value, memory, reportGap })
+    return launch(
+      extra,
+      { client, scope, timeMs },
+      { context, onStart },
+      { last: result?.value, memory, reportGap },
+    )
       .then(
         (value) => {
           [slot.result, slot.failure] = [{ ...run, value, currentAtMs: run.atMs }, run.gap];
@@ -158,13 +165,13 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
       };
     });
     const isOverdue = slot.running !== undefined;
-    const room = extra.isHeavy && roomForHeavyWork();
+    const isPutOff = extra.isHeavy && isHeavyWorkPaused();
     const hasNews = extra.answersOnce && slot.result && !slot.result.isUsed && !isExpired(extra, slot.result);
     if (!isOverdue && !hasNews) {
       if (isDue(extra, slot, question.timeMs, context)) {
         const isSlow = 1000 * (slot.durationSeconds ?? 0) > extrasWaitMs;
-        slot.running = start(extra, slot, question, { context, room });
-        if (room === undefined) await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
+        slot.running = start(extra, slot, question, context);
+        if (!isPutOff) await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
       } else if (slot.result && slot.failure === undefined) slot.result.currentAtMs = nowMs;
     }
     const isSuperseded = slot.result && !slot.failure && slot.result.basis !== basisOf(extra, context);
@@ -172,7 +179,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
       firstRuns.push(slot.running);
     if (slot.result && isExpired(extra, slot.result)) slot.result = undefined;
     // Waiting for the end of its first refresh is no failure.
-    if (room !== undefined && !isOverdue && slot.durationSeconds === undefined) return;
+    if (isPutOff && !isOverdue && slot.durationSeconds === undefined) return;
     const error = isOverdue || slot.result === undefined ? noAnswerYet : undefined;
     use(extra, slot.result, slot.failure ?? { error });
   }
@@ -214,18 +221,20 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
 
 interface Launch<Context> {
   readonly context: Context;
-  /** What the run must wait for. */
-  readonly room: Promise<void> | undefined;
+  onStart(): void;
 }
 
-async function launch<Context>(
+function launch<Context>(
   extra: Extra<unknown, Context>,
   question: Question,
-  { context, room }: Launch<Context>,
+  { context, onStart }: Launch<Context>,
   own: Own<unknown, unknown>,
 ): Promise<unknown> {
-  await room;
-  return extra.run(question, context, own);
+  function run(): Promise<unknown> {
+    onStart();
+    return extra.run(question, context, own);
+  }
+  return extra.isHeavy ? asHeavyWork(run) : Promise.resolve().then(run);
 }
 
 type Wait = (work: Promise<void>, mostMs: number) => Promise<void>;

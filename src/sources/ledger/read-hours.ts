@@ -1,6 +1,6 @@
 /** Reads some hours of all pods in question, and notes that they were read. */
 
-import { roomForHeavyWork } from '../../foundation/background.ts';
+import { asHeavyWork } from '../../foundation/heavy-work.ts';
 import { type HourRange, hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
@@ -45,10 +45,8 @@ export async function readUsageHours(
     onPartial: needsDetails ? undefined : markPartial,
   };
   await change(() => noteCreations(ledger, target.pods));
-  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1))) {
-    await roomForHeavyWork();
-    await readUsage(question, part);
-  }
+  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
+    await asHeavyWork(() => readUsage(question, part));
   if (reading.isKept) await confirmIfEmpty(question, question.totals.podPeaks);
   await change(() => {
     forgetCauses(

@@ -4,7 +4,9 @@ import { finishInBackground } from '../../foundation/background.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
 import { askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
+import { partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
 import { type HourlySeries, type HourRange, hourAt } from '../../inputs/queries/hours.ts';
+import { narrow } from '../../inputs/queries/scope.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { hoursIn, rangesOf, recordTotal } from '../../ledger/hour-states.ts';
 import { keyOfPod } from '../../ledger/pod-peaks.ts';
@@ -53,6 +55,9 @@ export async function readPeakHours(
   });
 }
 
+/** These answers arrive while two snapshots are in memory. */
+const recentPodsAtOnce = 16_000;
+
 /** Reads the minutes since the last refresh. @throws PrometheusError */
 export async function readRecentPeaks(
   reading: LedgerReading,
@@ -65,10 +70,14 @@ export async function readRecentPeaks(
   const question = usageQuestion(reading, target, { first: hourAt(sinceMs), last: hourAt(timeMs) });
   const witness = witnessOf(reading, target);
   const client = witness ? withWitness(reading.client, witness) : reading.client;
-  const peaks = await askRecentPeaks({ ...question, client, sinceMs }, question.usage);
-  await finishInBackground(noteHigherPeaks(reading, peaks, timeMs));
   await change(() => noteCreations(ledger, target.pods));
-  await addPeaks(question, peaks, sinceMs);
+  for (const part of partsOfAll(target.pods.length / recentPodsAtOnce)) {
+    const scope = narrow(reading.scope, part(reading.scope.labels.cadvisor.pod));
+    for await (const peaks of askRecentPeaks({ ...question, client, scope, sinceMs }, question.usage)) {
+      await finishInBackground(noteHigherPeaks(reading, peaks, timeMs));
+      await addPeaks(question, peaks, sinceMs);
+    }
+  }
   noteResizes(reading, target);
   await readRequests(question, [...backlog.resizedPods.keys()]);
   for (const [name, atMs] of backlog.resizedPods) if (atMs < sinceMs) backlog.resizedPods.delete(name);

@@ -31,6 +31,7 @@ import {
   slicesOf,
 } from '../../ledger/record-peaks.ts';
 import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
+import type { RunningKeys } from '../../ledger/running-keys.ts';
 import { ownerOfTemplate } from '../../ledger/workloads.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import { oneOf } from '../../prometheus/promql.ts';
@@ -44,8 +45,7 @@ export interface LedgerAccess {
 
 export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly usage: UsageSource;
-  /** The keys of the pods that run now. */
-  readonly running: ReadonlySet<string>;
+  readonly running: RunningKeys;
   /** If given, each query result is added to these hourly totals, which check-hours.ts later compares with the store. */
   readonly totals?: UsageTotals;
   /** If given, it is called instead of failing if a query fails that the ratio of a workload doesn't need. */

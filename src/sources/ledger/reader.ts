@@ -2,7 +2,8 @@
 
 import pLimit from 'p-limit';
 import { sampledUntilMs, toleratedLagMs } from '../../cluster/store-lag.ts';
-import { finishInBackground, roomForHeavyWork } from '../../foundation/background.ts';
+import { finishInBackground } from '../../foundation/background.ts';
+import { asHeavyWork } from '../../foundation/heavy-work.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
@@ -204,9 +205,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
 
   async function saveIfDue(): Promise<void> {
     if (!file?.isDue(reading.ledger, readAtMs)) return;
-    await roomForHeavyWork();
     // Each refresh during a long read gets here at its end.
-    await alone(() => (file.isDue(reading.ledger, readAtMs) ? write() : undefined));
+    await asHeavyWork(() => alone(() => (file.isDue(reading.ledger, readAtMs) ? write() : undefined)));
   }
 
   function targetOf(refresh: LedgerRefresh): ReadTarget {

@@ -7,7 +7,7 @@ import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { HourRange } from '../../inputs/queries/hours.ts';
 import { podUsageSources, type UsageSource } from '../../inputs/queries/usage-sources.ts';
 import { type CursorName, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import { type RunningKeys, runningKeys } from '../../ledger/running-keys.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';
 import type { LedgerAccess, UsageQuestion } from './read-usage.ts';
 import type { PodSelection, Selection } from './selection.ts';
@@ -30,7 +30,7 @@ export interface ReadTarget extends LedgerRefresh {
   readonly sampledUntilMs: number;
   readonly isLagging: boolean;
   /** The keys of `pods`, once a step has needed them. */
-  running?: ReadonlySet<string>;
+  running?: RunningKeys;
 }
 
 /** Facts that are read along with the ledger, but not saved with it. Undefined = not read yet. */
@@ -145,7 +145,7 @@ export function usageSourceOf({ usageMetric }: Pick<LedgerRefresh, 'usageMetric'
 
 export function usageQuestion(reading: LedgerReading, target: ReadTarget, hours: HourRange): UsageQuestion {
   const { facts } = reading;
-  target.running ??= new Set(target.pods.map(keyOfPod));
+  target.running ??= runningKeys(target.pods);
   return {
     ...reading,
     timeMs: target.evaluatedAtMs,

@@ -2,7 +2,7 @@
 
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { existenceLookup } from '../../cluster/lasting-owners.ts';
-import { roomForHeavyWork } from '../../foundation/background.ts';
+import { asHeavyWork } from '../../foundation/heavy-work.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
 import { type HourRange, hourAt } from '../../inputs/queries/hours.ts';
 import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
@@ -330,8 +330,7 @@ async function readRevisions(reading: LedgerReading, target: ReadTarget): Promis
   const { first } = windowAt(ledger, target.evaluatedAtMs);
   const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
   for (const part of target.selection.partsFor(leastHours)) {
-    await roomForHeavyWork();
-    if (!part.isOnlyPeaks) await readEarlierSpecs(question, part);
+    if (!part.isOnlyPeaks) await asHeavyWork(() => readEarlierSpecs(question, part));
   }
   // Only the templates of these pods are needed.
   if (isKept) await change(() => forget(ledger, question.timeMs, question.running));

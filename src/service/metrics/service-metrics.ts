@@ -2,7 +2,7 @@ import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client
 import type { QueryObserver } from '../../prometheus/client.ts';
 import type { RefreshState, SnapshotFacts } from '../shared/refresh-state.ts';
 import type { MetricFamily } from './gauge.ts';
-import { renderGauges } from './render.ts';
+import { renderGauges } from './render-gauges.ts';
 import {
   evictedRanks,
   type ServedCluster,

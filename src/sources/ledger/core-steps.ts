@@ -3,9 +3,9 @@ import { hourMs } from '../../inputs/queries/hours.ts';
 import { schedule, type TaskName } from '../../inputs/refresh/schedule.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import type { LedgerTask } from './lane.ts';
 import { readPeakHours, readRecentPeaks } from './read-pod-peaks.ts';
 import { completeHours, type LedgerReading, openHours, type ReadTarget, usageQuestion } from './reading.ts';
-import type { LedgerTask } from './steps.ts';
 
 const aboutPeaks = { what: 'peaks', cost: 'Peaks may be missing until it succeeds.' };
 

@@ -5,7 +5,24 @@ import { valueAt } from '../../foundation/maps.ts';
 import { createTimer, runTimed, schedule, type TaskName, type Timer } from '../../inputs/refresh/schedule.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { LedgerReading, ReadTarget } from './reading.ts';
-import type { LedgerTask } from './steps.ts';
+
+export interface LedgerTask {
+  /** What its queries are about, for the message if they fail. */
+  readonly what: string;
+  /** The effect of a failure. Omitted = no request or limit is lowered. */
+  readonly cost?: string;
+  /** True if the task draws conclusions from all hours, and so waits while hours are still being read. */
+  readonly followsHours?: true;
+  /** True if it doesn't wait until the core has its peaks, because alerts depend on it. */
+  isUrgent?(reading: LedgerReading, target: ReadTarget): boolean;
+  /** True if its steps only follow the present, which never ends in a large cluster. Omitted = if it is due at every refresh. */
+  isRoutine?(reading: LedgerReading, target: ReadTarget): boolean;
+  /** The steps that are due, in order. Always call `timer.isDue`, so that the timer notices if the clock was set back. */
+  steps(reading: LedgerReading, target: ReadTarget, timer: Timer): Step[];
+}
+
+/** @throws PrometheusError */
+export type Step = () => Promise<void>;
 
 export interface LaneSettings {
   readonly tasks: Readonly<Partial<Record<TaskName, LedgerTask>>>;

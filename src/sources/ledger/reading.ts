@@ -6,6 +6,7 @@ import type { StoreLag } from '../../cluster/store-lag.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { HourRange } from '../../inputs/queries/hours.ts';
 import { podUsageSources, type UsageSource } from '../../inputs/queries/usage-sources.ts';
+import { hoursIn } from '../../ledger/hour-states.ts';
 import { type CursorName, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
 import { type RunningKeys, runningKeys } from '../../ledger/running-keys.ts';
 import type { LeakTrend } from '../../sizing/leaks.ts';
@@ -130,6 +131,11 @@ export function completeHours({ ledger }: LedgerReading, target: ReadTarget): Ho
     first: windowAt(ledger, target.evaluatedAtMs).first,
     last: lastCompleteHour(target.sampledUntilMs),
   };
+}
+
+export function unreadHours(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kills'): number[] {
+  const [read, again] = [reading.ledger.cursors[what].hours, reading.backlog.rereads[what]];
+  return hoursIn(completeHours(reading, target)).filter((hour) => !read.has(hour) || again.has(hour));
 }
 
 /** The hours that may still get samples: the running one, and for some minutes the one before. */

@@ -1,56 +1,29 @@
 /** What the reader has to do for the extras. The intervals are in inputs/refresh/schedule.ts. */
 
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { existenceLookup } from '../../cluster/lasting-owners.ts';
-import { asHeavyWork } from '../../foundation/heavy-work.ts';
-import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
 import { type HourRange, hourAt } from '../../inputs/queries/hours.ts';
 import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
-import { collectLastingOwners } from '../../inputs/workloads/owner-inputs.ts';
-import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import { earlierHours, windowAt } from '../../ledger/ledger.ts';
+import { windowAt } from '../../ledger/ledger.ts';
 import { readPastNodes } from '../nodes/lives.ts';
-import { checkEmptyHours, checkHours, emptyTotals, takeTurn } from './check-hours.ts';
-import { checkClusterGaps } from './cluster-gaps.ts';
+import { checkTasks } from './check-steps.ts';
+import type { LedgerTask, Step } from './lane.ts';
 import { readChangedPods, readKilledPods } from './read-changed-pods.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
-import { readEarlierSpecs, readMissingOwners } from './read-usage.ts';
+import { readLastingOwners, readRevisions, readSettings } from './read-side-facts.ts';
 import {
   completeHours,
   type LedgerReading,
   openHours,
   overlapMs,
   type ReadTarget,
-  usageQuestion,
+  unreadHours,
 } from './reading.ts';
-import { hasUnreadCluster, uncheckedClusters } from './returned-clusters.ts';
-import { leastHours } from './selection.ts';
-
-export interface LedgerTask {
-  /** What its queries are about, for the message if they fail. */
-  readonly what: string;
-  /** The effect of a failure. Omitted = no request or limit is lowered. */
-  readonly cost?: string;
-  /** True if the task draws conclusions from all hours, and so waits while hours are still being read. */
-  readonly followsHours?: true;
-  /** True if it doesn't wait until the core has its peaks, because alerts depend on it. */
-  isUrgent?(reading: LedgerReading, target: ReadTarget): boolean;
-  /** True if its steps only follow the present, which never ends in a large cluster. Omitted = if it is due at every refresh. */
-  isRoutine?(reading: LedgerReading, target: ReadTarget): boolean;
-  /** The steps that are due, in order. Always call `timer.isDue`, so that the timer notices if the clock was set back. */
-  steps(reading: LedgerReading, target: ReadTarget, timer: Timer): Step[];
-}
-
-/** @throws PrometheusError */
-export type Step = () => Promise<void>;
+import { hasUnreadCluster } from './returned-clusters.ts';
 
 /** Each examined kill costs several queries, and newer kills must not wait for them. */
 const killsAtOnce = 50;
-/** Late samples are mostly those of the last hours. */
-const recentHours = 3;
 
 /** Of two tasks that have waited equally long, the one that is listed first runs first. */
 export const ledgerTasks = {
@@ -172,52 +145,7 @@ export const ledgerTasks = {
     steps: (reading, target, timer) =>
       timer.isDue(target.evaluatedAtMs) ? [() => readRevisions(reading, target)] : [],
   },
-  checkEmpty: {
-    what: 'hours without samples',
-    steps: (reading, target, timer) =>
-      timer.isDue(target.evaluatedAtMs) &&
-      canCheck(reading, target) &&
-      emptyTotals(reading, target).length > 0
-        ? [() => checkEmptyHours(reading, target)]
-        : [],
-  },
-  checkRecent: {
-    what: 'the check of the last hours',
-    steps(reading, target, timer) {
-      const { backlog } = reading;
-      const { first, last } = completeHours(reading, target);
-      const returned = uncheckedClusters(reading);
-      const hasCaughtUp = returned.length > 0 || (backlog.hasLagged && !target.isLagging);
-      if (!timer.isDue(target.evaluatedAtMs, hasCaughtUp) || !canCheck(reading, target)) return [];
-      return [
-        async () => {
-          await checkHours(reading, target, { first: Math.max(first, last - recentHours + 1), last });
-          await checkClusterGaps(reading, target);
-          backlog.hasLagged = target.isLagging;
-          for (const cluster of returned) backlog.returned.delete(cluster);
-        },
-      ];
-    },
-  },
-  checkWindow: {
-    what: 'the check of the history',
-    steps(reading, target, timer) {
-      const { unchecked, doubted } = reading.backlog;
-      const complete = completeHours(reading, target);
-      const left = hoursIn(complete).filter((hour) => unchecked.has(hour) || doubted.has(hour));
-      if (!timer.isDue(target.evaluatedAtMs, left.length > 0) || !canCheck(reading, target)) return [];
-      if (left.length > 0)
-        return rangesOf(left, target.selection.hoursAtOnce).map(
-          (hours) => () => checkHours(reading, target, hours),
-        );
-      return [
-        async () => {
-          await readMissingOwners({ ...reading, timeMs: target.evaluatedAtMs, hours: complete });
-          takeTurn(reading, target);
-        },
-      ];
-    },
-  },
+  ...checkTasks,
 } as const satisfies Partial<Record<TaskName, LedgerTask>>;
 
 function isBeforeFirstUsage({ ledger, isKept }: LedgerReading): boolean {
@@ -254,24 +182,6 @@ function dueRanges(
   ];
 }
 
-function unreadHours(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kills'): number[] {
-  const [read, again] = [reading.ledger.cursors[what].hours, reading.backlog.rereads[what]];
-  return hoursIn(completeHours(reading, target)).filter((hour) => !read.has(hour) || again.has(hour));
-}
-
-function isRead(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kills'): boolean {
-  return unreadHours(reading, target, what).length === 0;
-}
-
-function canCheck(reading: LedgerReading, target: ReadTarget): boolean {
-  return (
-    reading.isKept &&
-    reading.ledger.partialHours.size === 0 &&
-    isRead(reading, target, 'usage') &&
-    isRead(reading, target, 'kills')
-  );
-}
-
 function killStep(reading: LedgerReading, target: ReadTarget, hours: HourRange): Step {
   const { backlog, change } = reading;
   const readUntilMs = backlog.sampledUntilMs.kills;
@@ -302,36 +212,4 @@ function afterHours(
       delete changedSince[task];
     },
   ];
-}
-
-async function readLastingOwners(reading: LedgerReading, timeMs: number): Promise<void> {
-  reading.facts.stillExists = existenceLookup(await collectLastingOwners({ ...reading, timeMs }));
-}
-
-async function readSettings(reading: LedgerReading, timeMs: number): Promise<void> {
-  const { scope, windowMs, facts } = reading;
-  const keys = scope.labels.ksm;
-  const [targets, areKillsExported] = await Promise.all([
-    askMemoryAutoscalers({ ...reading, timeMs }),
-    askAreKillsExported({ ...reading, timeMs }, windowMs),
-  ]);
-  facts.areKillsExported = areKillsExported;
-  facts.autoscaled = new Set(
-    targets.map((sample) => {
-      const { [keys.namespace]: namespace, scaletargetref_kind, scaletargetref_name } = sample.labels;
-      return joinKey(clusterOf(sample, keys), namespace, scaletargetref_kind, scaletargetref_name);
-    }),
-  );
-}
-
-async function readRevisions(reading: LedgerReading, target: ReadTarget): Promise<void> {
-  const { ledger, subject, isKept, change } = reading;
-  if (subject === 'running') return;
-  const { first } = windowAt(ledger, target.evaluatedAtMs);
-  const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
-  for (const part of target.selection.partsFor(leastHours)) {
-    if (!part.isOnlyPeaks) await asHeavyWork(() => readEarlierSpecs(question, part));
-  }
-  // Only the templates of these pods are needed.
-  if (isKept) await change(() => forget(ledger, question.timeMs, question.running));
 }

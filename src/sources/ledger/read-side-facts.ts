@@ -1,0 +1,44 @@
+/** Reads what sizing needs in addition to the hours of the window. */
+
+import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { existenceLookup } from '../../cluster/lasting-owners.ts';
+import { asHeavyWork } from '../../foundation/heavy-work.ts';
+import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
+import { collectLastingOwners } from '../../inputs/workloads/owner-inputs.ts';
+import { forget } from '../../ledger/forget.ts';
+import { earlierHours, windowAt } from '../../ledger/ledger.ts';
+import { readEarlierSpecs } from './read-usage.ts';
+import { type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
+import { leastHours } from './selection.ts';
+
+export async function readLastingOwners(reading: LedgerReading, timeMs: number): Promise<void> {
+  reading.facts.stillExists = existenceLookup(await collectLastingOwners({ ...reading, timeMs }));
+}
+
+export async function readSettings(reading: LedgerReading, timeMs: number): Promise<void> {
+  const { scope, windowMs, facts } = reading;
+  const keys = scope.labels.ksm;
+  const [targets, areKillsExported] = await Promise.all([
+    askMemoryAutoscalers({ ...reading, timeMs }),
+    askAreKillsExported({ ...reading, timeMs }, windowMs),
+  ]);
+  facts.areKillsExported = areKillsExported;
+  facts.autoscaled = new Set(
+    targets.map((sample) => {
+      const { [keys.namespace]: namespace, scaletargetref_kind, scaletargetref_name } = sample.labels;
+      return joinKey(clusterOf(sample, keys), namespace, scaletargetref_kind, scaletargetref_name);
+    }),
+  );
+}
+
+export async function readRevisions(reading: LedgerReading, target: ReadTarget): Promise<void> {
+  const { ledger, subject, isKept, change } = reading;
+  if (subject === 'running') return;
+  const { first } = windowAt(ledger, target.evaluatedAtMs);
+  const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
+  for (const part of target.selection.partsFor(leastHours)) {
+    if (!part.isOnlyPeaks) await asHeavyWork(() => readEarlierSpecs(question, part));
+  }
+  // Only the templates of these pods are needed.
+  if (isKept) await change(() => forget(ledger, question.timeMs, question.running));
+}

@@ -232,7 +232,7 @@ groups:
           severity: warning
         annotations:
           summary: evictrank keeps restarting, or lacks memory.
-          description: evictrank{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if gt $value 1e6 }}ran out of memory. The ratio alerts and the alerts about OOM kills, evictions, growth, filling disks and spare nodes are off. Set its memory limit to {{ $value | humanize1024 }}, and --refresh.heap-limit to half of that.{{ else }}keeps restarting, so alerts may be late. Read `kubectl logs --previous`.{{ end }}
+          description: evictrank{{ with $labels.cluster }} of cluster {{ . }}{{ end }} {{ if gt $value 1e6 }}ran out of memory. The ratio alerts and the alerts about OOM kills, growth, filling disks and spare nodes are off. Set its memory limit to {{ $value | humanize1024 }}, and --refresh.heap-limit to half of that.{{ else }}keeps restarting, so alerts may be late. Read `kubectl logs --previous`.{{ end }}
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankRestarting
           dashboard_url: http://127.0.0.1:9896/#/data
       - alert: EvictrankStale

@@ -158,7 +158,7 @@ export const options = {
   ...shardOptions,
   extrasDisable: flagOption({
     flag: 'extras.disable',
-    help: "Serve only each pod's ratio, QoS class, group and rank, and each node's headroom. Kills, evictions, growth, disks and workloads are not queried, and their alerts don't fire.",
+    help: "Serve only each pod's ratio, QoS class, group and rank, and each node's headroom. Kills, evictions, growth, disks and workloads are not queried, and the alerts that need them don't fire.",
   }),
   metricsCompact: flagOption({
     flag: 'metrics.compact',

@@ -11,7 +11,7 @@ export interface FullHeap {
 }
 
 export const alertsWithoutExtras =
-  'The ratio alerts and the alerts about OOM kills, evictions, growth, filling disks and spare nodes are off.';
+  'The ratio alerts and the alerts about OOM kills, growth, filling disks and spare nodes are off.';
 
 /** Each failed try ends the thread, and its successor must read the peaks again. */
 const retryMs = 6 * 3_600_000;

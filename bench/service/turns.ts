@@ -130,6 +130,9 @@ async function figuresOf({ name, service, costs }: Contender, size: ClusterSize)
   const mean = (field: keyof MinuteCost): number =>
     costs.reduce((sum, cost) => sum + cost[field], 0) / costs.length;
   const page = await (await fetch(`${service.url}/metrics`)).text();
+  // The stand-in answers an unknown query with no series, which fails nothing.
+  for (const metric of ['evictrank_workload_excess_time_ratio', 'evictrank_workload_memory_peak_bytes'])
+    if (!page.includes(`\n${metric}{`)) throw new Error(`${name} left out work: it exports no ${metric}`);
   return {
     cpuSeconds: mean('cpuSeconds'),
     allocatedBytes: mean('allocatedBytes'),

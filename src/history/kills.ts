@@ -43,12 +43,13 @@ export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
 export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
   const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, own]) => {
     const owner = template && ownerOfTemplate(ledger, template);
-    return singleKills(own).map((kill) => ({
-      ...endOf(kill),
-      node: nodeOfKill(ledger, kill),
-      workload: owner && { kind: owner.kind, name: owner.name },
-      kill: ledger.examinedKills.get(killKey(kill))?.evidence ?? {},
-    }));
+    return singleKills(own).map((kill) =>
+      Object.assign(endOf(kill), {
+        node: nodeOfKill(ledger, kill),
+        workload: owner && { kind: owner.kind, name: owner.name },
+        kill: ledger.examinedKills.get(killKey(kill))?.evidence ?? {},
+      }),
+    );
   });
   return kills.sort(newestFirst);
 }

@@ -1,5 +1,6 @@
 import { joinKey } from '../../cluster/keys.ts';
 import type { FindNode } from '../../cluster/nodes.ts';
+import { valueAt } from '../../foundation/maps.ts';
 import { nodeUsageQueries, onFewNodes } from '../../inputs/catalogue/node-peaks.ts';
 import { askHistoryInParts, askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../inputs/queries/scope.ts';
@@ -41,20 +42,12 @@ export async function readNodeUsage(id: string, question: NodesQuestion): Promis
         const key = findNode(sample, keys);
         if (key === undefined || preferred.has(key)) continue;
         found.add(key);
-        raiseUsage(usage, key, { [field]: sample.value });
+        const own: Partial<Record<keyof NodeUsage, number | undefined>> = valueAt(usage, key, () => ({}));
+        own[field] = Math.max(own[field] ?? 0, sample.value);
       }
       if (wanted.every((key) => found.has(key))) return;
     }
   });
   await Promise.all(fields);
   return usage;
-}
-
-/** Keeps the higher of each value. */
-function raiseUsage(all: UsageByNode, key: string, usage: NodeUsage): void {
-  const highest = { ...all.get(key) };
-  for (const field of Object.keys(usage) as (keyof NodeUsage)[]) {
-    highest[field] = Math.max(highest[field] ?? 0, usage[field] ?? 0);
-  }
-  all.set(key, highest);
 }

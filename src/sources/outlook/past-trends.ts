@@ -6,9 +6,10 @@ import { mountOf } from '../../cluster/disk-and-pids.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { valueAt } from '../../foundation/maps.ts';
+import { extend } from '../../foundation/objects.ts';
 import { availableField } from '../../inputs/catalogue/disk-inputs.ts';
 import { subtract } from '../../kubelet/headroom.ts';
-import type { PrometheusClient, Sample } from '../../prometheus/client.ts';
+import type { Answer, PrometheusClient, Series } from '../../prometheus/client.ts';
 import { isNearEviction, projectGrowth, spanMinutes, trendOf } from '../../ranking/near-eviction.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
@@ -26,6 +27,12 @@ const fewNodes = 20;
 /** By how much the headroom of a node's signal has fallen since a time; undefined = no data for that time. */
 type FallSince = (ranked: RankedNode, signal: RowSignal) => number | undefined;
 
+/** The same for one signal at each step. Only these numbers are kept, because the answers cover all nodes. */
+interface Falls {
+  readonly signal: RowSignal;
+  readonly amounts: (number | undefined)[];
+}
+
 /** @throws PrometheusError */
 export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyMap<RankedNode, PastTrends>> {
   const tight = question.nodes.filter((ranked) => tightSignals(ranked).length > 0);
@@ -36,27 +43,35 @@ export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyM
   const firstMs = endMs - (holdMinutes + waitMinutes) * minuteMs;
   const startMs = firstMs - Math.max(...spanMinutes) * minuteMs;
   const client = answeringFromRange(question.client, { startMs, endMs, stepMs });
-  const falls = new Map<number, FallSince>();
-  for (let timeMs = startMs; timeMs <= endMs; timeMs += stepMs)
-    falls.set(timeMs, await readFalls({ ...question, client, nodes: tight, timeMs }));
-  const timesMs = [...falls.keys()].filter((timeMs) => timeMs >= firstMs);
+  const stepsMs = Array.from(
+    { length: Math.floor((endMs - startMs) / stepMs) + 1 },
+    (_, i) => startMs + i * stepMs,
+  );
+  const falls = new Map(
+    tight.map((ranked) => [ranked, tightSignals(ranked).map((signal): Falls => ({ signal, amounts: [] }))]),
+  );
+  for (const timeMs of stepsMs) {
+    const fallOf = await readFalls({ ...question, client, nodes: tight, timeMs });
+    for (const [ranked, own] of falls)
+      for (const { signal, amounts } of own) amounts.push(fallOf(ranked, signal));
+  }
+  const timesMs = stepsMs.filter((timeMs) => timeMs >= firstMs);
 
-  function trendsOf(ranked: RankedNode, signal: RowSignal): TimedTrend[] {
+  function trendsOf(ranked: RankedNode, { signal, amounts }: Falls): TimedTrend[] {
+    const fallAt = (timeMs: number): number | undefined => amounts[(timeMs - startMs) / stepMs];
     const row = ranked.signals[signal];
     const now = row && trendOf(row);
     return timesMs.flatMap((atMs) => {
-      const fallen = falls.get(atMs)?.(ranked, signal);
+      const fallen = fallAt(atMs);
       if (now === undefined || fallen === undefined) return [];
-      const grown = spanMinutes.map((span) =>
-        subtract(falls.get(atMs - span * minuteMs)?.(ranked, signal), fallen),
-      );
-      return { ...now, atMs, headroom: now.headroom + fallen, growth: projectGrowth(grown) };
+      const grown = spanMinutes.map((span) => subtract(fallAt(atMs - span * minuteMs), fallen));
+      return extend(now, { atMs, headroom: now.headroom + fallen, growth: projectGrowth(grown) });
     });
   }
   return new Map(
-    tight.map((ranked) => [
+    [...falls].map(([ranked, own]) => [
       ranked,
-      Object.fromEntries(tightSignals(ranked).map((signal) => [signal, trendsOf(ranked, signal)])),
+      Object.fromEntries(own.map((ofSignal) => [ofSignal.signal, trendsOf(ranked, ofSignal)])),
     ]),
   );
 }
@@ -95,19 +110,16 @@ interface Period {
 
 /** Answers an instant query at any step of a period from one range query. */
 function answeringFromRange(client: PrometheusClient, period: Period): PrometheusClient {
-  const answers = new Map<string, Promise<ReadonlyMap<number, Sample[]>>>();
-  async function readSteps(id: string, query: string): Promise<ReadonlyMap<number, Sample[]>> {
-    const byTime = new Map<number, Sample[]>();
-    for (const { labels, timesMs, values } of (await client.range({ id, query, ...period })).rows)
-      for (const [i, timeMs] of timesMs.entries())
-        valueAt(byTime, timeMs, () => []).push({ labels, value: values[i] ?? 0 });
-    return byTime;
-  }
+  const answers = new Map<string, Promise<Answer<Series>>>();
   return {
     range: (query) => client.range(query),
     async instant({ id, query, timeMs }) {
-      const byTime = await valueAt(answers, query, () => readSteps(id, query));
-      return { rows: byTime.get(timeMs) ?? [], notices: [] };
+      const answer = await valueAt(answers, query, () => client.range({ id, query, ...period }));
+      const rows = answer.rows.flatMap(({ labels, timesMs, values }) => {
+        const value = values[timesMs.indexOf(timeMs)];
+        return value === undefined ? [] : { labels, value };
+      });
+      return { rows, notices: [] };
     },
   };
 }

@@ -88,7 +88,7 @@ export const systemBudgets: readonly SystemBudget[] = [
   ofOwnFloor('an hour without extras', 5.1, ({ withoutExtras }) => withoutExtras?.hour),
   ofFloor('an hour of all rules', 5.7, ({ rules }) => rules && rules.alerts + rules.recording),
   dashboard('default', 5),
-  dashboard('classic', 8),
+  dashboard('classic', 5),
   command('evictions', 1.2),
   command('evictions --kills', 0.95),
   command('review', 9.5),

@@ -3,10 +3,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import { compareText } from '../../src/foundation/text.ts';
-import { totalGauges } from '../../src/service/metrics/cluster-gauges.ts';
-import { serviceEvents, serviceGauges } from '../../src/service/metrics/service-families.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startServiceAt } from '../support/service.ts';
+import { ofClusters } from './cluster-samples.ts';
 import { fleetFlags, full, only, startFleetStore } from './store.ts';
 
 const nowMs = fixedMoment();
@@ -74,9 +73,6 @@ async function alertsOf(trial: string) {
 
 describe('one instance per cluster on one VictoriaMetrics', () => {
   it('exports together what one instance for all does', () => {
-    const ofInstance = Object.values({ ...serviceGauges, ...serviceEvents, ...totalGauges });
-    const ofClusters = (lines: string[]) =>
-      lines.filter((line) => !ofInstance.some(({ name }) => line.startsWith(name))).sort(compareText);
     expect(ofClusters([...north, ...south])).toEqual(ofClusters(both));
     expect(ofClusters(north).length).toBeGreaterThan(50);
     expect(ofClusters(north).filter((line) => !line.includes('{cluster="north"'))).toEqual([]);

@@ -5,14 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { compareText } from '../../src/foundation/text.ts';
-import { totalGauges } from '../../src/service/metrics/cluster-gauges.ts';
-import { serviceEvents, serviceGauges } from '../../src/service/metrics/service-families.ts';
 import { everything } from '../deploy/chart-values.ts';
 import { Helm, type KubernetesObject, only, requiredValues } from '../deploy/helm.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startServiceAt, type TestService } from '../support/service.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
+import { ofClusters } from './cluster-samples.ts';
 import { full, startFleetStore } from './store.ts';
 
 const nowMs = fixedMoment();
@@ -53,13 +52,8 @@ describe.skipIf(missingProgram('helm'))(`two shards for six clusters${missingPro
     rmSync(folder, { recursive: true });
   });
 
-  const ofInstance = Object.values({ ...serviceGauges, ...serviceEvents, ...totalGauges });
   const seriesOf = async (name: string) =>
-    (await (services.get(name) as TestService).get('/metrics')).body
-      .split('\n')
-      .filter(
-        (line) => line.startsWith('evictrank_') && !ofInstance.some((one) => line.startsWith(one.name)),
-      );
+    ofClusters((await (services.get(name) as TestService).get('/metrics')).body.split('\n'));
 
   it('adds objects for each shard, and shares rules, dashboards, scrape and account', () => {
     const given = { ...everything, config: { ...values.config, 'prometheus.selector': 'env="prod"' } };

@@ -131,13 +131,13 @@ test('rows that are kept as columns come back unchanged', () => {
   expect(unpackInput(packInput(input as never))).toStrictEqual(input);
 });
 
-/** The minutes at which the sizes are computed, of five refreshes. */
+/** The minutes at which the sizes are computed, of six refreshes. */
 async function sizedAt(pods: number, { caughtUpFrom = 0, ownersUntil = Infinity } = {}) {
   const { runner, at } = service(undefined, pods);
   const need = timedLike(owners);
   const extra = { ...sizing, needs: [need] };
   const minutes: number[] = [];
-  for (let minute = 0; minute < 5; minute++) {
+  for (let minute = 0; minute < 6; minute++) {
     const run = at(minute);
     if (minute <= ownersUntil) await run(need, () => 'read');
     const ledger = { hasCaughtUp: () => minute >= caughtUpFrom, read: async () => minutes.push(minute) };
@@ -146,14 +146,15 @@ async function sizedAt(pods: number, { caughtUpFrom = 0, ownersUntil = Infinity 
   return minutes;
 }
 
-test('sizes 60,000 pods at every refresh, and 150,000 at every third', async () => {
-  expect(await sizedAt(60_000)).toEqual([0, 1, 2, 3, 4]);
-  expect(await sizedAt(150_000)).toEqual([0, 3]);
+test('sizes 10,000 pods at every refresh, and the largest cluster at every fifth', async () => {
+  expect(await sizedAt(10_000)).toEqual([0, 1, 2, 3, 4, 5]);
+  expect(await sizedAt(25_000)).toEqual([0, 3]);
+  expect(await sizedAt(150_000)).toEqual([0, 5]);
 });
 
 test('sizes at once when the history has been read, or the owners are lost', async () => {
-  expect(await sizedAt(150_000, { caughtUpFrom: 1 })).toEqual([0, 1, 4]);
-  expect(await sizedAt(150_000, { ownersUntil: 1 })).toEqual([0, 2]);
+  expect(await sizedAt(25_000, { caughtUpFrom: 1 })).toEqual([0, 1, 4]);
+  expect(await sizedAt(25_000, { ownersUntil: 1 })).toEqual([0, 2, 5]);
 });
 
 test('the list has each released name once, and each extra after its needs', () => {

@@ -71,7 +71,11 @@ interface Slot {
 const extrasWaitMs = 5_000;
 /** If one extra has used up that time, those that follow still get this long. */
 export const leastWaitMs = 300;
-const longestRestMs = 15 * 60_000;
+const longestRestMinutes = 15;
+
+function restMsOf({ restMsPerPod = 0, keptMinutes }: ExtraInfo, pods: number): number {
+  return Math.min(pods * restMsPerPod, 60_000 * Math.min(keptMinutes, longestRestMinutes));
+}
 
 /** @param service omitted for a command, which waits for each extra, and reports a bug in one by failing. */
 export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
@@ -103,8 +107,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     const { result, timer } = slot;
     if (result === undefined || result.basis !== basisOf(extra, context))
       return timer?.isDue(timeMs, true) ?? true;
-    if (Math.abs(nowMs - result.atMs) < Math.min(longestRestMs, pods * (extra.restMsPerPod ?? 0)))
-      return false;
+    if (Math.abs(nowMs - result.atMs) < restMsOf(extra, pods)) return false;
     return timer?.isDue(timeMs, extra.isTriggered?.(context, result.value)) ?? true;
   }
 

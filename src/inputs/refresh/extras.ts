@@ -22,7 +22,7 @@ export interface ExtraInfo extends ExtraName {
   readonly needs?: readonly ExtraInfo[];
   /** Omitted = it runs at every refresh. */
   readonly interval?: ScheduledTask;
-  /** The least time between two runs of a costly computation. It doesn't hold if one of its needs fails or recovers. */
+  /** The least time between two runs of a costly computation, up to `keptMinutes`. It doesn't hold if one of its needs fails or recovers. */
   readonly restMsPerPod?: number;
   /** True if it needs much memory. In a large cluster it then runs after the refresh, and the next one uses its result. */
   readonly isHeavy?: true;

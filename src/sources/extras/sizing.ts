@@ -24,8 +24,8 @@ export const sizing: SnapshotExtra<Sizes, CoreFacts, KnownWeeks> = {
   cost: 'No workload is listed.',
   keptMinutes: 5,
   needs: [owners, roles],
-  // Up to 60,000 pods, that is less than the default refresh interval.
-  restMsPerPod: 1,
+  // Below 12,000 pods, that is less than the default refresh interval.
+  restMsPerPod: 5,
   createMemory: () => new Map(),
   isProvisional: ({ ledger }) => !ledger.hasCaughtUp(),
   run({ timeMs }, { snapshot, ledger, initNeedBytes, runner, phase }, { memory: weeks }) {

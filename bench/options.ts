@@ -10,7 +10,7 @@ function benchmark(name: string, description: string): Command {
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
 }
 
-/** In a smaller cluster, the special cases of the demo exceed the budgets. In a larger one, a block needs several files. */
+/** Below the usual size, the special cases of the demo exceed the gates. Above the largest, a block needs several files. */
 export const systemPods = { least: 1_000, usual: 3_000, most: 10_000 } as const;
 
 export const systemParts = ['store', 'service', 'core', 'commands', 'dashboards', 'scrapes'] as const;

@@ -56,6 +56,25 @@ describe('a refresh', () => {
     ]);
   });
 
+  it('of a large cluster reads the last minutes in parts, and misses no peak', async () => {
+    // More than the 100 pods with new peaks that the third query reads again.
+    const names = Array.from({ length: 200 }, (_, i) => `db-${i}`);
+    const spikes = names.map((name, i) =>
+      cgroupOf(name, [
+        [noonMs - 31 * minuteMs, 5],
+        [noonMs - 29.5 * minuteMs, 100 + i],
+      ]),
+    );
+    const standIn = await startStandIn(spikes, { leftOpen: false });
+    const reader = windowOver(standIn.url, { windowMs: hourMs, isKept: true });
+    const pods = Array.from({ length: 17_000 }, (_, i) => podOf(`db-${i}`));
+    await reader.update(refreshAt(noonMs - 30 * minuteMs, pods));
+    standIn.asked.length = 0;
+    const history = await reader.update(refreshAt(noonMs - 29 * minuteMs, pods));
+    expect(standIn.asked.map(({ rangeMs }) => rangeMs / minuteMs)).toEqual([6, 6, 31]);
+    expect(names.map((name) => peakOf(history, podOf(name)))).toEqual(names.map((_, i) => 100 + i));
+  });
+
   it('splits its query at the hour, and reads the full hour once it is complete', async () => {
     const standIn = await startStandIn([hourly('db-0', 30)], { leftOpen: false });
     const reader = windowOver(standIn.url, { windowMs: 24 * hourMs });

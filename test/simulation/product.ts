@@ -35,6 +35,16 @@ vi.mock(import('../../src/prometheus/transport.ts'), async (importOriginal) => (
   },
 }));
 
+// The file is real. Other threads read and write it, so the service would look stuck on a busy machine.
+vi.mock(import('../../src/sources/ledger/window-file.ts'), async (importOriginal) => {
+  const real = await importOriginal();
+  return {
+    ...real,
+    readWindowFile: (...args) => (wire.store as Store).busyWith(real.readWindowFile(...args)),
+    writeWindowFile: (...args) => (wire.store as Store).busyWith(real.writeWindowFile(...args)),
+  } satisfies typeof real;
+});
+
 export interface PodAnswer {
   readonly pod: string;
   readonly node: string;

@@ -23,6 +23,8 @@ export interface Store {
   answer(path: string, form: URLSearchParams): Promise<[number, string]>;
   /** Resolves when the query may be sent. */
   turnOf(query: Query, isHistory: boolean): Promise<void> | undefined;
+  /** It is not quiet until this work has ended. */
+  busyWith<Result>(work: Promise<Result>): Promise<Result>;
   /** Resolves when nothing has been asked, answered or computed for this many turns of a short timer. */
   quiet(turns?: number): Promise<void>;
   /** Resolves when only waiting queries are left. Never, if no query has to wait now. */
@@ -73,6 +75,11 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
     if (status >= 300) throw new Error(`Prometheus refused samples: ${text}`);
   }
 
+  function busyWith<Result>(work: Promise<Result>): Promise<Result> {
+    underWay++;
+    return work.finally(() => underWay--);
+  }
+
   async function answer(path: string, form: URLSearchParams): Promise<[number, string]> {
     queries++;
     const text = form.get('query') ?? '';
@@ -92,8 +99,7 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
     const key = `${path}?${form}`;
     const answering = answered.get(key) ?? post(path, 'application/x-www-form-urlencoded', form.toString());
     answered.set(key, answering);
-    underWay++;
-    const [status, body] = await answering.finally(() => underWay--);
+    const [status, body] = await busyWith(answering);
     return [status, body.replaceAll(`"${view}"`, `"${raw}"`)];
   }
 
@@ -168,6 +174,7 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
         mayWait && answersTo(query).some((one) => one === 'hangs' || (one === 'slow' && isHistory));
       return waits ? new Promise((resume) => void waiting.set(resume, query.id ?? '')) : undefined;
     },
+    busyWith,
     quiet,
     stuck,
     release,

@@ -73,6 +73,8 @@ const steps = [300, 600, 900, 1200, 1800, 3600];
 
 function rangeOf(board, { timeFrom, maxDataPoints = Number(screen.width) }) {
   const rangeSeconds = durationMs(timeFrom ?? board.time.from.replace('now-', '')) / 1000;
+  // For most of the week, evictrank's own series have one sample an hour. A shorter step would break their lines.
+  if (rangeSeconds > 86_400 && !screen.new) return { rangeSeconds, stepSeconds: steps.at(-1) };
   return {
     rangeSeconds,
     stepSeconds: steps.findLast((step) => step <= rangeSeconds / maxDataPoints) ?? steps[0],

@@ -34,7 +34,7 @@ export function windowTable(cost: WindowCost): string {
     name,
     count(samples),
     seconds(spent),
-    `1/${count(Math.round(cost.plainQuery.samples / samples))}`,
+    `${(samples / cost.plainQuery.samples).toPrecision(2)} ×`,
   ];
   return table(
     [`${count(cost.pods)} pods, a sample a minute for 7 days`, 'samples read', 'time', 'of the plain query'],

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { isMainThread } from 'node:worker_threads';
+import { ownUsage } from '../own-usage.cjs';
 import { installClock } from './probe-clock.mjs';
 import { controlRefreshes } from './probe-refreshes.mjs';
 
@@ -37,7 +38,7 @@ function watchProcess() {
       delay.reset();
     },
     usage() {
-      const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+      const { userCPUTime, systemCPUTime, maxRSS } = ownUsage();
       return {
         // The timer fires every `resolutionMs`; the delay is how late it is.
         loopDelayMs: Math.max(0, delay.percentile(99) / 1e6 - resolutionMs),

@@ -1,5 +1,6 @@
 import type { Budget } from '../budgets.ts';
 import type { AnswerCheck } from './answers.ts';
+import type { CommandCost } from './commands.ts';
 import type { SystemFigures } from './measure.ts';
 import type { Traffic } from './refreshes.ts';
 
@@ -20,12 +21,17 @@ const against =
     measured: (figures) => ratio(cost(figures), lengthOf(figures)),
   });
 const ofPlain = against('the plain query', ({ plainQuery }) => plainQuery);
+const ofPlainAtStart = against('the plain query', ({ service }) => service?.plainQuery);
 const ofFloor = against('the floor', ({ service }) => service?.floorHour);
 const ofOwnFloor = against('the floor', ({ withoutExtras }) => withoutExtras?.floorHour);
 const ofExporters = against("the cluster's exporters", ({ scrapes }) => scrapes?.cluster.cpuSeconds);
 
-const command = (name: string, gate: number): SystemBudget =>
-  ofPlain(name, gate, ({ commands }) => commands?.find((one) => one.name === name)?.cpuSeconds);
+function command(name: string, gate: number): SystemBudget {
+  const costIn = ({ commands }: SystemFigures): CommandCost | undefined =>
+    commands?.find((one) => one.name === name);
+  const ofPlainThen = against('the plain query', (figures) => costIn(figures)?.plainQuery);
+  return ofPlainThen(name, gate, (figures) => costIn(figures)?.cpuSeconds);
+}
 
 const dashboard = (kind: 'default' | 'classic', gate: number): SystemBudget =>
   ofFloor(`an hour of the costliest ${kind} dashboard`, gate, ({ dashboards }) =>
@@ -74,8 +80,8 @@ export const systemBudgets: readonly SystemBudget[] = [
     answerChecks(figures).filter(({ found, expected }) => found !== expected),
   ),
   ofPlain('the slowest query', 0.3, ({ slowest }) => highest(slowest.map(({ cpuSeconds }) => cpuSeconds))),
-  ofPlain('until every pod has its ratio', 3.4, ({ service }) => service?.untilRatios),
-  ofPlain('the whole start', 11.5, ({ service }) => service?.wholeStart),
+  ofPlainAtStart('until every pod has its ratio', 3.4, ({ service }) => service?.untilRatios),
+  ofPlainAtStart('the whole start', 11.5, ({ service }) => service?.wholeStart),
   ofFloor('an hour of the service', 10.8, ({ service }) => service?.hour),
   {
     name: 'queries in an hour of the service',

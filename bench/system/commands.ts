@@ -7,10 +7,13 @@ import { endMs } from './cluster.ts';
 import { cpuSecondsFor, shortRuns } from './prometheus-cpu.ts';
 import type { QueryLog } from './query-log.ts';
 import { evictedPods, killCount, nameOf, podsWithRatio } from './truth.ts';
+import type { Yardstick } from './yardstick.ts';
 
 export interface CommandCost {
   readonly name: string;
   readonly cpuSeconds: number;
+  /** The yardstick at the time of the command. */
+  readonly plainQuery: number;
   readonly checks: readonly AnswerCheck[];
 }
 
@@ -88,7 +91,11 @@ function casesOf(cluster: DemoCluster): readonly CommandCase[] {
 }
 
 /** Runs the built program, with its clock at the end of the history. */
-export async function measureCommands(log: QueryLog, cluster: DemoCluster): Promise<CommandCost[]> {
+export async function measureCommands(
+  log: QueryLog,
+  cluster: DemoCluster,
+  yardstick: Yardstick,
+): Promise<CommandCost[]> {
   const clock = `--import=data:text/javascript,Date.now=()=>${endMs}`;
   const flags = [`--prometheus.url=${log.url}`, priorityClassesFlag(cluster)];
   const costs: CommandCost[] = [];
@@ -105,7 +112,12 @@ export async function measureCommands(log: QueryLog, cluster: DemoCluster): Prom
       if (checks.every(({ found, expected }) => found === expected)) checks = latest;
     };
     const cpuSeconds = await cpuSecondsFor(log.url, run, shortRuns);
-    costs.push({ name, cpuSeconds, checks: checks.map((one) => ({ ...one, name: `${name}: ${one.name}` })) });
+    costs.push({
+      name,
+      cpuSeconds,
+      plainQuery: await yardstick.nextTo(cpuSeconds),
+      checks: checks.map((one) => ({ ...one, name: `${name}: ${one.name}` })),
+    });
   }
   return costs;
 }

@@ -4,7 +4,6 @@ import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
 import { scrapedSeries } from '../../test/dashboards/exported-history.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';
 import type { SystemPart } from '../options.ts';
-import { spread } from '../percentile.ts';
 import { clusterText, endMs, makeSystemCluster, runningPods } from './cluster.ts';
 import { type CommandCost, measureCommands } from './commands.ts';
 import { type DashboardCost, measureDashboards } from './dashboards.ts';
@@ -18,6 +17,7 @@ import { obtainPrometheus3, obtainStore, startOnStore } from './stack-prometheus
 import type { Written } from './store/data-folder.ts';
 import type { Outline } from './store/samples.ts';
 import { repeated } from './store/stack-series.ts';
+import { startYardstick } from './yardstick.ts';
 
 /** Of the cluster's exporters, and of evictrank with each setting. */
 type ScrapeCosts = Readonly<Record<'cluster' | keyof ExportedTexts, ScrapeCost>>;
@@ -85,21 +85,17 @@ export async function measureSystem(
     void figures.failed.push({ part: String(error), parameters: {}, seconds: 0, isAnswered: false });
 
   const texts = await onStore([], async (log, url) => {
-    const plainSeconds: number[] = [];
-    /** Repeats of the yardstick differ by almost half. It is never first, so that reading the files doesn't lengthen it. */
-    async function withYardstick<Cost>(part: Promise<Cost>): Promise<Cost> {
-      const cost = await part;
+    const yardstick = await startYardstick(() => {
       report('the plain query');
-      plainSeconds.push(await cpuSecondsFor(url, () => ask(url, plainQuery)));
-      return cost;
-    }
+      return cpuSecondsFor(url, () => ask(url, plainQuery));
+    });
     const service = has('service', 'dashboards', 'scrapes')
-      ? await withYardstick(measureService(log, cluster, true))
+      ? await measureService(log, cluster, yardstick, true)
       : undefined;
     if (service !== undefined) figures.service = service.cost;
-    if (has('core')) figures.withoutExtras = (await withYardstick(measureService(log, cluster, false))).cost;
-    if (has('commands')) figures.commands = await withYardstick(measureCommands(log, cluster));
-    figures.plainQuery = spread(plainSeconds).p50;
+    if (has('core')) figures.withoutExtras = (await measureService(log, cluster, yardstick, false)).cost;
+    if (has('commands')) figures.commands = await measureCommands(log, cluster, yardstick);
+    figures.plainQuery = yardstick.median();
     return service?.texts;
   });
   if (texts !== undefined && has('dashboards')) {

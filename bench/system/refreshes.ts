@@ -22,6 +22,7 @@ import { endMs } from './cluster.ts';
 import { ask, cpuSecondsFor } from './prometheus-cpu.ts';
 import type { QueryLog } from './query-log.ts';
 import { killCount, nameOf, podsWithRatio } from './truth.ts';
+import type { Yardstick } from './yardstick.ts';
 
 /** What managed stores bill. */
 export interface Traffic {
@@ -35,6 +36,8 @@ export interface ServiceCost {
   readonly untilRatios: number;
   /** Until all history is read. */
   readonly wholeStart: number;
+  /** The yardstick at the time of the start. */
+  readonly plainQuery: number;
   readonly hour: number;
   /** The plain queries for usage, requests and phase, after each refresh of that hour. */
   readonly floorHour: number;
@@ -97,6 +100,7 @@ async function firstRatios(loop: RefreshLoop): Promise<ServedSnapshot> {
 export async function measureService(
   log: QueryLog,
   cluster: DemoCluster,
+  yardstick: Yardstick,
   hasExtras: boolean,
 ): Promise<MeasuredService> {
   const { url } = log;
@@ -141,6 +145,7 @@ export async function measureService(
     isStarting = false;
     let wholeStart = untilRatios;
     for (let i = 1; i <= settlingRefreshes; i++) wholeStart += await costOfRefresh(startMs + i * minuteMs);
+    const plainQuery = await yardstick.nextTo(wholeStart);
 
     log.begin(`${name}: hour`);
     Object.assign(traffic, noTraffic);
@@ -155,7 +160,7 @@ export async function measureService(
     if (hasExtras) checks.push({ name: `${name}: OOM kills`, found, expected: killCount(cluster) });
     for (const one of metrics) one.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds: 1 });
     const texts = exportedTexts(snapshot, await Promise.all(metrics.map((one) => one.text())));
-    return { cost: { untilRatios, wholeStart, hour, floorHour, traffic, checks }, texts };
+    return { cost: { untilRatios, wholeStart, plainQuery, hour, floorHour, traffic, checks }, texts };
   } finally {
     for (const client of clients) client.close();
   }

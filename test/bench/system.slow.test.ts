@@ -48,7 +48,15 @@ describe('the dashboards', () => {
 
 describe('the verdict', () => {
   const traffic = { queries: 1, seriesReturned: 60, samplesRead: 120 };
-  const service = { untilRatios: 2, wholeStart: 2, hour: 36, floorHour: 36, traffic, checks: [] };
+  const service = {
+    untilRatios: 2,
+    wholeStart: 2,
+    plainQuery: 2,
+    hour: 36,
+    floorHour: 36,
+    traffic,
+    checks: [],
+  };
   const figures: SystemFigures = {
     ...{ pods: 1_000, nodes: 50, series: 1, samples: 1, plainQuery: 2, slowest: [], failed: [] },
     service,
@@ -63,10 +71,11 @@ describe('the verdict', () => {
 
   it.each<[RegExp, Partial<SystemFigures>]>([
     [/an hour of the service/, { service: { ...service, floorHour: 3 } }],
+    [/whole start/, { service: { ...service, wholeStart: 12, plainQuery: 1 } }],
     [/incomplete answers/, { service: { ...service, checks: [{ name: 'kills', found: 0, expected: 109 }] } }],
     [/failed queries/, { failed: [{ part: 'review', parameters: {}, seconds: 30, isAnswered: false }] }],
     [/slowest query/, { slowest: [{ part: 'review', query: 'up', cpuSeconds: 1 }] }],
-    [/review/, { commands: [{ name: 'review', cpuSeconds: 100, checks: [] }] }],
+    [/review/, { commands: [{ name: 'review', cpuSeconds: 10, plainQuery: 1, checks: [] }] }],
   ])('fails for %s', (name, changes) => {
     expect(failed(changes)).toEqual([expect.stringMatching(name)]);
   });

@@ -29,7 +29,7 @@ export function* recordPodPeaks(ledger: Ledger, answer: PodPeakAnswer, shared: L
     const key = podKey(series, keys);
     if (key === undefined) continue;
     let named = ledger.pods.get(key);
-    if (named?.peaks === undefined && !running.has(key) && (hours.at(-1) ?? 0) < lastCompleteHour(timeMs))
+    if (named?.peaks === undefined && (hours.at(-1) ?? 0) < lastCompleteHour(timeMs) && !running.has(key))
       continue;
     named ??= podsNamed(ledger, key);
     named.peaks ??= ledger.rows.take();

@@ -4,15 +4,22 @@ import type { Pod } from '../cluster/pod.ts';
 /** The pods that run now, by `keyOfPod`. */
 export type RunningKeys = Pick<ReadonlySet<string>, 'has' | 'size'>;
 
-/** Shares the names of the pods. A set of keys would take three times the memory, for as long as hours are read. */
-export function runningKeys(pods: readonly Pod[]): RunningKeys {
-  const names = new NameMap<true>();
-  for (const { cluster, namespace, name } of pods) names.within(cluster, namespace).set(name, true);
+/** Looks at the pods only when a key is asked for, which most refreshes don't do. */
+export function runningKeys(refresh: { readonly pods: readonly Pod[] }): RunningKeys {
+  let names: NameMap<true> | undefined;
   return {
-    size: pods.length,
+    size: refresh.pods.length,
     has(key) {
       const [cluster, namespace, name] = key.split('\0');
+      names ??= namesOf(refresh.pods);
       return names.get(cluster, namespace, name) ?? false;
     },
   };
+}
+
+/** Shares the names of the pods. A set of keys would take three times the memory, for as long as hours are read. */
+function namesOf(pods: readonly Pod[]): NameMap<true> {
+  const names = new NameMap<true>();
+  for (const { cluster, namespace, name } of pods) names.within(cluster, namespace).set(name, true);
+  return names;
 }

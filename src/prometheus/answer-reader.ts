@@ -30,13 +30,24 @@ export interface Envelope {
 /** Kubernetes uses int64. */
 const isAmount = (value: number): boolean => Math.abs(value) <= 2 ** 63;
 
+/** After one literal with a fraction, V8 would allocate the number of every other. These fields hold small integers directly. */
+class ParsedSample implements Sample {
+  readonly labels: Sample['labels'];
+  readonly value: number;
+
+  constructor(labels: Sample['labels'], value: number) {
+    this.labels = labels;
+    this.value = value;
+  }
+}
+
 export const readSample: RowReader<Sample> = ({ metric, value: [, text] }, rows) => {
   const value = Number(text);
   // Without the value, the pod would look like one without stats, which is evicted first.
   if (!isAmount(value)) {
     throw new QueryFailure('invalid_value', `the value of ${JSON.stringify(metric)} is ${text}`);
   }
-  rows.push({ labels: metric, value });
+  rows.push(new ParsedSample(metric, value));
 };
 
 /** Shares names row by row, so that the other copies are freed while that is still cheap. */

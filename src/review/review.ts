@@ -7,6 +7,7 @@ import type { BoundsLookup } from '../cluster/namespace-bounds.ts';
 import { largestLike } from '../cluster/node-supply.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
+import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../foundation/steps.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
@@ -120,21 +121,19 @@ export function* reviewInSteps(
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
-    const subject = {
-      ...sized,
+    const subject = extend(sized, {
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, ({ cluster, node }) => capacities.get(joinKey(cluster, node))),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
-    };
+    });
     const findings =
       summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
-    return {
-      ...sized,
+    return extend(sized, {
       alternatives: alternativesOf(sized, facts, settings),
       findings,
       isInDanger: canEnd && findings.some(isDanger),
-    };
+    });
   });
   const providerOf = providerLookup(nodes.map(({ node }) => node));
   const reachOf = patchReachLookup(
@@ -156,9 +155,7 @@ export function* reviewInSteps(
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
   return {
     source: facts.source,
-    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) =>
-      Object.assign(one, { reach: reachOf(one) }),
-    ),
+    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) => extend(one, { reach: reachOf(one) })),
     rankedNodes: nodes,
     boundsOf: facts.boundsOf,
     nodes: nodes.map((node, i) => {

@@ -1,6 +1,7 @@
 import type { SetterLookup } from '../cluster/amount-setters.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WorkloadFacts } from '../cluster/workload-facts.ts';
+import { extend } from '../foundation/objects.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import type { PodSpec } from '../kubelet/pod-spec.ts';
 import type { QosClass } from '../kubelet/qos.ts';
@@ -130,8 +131,7 @@ export function sizeWorkload(
       ),
   );
   const qosBefore = pods[0]?.pod.qosClass;
-  return {
-    ...summary,
+  return extend(summary, {
     pods,
     spec,
     containers,
@@ -159,7 +159,7 @@ export function sizeWorkload(
           },
     hours: history.hours,
     revisions: history.revisions,
-  };
+  });
 }
 
 function areBurstable(pods: readonly RankedPod[]): boolean {

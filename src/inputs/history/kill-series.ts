@@ -207,7 +207,8 @@ async function searchPart(
     namesBytesFor((matcher) => search.steps(scope, [matcher], step)),
   );
   for (const { labels, timesMs, values } of await askByName(names, ask, bytes)) {
-    const container = containerIn(labels, keys);
+    // A crash loop has many steps, and a spread would make each a quarter larger.
+    const { cluster, namespace, name, uid, container } = containerIn(labels, keys);
     const isAfterGap = labels.after_gap === undefined ? undefined : true;
     for (const [i, timeMs] of timesMs.entries()) {
       const value = values[i] ?? 1;
@@ -220,7 +221,11 @@ async function searchPart(
       if (before !== undefined && value > before)
         steps.push({
           sign: search.sign,
-          ...container,
+          cluster,
+          namespace,
+          name,
+          uid,
+          container,
           atMs,
           count: value - before,
           isAfterGap,

@@ -15,10 +15,12 @@ interface InputContext {
   readonly collection: Collection;
   /** Counts the refreshes. */
   readonly refresh: number;
+  /** False once the refresh has continued without the result. */
+  isAwaited(): boolean;
 }
 
 interface ReadRows extends Pick<InputContext, 'refresh'> {
-  /** Dropped at the first use. These rows are needed again only if the next run is late, and then come from `packed`. */
+  /** Only for the refresh that waits for them. Any other takes these rows from `packed`. */
   current: Rows | undefined;
   readonly packed: readonly PackedInput[];
   readonly kept: Rows;
@@ -33,7 +35,7 @@ function inputExtra(info: Omit<InputExtra, 'run'>): InputExtra {
   const ids: readonly InputId[] = extraInputIds[info.name];
   return {
     ...info,
-    async run({ client, timeMs }, { changes, collection, refresh }, { last, reportGap }) {
+    async run({ client, timeMs }, { changes, collection, refresh, isAwaited }, { last, reportGap }) {
       const own = { ...collection, client };
       // After a refresh that it missed, it can't know what has changed.
       const earlier = last?.refresh === refresh - 1 ? last.kept : {};
@@ -43,7 +45,8 @@ function inputExtra(info: Omit<InputExtra, 'run'>): InputExtra {
       ]);
       for (const { error } of Object.values({ ...current, ...kept }))
         if (error !== undefined) reportGap(error);
-      return { current, packed: Object.values(current).map(packInput), kept, refresh, atMs: timeMs };
+      const packed = Object.values(current).map(packInput);
+      return { current: isAwaited() ? current : undefined, packed, kept, refresh, atMs: timeMs };
     },
   };
 }
@@ -71,7 +74,10 @@ export function createExtraInputReader(runner: ExtraRunner): ExtraInputReader {
   return async (changes, collection) => {
     refresh++;
     const reads = [owners, details].map(async (extra): Promise<Rows> => {
-      const read = await runner.run(extra, collection, { changes, collection, refresh });
+      let isWaiting = true;
+      const context = { changes, collection, refresh, isAwaited: () => isWaiting };
+      const read = await runner.run(extra, collection, context);
+      isWaiting = false;
       if (read !== undefined) return keepOwners(takeRows(read), read.atMs, collection.timeMs);
       return Object.fromEntries(extraInputIds[extra.name].map((id) => [id, unreadInput(id, collection)]));
     });

@@ -151,7 +151,7 @@ export function usageSourceOf({ usageMetric }: Pick<LedgerRefresh, 'usageMetric'
 
 export function usageQuestion(reading: LedgerReading, target: ReadTarget, hours: HourRange): UsageQuestion {
   const { facts } = reading;
-  target.running ??= runningKeys(target.pods);
+  target.running ??= runningKeys(target);
   return {
     ...reading,
     timeMs: target.evaluatedAtMs,

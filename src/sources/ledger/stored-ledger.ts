@@ -89,9 +89,10 @@ export const factsSchema = z.object({
 });
 
 type Facts = z.input<typeof factsSchema>;
+type LongList = 'pods' | 'templates' | 'owners' | 'killSteps';
 
 export interface StoredLedger {
-  /** JSON, in pieces outside the heap. As objects and text, the pods would take as much memory again as the ledger. */
+  /** JSON, in pieces outside the heap. As objects and text, the long lists would take as much memory again as the ledger. */
   readonly facts: readonly Buffer[];
   /** Undefined = a row without data. */
   readonly rows: readonly (HourRow | undefined)[];
@@ -99,9 +100,13 @@ export interface StoredLedger {
 
 const pieceLength = 1 << 16;
 
-/** The text between the brackets of a list. */
-function* jsonItems<Item>(items: Iterable<Item>, store: (item: Item) => unknown): Generator<Buffer> {
-  let [piece, separator] = ['', ''];
+/** One field of the facts, with the comma after it. */
+function* jsonList<Name extends LongList, Item>(
+  name: Name,
+  items: Iterable<Item>,
+  store: (item: Item) => Facts[Name][number],
+): Generator<Buffer> {
+  let [piece, separator] = [`"${name}":[`, ''];
   for (const item of items) {
     piece += separator + JSON.stringify(store(item));
     separator = ',';
@@ -109,7 +114,7 @@ function* jsonItems<Item>(items: Iterable<Item>, store: (item: Item) => unknown)
     yield Buffer.from(piece);
     piece = '';
   }
-  if (piece !== '') yield Buffer.from(piece);
+  yield Buffer.from(`${piece}],`);
 }
 
 export function storeLedger(ledger: Ledger): StoredLedger {
@@ -124,18 +129,7 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     life.firstPeaks ?? null,
   ];
   const { peaks, usage, kills } = ledger.cursors;
-  const others: Omit<Facts, 'pods'> = {
-    templates: templates.map(({ spec, firstHour, lastHour, containerPeaks, columns }) => {
-      return {
-        spec,
-        first: firstHour,
-        last: lastHour,
-        containers: [...containerPeaks.keys()],
-        columns: [...columns.keys()],
-      };
-    }),
-    owners: [...ledger.owners],
-    killSteps: killStepsOf(ledger),
+  const others: Omit<Facts, LongList> = {
     examinedKills: [...ledger.examinedKills].map(([key, { examinedAtMs, evidence }]) => {
       const known = Object.entries(evidence).map(([name, value]) => [
         name,
@@ -152,13 +146,25 @@ export function storeLedger(ledger: Ledger): StoredLedger {
     totals: [...ledger.totals],
     unlistedPods: [...ledger.unlistedPods.values()],
   };
-  const pods = jsonItems(ledger.pods, ([key, named]): Facts['pods'][number] => [
-    key,
-    named.mayReturn,
-    named.peaks !== undefined,
-    named.lives.map(storeLife),
-  ]);
-  const facts = [Buffer.from('{"pods":['), ...pods, Buffer.from(`],${JSON.stringify(others).slice(1)}`)];
+  const facts = [
+    Buffer.from('{'),
+    ...jsonList('pods', ledger.pods, ([key, named]) => [
+      key,
+      named.mayReturn,
+      named.peaks !== undefined,
+      named.lives.map(storeLife),
+    ]),
+    ...jsonList('templates', templates, ({ spec, firstHour, lastHour, containerPeaks, columns }) => ({
+      spec,
+      first: firstHour,
+      last: lastHour,
+      containers: [...containerPeaks.keys()],
+      columns: [...columns.keys()],
+    })),
+    ...jsonList('owners', ledger.owners, (entry) => entry),
+    ...jsonList('killSteps', killStepsOf(ledger), (step) => step),
+    Buffer.from(JSON.stringify(others).slice(1)),
+  ];
   const rows = [
     ...templates.flatMap(({ podPeaks, containerPeaks, columns }) => [
       podPeaks,

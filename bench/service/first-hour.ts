@@ -56,7 +56,7 @@ interface ObservedRefresh extends RefreshLine, AskedMeanwhile {
 }
 
 /** The hourly work takes eight refreshes, and the first may have begun before the clock moved. */
-const refreshes = { steady: 3, hourly: 9, mostOfStart: 60, mostToCatchUp: 20 } as const;
+const refreshes = { steady: 3, hourly: 9, mostAwaited: 60 } as const;
 /** `p1` is a part of many names, so that the search has to look at every pod. */
 const apiPaths = ['nodes', 'pods?limit=100', 'pods?limit=100&search=p1'];
 
@@ -105,7 +105,7 @@ async function measureStart(run: Run): Promise<StartFigures> {
   let last = first;
   async function secondsUntil(isReached: (line: RefreshLine) => boolean): Promise<number> {
     for (let count = 0; !isReached(last); count++) {
-      if (count === refreshes.mostOfStart) throw new Error('the window does not fill');
+      if (count === refreshes.mostAwaited) throw new Error('the window does not fill');
       await skipPause(run);
       last = await nextRefresh(run);
     }
@@ -121,7 +121,7 @@ async function measureStart(run: Run): Promise<StartFigures> {
 async function catchUp(run: Run, last: RefreshLine): Promise<void> {
   let missing = await missingWork(run.service.url, last, run.size);
   for (let count = 0; missing.length > 0; count++) {
-    if (count === refreshes.mostToCatchUp)
+    if (count === refreshes.mostAwaited)
       throw new Error(`the service left out work: ${missing.join('; ')}`);
     run.say(`waiting, because ${missing[0]}`);
     await skipPause(run);

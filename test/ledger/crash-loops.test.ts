@@ -12,6 +12,7 @@ import {
   singleKills,
 } from '../../src/ledger/kills.ts';
 import { createLedger, type Ledger } from '../../src/ledger/ledger.ts';
+import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 
 const minuteMs = 60_000;
 
@@ -43,6 +44,15 @@ test('two days of a crash loop keep their number, and only the last hours keep e
   expect(kills).toHaveLength(48 * 12);
   expect(kills.slice(-3 * 12)).toEqual(killsIn(steps).slice(-3 * 12));
   expect(killStepsOf(ledger).length).toBeLessThan(steps.length / 4);
+});
+
+test('many kills are saved in small pieces', () => {
+  const steps = Array.from({ length: 5_000 }, (_, i) => stepAt(i + 1, 'restarted'));
+  const ledger = createLedger(168 * hourMs);
+  readHours(ledger, steps, 0, 168);
+  const { facts } = storeLedger(ledger);
+  expect(JSON.parse(facts.join('')).killSteps).toEqual(steps);
+  expect(Math.max(...facts.map(({ length }) => length))).toBeLessThan(100_000);
 });
 
 test('a new kill leaves the other containers as they are', () => {

@@ -2,7 +2,7 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { expect, test, vi } from 'vitest';
 import { asHeavyWork, withoutHeavyWork } from '../../src/foundation/heavy-work.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import { owners } from '../../src/inputs/refresh/extra-inputs.ts';
+import { createExtraInputReader, details, owners } from '../../src/inputs/refresh/extra-inputs.ts';
 import { createExtraRunner, type Deadline } from '../../src/inputs/refresh/extra-runner.ts';
 import type { Extra, ExtraInfo } from '../../src/inputs/refresh/extras.ts';
 import { packInput, unpackInput } from '../../src/inputs/refresh/packed-rows.ts';
@@ -129,6 +129,35 @@ test('rows that are kept as columns come back unchanged', () => {
   ];
   const input = { id: 'pod_rss', outcome: 'ok', samples };
   expect(unpackInput(packInput(input as never))).toStrictEqual(input);
+});
+
+test('late details wait as columns, and reach the next refresh', async () => {
+  const samples = [{ labels: { namespace: 'shop', pod: 'api' }, value: 5 }];
+  let answer = () => {};
+  let answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  const slow = { ...client, instant: () => answered.then(() => ({ rows: samples, notices: [] })) };
+  const runner = createExtraRunner({
+    isCoreOnly: () => false,
+    refreshIntervalMs: 60_000,
+    logger: silentLogger,
+    deadline: () => nextTurn(),
+    createClient: () => slow as never,
+  });
+  const read = createExtraInputReader(runner);
+  function readAt(timeMs: number) {
+    runner.begin(timeMs, 1);
+    return read({ pods: [], isDue: {}, isWhole: true }, { client, scope, timeMs });
+  }
+  const run = vi.spyOn(details, 'run');
+  expect((await readAt(0)).pod_rss?.isUnread).toBe(true);
+  answer();
+  await Promise.all(runner.firstRuns());
+  expect(await run.mock.results[0]?.value).toMatchObject({ current: undefined });
+  run.mockRestore();
+  answered = new Promise(() => undefined);
+  expect((await readAt(60_000)).pod_rss?.samples).toEqual(samples);
 });
 
 /** The minutes at which the sizes are computed, of six refreshes. */

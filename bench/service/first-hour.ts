@@ -121,8 +121,7 @@ async function measureStart(run: Run): Promise<StartFigures> {
 async function catchUp(run: Run, last: RefreshLine): Promise<void> {
   let missing = await missingWork(run.service.url, last, run.size);
   for (let count = 0; missing.length > 0; count++) {
-    if (count === refreshes.mostAwaited)
-      throw new Error(`the service left out work: ${missing.join('; ')}`);
+    if (count === refreshes.mostAwaited) throw new Error(`the service left out work: ${missing.join('; ')}`);
     run.say(`waiting, because ${missing[0]}`);
     await skipPause(run);
     missing = await missingWork(run.service.url, await nextRefresh(run), run.size);

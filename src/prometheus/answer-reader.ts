@@ -30,7 +30,7 @@ export interface Envelope {
 /** Kubernetes uses int64. */
 const isAmount = (value: number): boolean => Math.abs(value) <= 2 ** 63;
 
-/** After one literal with a fraction, V8 would allocate the number of every other. These fields hold small integers directly. */
+/** A class keeps small integers inside the object. With a literal, V8 stores every value separately once one is a fraction. */
 class ParsedSample implements Sample {
   readonly labels: Sample['labels'];
   readonly value: number;

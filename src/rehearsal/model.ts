@@ -1,13 +1,16 @@
 /** A fixed pool as a rehearsal sees it: plain amounts, so that it can be played through many times. */
 
-/** One amount for each of a pool's `resources`. CPU is in millicores, and an unknown allocatable amount is Infinity. */
+/**
+ * One amount for each of a pool's `resources`. CPU is in millicores, and an unknown allocatable amount is Infinity.
+ * The scheduler's loops read them without a fallback such as `?? 0`, which makes V8 allocate each number.
+ */
 export type Amounts = readonly number[];
 
 /** Every pool's resources start with these. Its devices follow. */
 export const basicResources: readonly string[] = ['memory', 'cpu', 'pods'];
 
-export const memoryIn = (amounts: Amounts): number => amounts[0] ?? 0;
-export const cpuIn = (amounts: Amounts): number => amounts[1] ?? 0;
+export const memoryIn = (amounts: Amounts): number => amounts[0] as number;
+export const cpuIn = (amounts: Amounts): number => amounts[1] as number;
 
 /** Replicas share this object. */
 export interface ModelWorkload {

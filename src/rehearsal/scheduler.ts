@@ -41,7 +41,8 @@ export function copyOf(hosts: readonly Host[]): Host[] {
 }
 
 function account({ requests, peakBytes }: ModelPod, host: Host, sign: 1 | -1): void {
-  for (let i = 0; i < requests.length; i++) host.free[i] = (host.free[i] ?? 0) - sign * (requests[i] ?? 0);
+  for (let i = 0; i < requests.length; i++)
+    host.free[i] = (host.free[i] as number) - sign * (requests[i] as number);
   host.scoredBytes += sign * scoredBytes(memoryIn(requests));
   host.scoredCpu += sign * scoredCpu(cpuIn(requests));
   host.peakBytes += sign * peakBytes;
@@ -59,7 +60,8 @@ export function unbind(pod: ModelPod, host: Host): void {
 
 /** Returns the index of the first resource that the node lacks for the pod, or -1 if the pod fits. */
 export function lackingResource({ requests }: ModelPod, { free }: Host): number {
-  for (let i = 0; i < requests.length; i++) if ((requests[i] ?? 0) > Math.max(0, free[i] ?? 0)) return i;
+  for (let i = 0; i < requests.length; i++)
+    if ((requests[i] as number) > Math.max(0, free[i] as number)) return i;
   return -1;
 }
 

@@ -23,7 +23,7 @@ export interface WorkloadIndex {
   /** The top controllers of all templates. */
   owners(): WorkloadKey[];
   readonly families: readonly Family[];
-  /** Returns the family of which the workload is a run, or which it stands for. */
+  /** Returns the family of a run. For a family, it returns that family. */
   familyOf(workload: WorkloadKey): Family | undefined;
   templatesOf(workload: WorkloadKey, running: readonly Pod[]): WorkloadTemplates;
 }

@@ -33,7 +33,7 @@ export interface ClusterPools {
   readonly gone: readonly (readonly Moment[])[];
 }
 
-const taintsOf = ({ node }: RankedNode): string => taintText(node.restrictions?.taints);
+export const taintsOf = ({ node }: RankedNode): string => taintText(node.restrictions?.taints);
 
 /** Virtual nodes are left out, because they report a size that no machine has. */
 export function machinesByCluster(nodes: readonly RankedNode[]): readonly (readonly RankedNode[])[] {

@@ -1,7 +1,7 @@
 /** Turns the fixed pools of a snapshot into the models that a rehearsal plays with. */
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { isControlPlane, taintText } from '../cluster/pools.ts';
+import { isControlPlane } from '../cluster/pools.ts';
 import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -16,7 +16,7 @@ import {
   type PoolModel,
 } from '../rehearsal/model.ts';
 import { atBusiest, type Purpose } from './busy-pods.ts';
-import { clusterPools, machinesByCluster, type Pool } from './cluster-pools.ts';
+import { clusterPools, machinesByCluster, type Pool, taintsOf } from './cluster-pools.ts';
 import { isCordoned, isOfNode } from './node-pools.ts';
 import { type Moment, sumMoments } from './pool-moments.ts';
 import { allocatableOf, total } from './pool-sums.ts';
@@ -48,8 +48,6 @@ export function poolsOf({
     (machines) => clusterPools(machines, poolTraits, poolWeek, evaluatedAtMs ?? poolWeek?.endMs ?? 0).pools,
   );
 }
-
-const taintsOf = ({ node }: RankedNode): string => taintText(node.restrictions?.taints);
 
 /**
  * No series shows node selectors, so a pod may count only on its own pool. Guessed pools that differ only in size are taken
@@ -161,7 +159,7 @@ const spreadKinds = new Set([
   'Rollout',
   'StatefulSet',
 ]);
-/** By default, a quarter of a Deployment's pods may be unavailable, rounded down. Below this many replicas, that is none. */
+/** By default, a quarter of a Deployment's pods may be unavailable, rounded down. With fewer replicas than this, no pod may be. */
 const fewestWithoutSurge = 4;
 
 function workloadLookup(pools: readonly Pool[]): (pod: Pod) => ModelWorkload {

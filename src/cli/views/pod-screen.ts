@@ -242,7 +242,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     return [
       ...field(
         'do',
-        `Nothing urgent. It needs only ${formatMebibytes(recommended)}; the review checks whether a cut is safe.`,
+        `Nothing urgent. It needs only ${formatMebibytes(recommended)}; the review checks whether a lower request is safe.`,
         layout,
       ),
       ...inGit(),

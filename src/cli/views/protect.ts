@@ -14,7 +14,7 @@ function nodesText({ now, planned }: NodesNeeded): string {
 }
 
 export function protectionNotes(
-  { unprotected, notes }: Protection,
+  { changes, unprotected, notes }: Protection,
   nodes: NodesNeeded | undefined,
 ): readonly string[] {
   return sentences(
@@ -23,7 +23,9 @@ export function protectionNotes(
         `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
     ),
     ...notes,
-    nodes !== undefined && nodesText(nodes),
+    nodes !== undefined &&
+      changes.some(({ newRequestBytes }) => newRequestBytes !== undefined) &&
+      nodesText(nodes),
   );
 }
 

@@ -66,7 +66,7 @@ export const workloadSumGauges = {
 /** Each range of peak / request includes its upper end. */
 export const peakRangeEnds = [0.25, 0.5, 0.75, 1, 1.5, Number.POSITIVE_INFINITY] as const;
 
-export const peakRangeLabel = (end: number): string => (Number.isFinite(end) ? String(end) : '+Inf');
+const peakRangeLabel = (end: number): string => (Number.isFinite(end) ? String(end) : '+Inf');
 
 export const clusterSumGauges = {
   podsByPeak: cluster({

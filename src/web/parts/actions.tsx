@@ -1,23 +1,9 @@
-import { Fragment } from 'preact';
 import type { NodeDetail } from '../../answers/nodes.ts';
+import { Command } from './command.tsx';
 import { CopyButton } from './fields.tsx';
 import { Card, sentence } from './layout.tsx';
 
 type Action = NodeDetail['actions'][number];
-
-/** Breaks only between words, so that it can be retyped. */
-function Command({ text }: { readonly text: string }) {
-  return (
-    <code>
-      {text.split(' ').map((word, i) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: words may repeat
-        <Fragment key={i}>
-          <span>{word}</span>{' '}
-        </Fragment>
-      ))}
-    </code>
-  );
-}
 
 /** A command to copy, with its effect. */
 export function CommandStep({ step: { command, effect, isFinal } }: { readonly step: Action }) {

@@ -8,6 +8,7 @@ import {
 } from '../../answers/pool-table.ts';
 import { checkLead } from '../../answers/pool-wording.ts';
 import type { Clusters } from '../../answers/pools.ts';
+import { Command } from './command.tsx';
 import { PoolChart } from './pool-chart.tsx';
 import { type Column, Table } from './table.tsx';
 
@@ -70,7 +71,7 @@ function ClusterPools({
               {checkCommand && (
                 <>
                   {' '}
-                  {checkLead} <code>{checkCommand}</code>
+                  {checkLead} <Command text={checkCommand} />
                 </>
               )}
             </p>

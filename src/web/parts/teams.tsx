@@ -6,7 +6,7 @@ interface TeamsProps<Row> {
   readonly title: string;
   readonly columns: readonly TeamColumn<Row>[];
   readonly rows: readonly Row[];
-  /** Where a row's name leads. A report has no links. */
+  /** Returns the link of a row's name. A report has no links. */
   readonly addressOf?: (row: Row) => string | undefined;
 }
 

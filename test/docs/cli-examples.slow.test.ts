@@ -29,8 +29,8 @@ afterAll(() => {
   terminal.end();
 });
 
-test('the docs have examples', () => {
-  expect(examples.length).toBeGreaterThanOrEqual(6);
+test('the reference has examples that need no cluster', () => {
+  expect(examples.map(({ command }) => command.split(' ')[0])).toEqual(['node', 'admit', 'thresholds']);
 });
 
 test.each(examples)('$file shows the output of $command', async ({ command, output, isTerminal }) => {

@@ -117,3 +117,15 @@ test('the manual shows real metrics, and a real response of the API', async () =
       );
   }
 });
+
+test('the guides take all their examples from the demo', () => {
+  const guides = pages.filter((page) => /^(README|docs\/[^/]+)\.md$/.test(page));
+  expect(guides.filter((page) => /```console(?! demo)/.test(readFileSync(page, 'utf8')))).toEqual([]);
+  expect(examplesOf('(?:kubectl )?evictrank').length).toBeGreaterThanOrEqual(12);
+});
+
+test('protect mentions new requests only if it makes any', async () => {
+  const text = await outputOf('protect -n ingress --loss 100Mi', 100);
+  expect(text).toMatch(/^If a node loses 100Mi/);
+  expect(text).not.toContain('new requests');
+});

@@ -64,7 +64,10 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     expect(screen).toMatch(/^Dangers +ip-10-0-/m);
     const addresses = screen.match(/http:\S+/g) ?? [];
     expect(addresses).toHaveLength(4);
-    for (const address of addresses) expect((await fetch(address)).status, address).toBe(200);
+    // A Prometheus from `go install` has no pages, so its readiness is checked instead.
+    const store = /EVICTRANK_PROMETHEUS_URL=(\S+)/.exec(screen)?.[1];
+    for (const address of addresses)
+      expect((await fetch(address === store ? `${store}/-/ready` : address)).status, address).toBe(200);
     const settings = Object.fromEntries(
       [...screen.matchAll(/(EVICTRANK_\w+)=(\S+)/g)].map((match) => match.slice(1)),
     );

@@ -1,4 +1,5 @@
 # Alerts about what has happened already. They have no `for`: just before is the minute before the event.
+# Prometheus 3 leaves out a sample at the very start of a range, so these alerts end a minute earlier than on Prometheus 2.
 rule_files: [../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -56,7 +57,7 @@ tests:
               summary: "The kubelet evicted pods because a node ran out of memory."
               description: "Node n1 evicted 2 pods for memory in the last 15 minutes. Gone: ops/agent-1 (BestEffort), shop/api-1 (Burstable). See who is next with `evictrank rank --node n1` and raise the requests of the pods that exceed them; `evictrank message` reads the message an evicted pod leaves behind."
               runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodsevicted"
-      - eval_time: 59m
+      - eval_time: 58m
         alertname: EvictrankPodsEvicted
         exp_alerts:
           - exp_labels: { severity: warning, node: n1 }
@@ -182,7 +183,7 @@ tests:
               summary: "A container was OOM-killed although its node had memory to spare."
               description: "Pod shop/api-1 on node n1 had a container killed by the kernel while the node never had less than 2GiB above its eviction threshold in the last 15 minutes: this is no eviction, the container hit its own memory limit. Raise the limit or fix the leak; see `kubectl describe pod --namespace shop api-1`."
               runbook_url: "http://127.0.0.1:9896/runbook/classic#evictrankpodoomkilledwithoutpressure"
-      - eval_time: 44m
+      - eval_time: 43m
         alertname: EvictrankPodOomKilledWithoutPressure
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop, pod: api-1, node: n1 }

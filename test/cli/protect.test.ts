@@ -86,7 +86,7 @@ test.each([
 test('lose-node says which pods have no other node', async () => {
   const { stdout } = await session.run('lose-node', 'node/ip-10-0-1-8', ...files);
   expect(stdout).toMatchInlineSnapshot(`
-    "Without ip-10-0-1-8, no pod starts on another node.
+    "Without ip-10-0-1-8, 6 pods would be lost.
     Lost, because no controller recreates them: logging/log-shipper (0), ingress/ingress-nginx (1000),
       batch/batch-import (-100), prod/api-7d9f (0), monitoring/metrics-agent (500) and 1 more.
     This is an estimate: pod affinity, topology spread, volumes and preemption are ignored. Unknown in

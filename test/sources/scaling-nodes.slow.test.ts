@@ -148,7 +148,9 @@ test.each(pools)('covers the need of a job on a generated pool: %j', async (pool
 
 test.each(['fixed', 'upgraded'])('a full cluster that is %s has no spare node', async (store) => {
   expect((await reviewOf(store)).spareNodes).toMatchObject([{ spareNodes: 0 }]);
-  expect(await run(store, 'lose-node', 'n1')).toContain('1 pod would fit on no node');
+  expect(await run(store, 'lose-node', 'n1')).toMatch(
+    /^Without n1, 1 pod would be Pending\..*1 pod would fit on no node/s,
+  );
 });
 
 test.each([

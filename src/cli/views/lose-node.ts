@@ -64,8 +64,14 @@ export function lossFinding(loss: NodeLoss): Answer {
     moved === 0
       ? 'no pod starts on another node'
       : `${count(moved, 'pod')} would start on ${count(hosts.length, 'other node')}, and ${evicted === 0 ? 'no pod' : count(evicted, 'pod')} would be evicted there`;
+  // People decide on a drain by this line, so it starts with the pods that would not run again.
+  const harm = sentences(
+    pending.length > 0 && `${count(pending.length, 'pod')} would be Pending`,
+    ended.length > 0 && `${count(ended.length, 'pod')} would be lost`,
+  ).join(' and ');
+  const outcome = harm ? sentences(harm, moved > 0 && elsewhere).join('. ') : elsewhere;
   return findingFormats({
-    head: `Without ${enumerate(lost)}, ${elsewhere}.`,
+    head: `Without ${enumerate(lost)}, ${outcome}.`,
     notes: sentences(
       ...pendingNotes(pending),
       ended.length > 0 && `Lost, because no controller recreates them: ${namesOf(ended)}.`,

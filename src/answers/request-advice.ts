@@ -110,7 +110,7 @@ function recommendationReason(
   const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}`;
   if (requestMargin !== 'auto') return sum;
   if (!coversDay(hourly))
-    return `${sum}. The margin is wide because less than a day does not show how much its usage swings`;
+    return `${sum}. The margin is wide because less than a day of samples does not show how much its usage swings`;
   if (medianBytes >= steadyRatio * peakBytes) return sum;
   return `${sum}. The margin allows for its swings: a typical hour peaks at only ${formatAmount(medianBytes)}`;
 }

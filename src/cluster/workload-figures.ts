@@ -168,6 +168,10 @@ export interface PlanEntry {
   readonly isRefused?: true;
   /** The pool whose lack of room holds the change back. */
   readonly lacksRoomIn?: string;
+  /** Says why there is no room for its raise, or for the one that would end its OOM kills. */
+  readonly heldRaiseNote?: string;
+  /** Each note says what its rollout needs, so that the new pods start. */
+  readonly rolloutNotes?: readonly string[];
   /** The higher request of one pod, if it must be set by hand. */
   readonly raiseByHandBytes?: number;
   /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */

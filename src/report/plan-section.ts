@@ -17,6 +17,8 @@ export function headlineOf(report: Report): string {
   const scope = scopeText(report);
   const aside = scope === undefined ? '' : ` (${scope})`;
   const all = count(workloads, 'workload') + aside;
+  if (workloads === 0 && report.workloads.length > 0)
+    return `Found ${count(report.workloads.length, 'workload')} without running pods${aside}.`;
   if (workloads === 0) return `No running workloads found${aside}.`;
   const hasStatus = Object.values(plan?.statuses ?? {}).some((number) => number > 0);
   if (freedBytes === null && !hasStatus) return `No request can be recommended for ${all}.`;

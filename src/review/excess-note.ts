@@ -13,10 +13,10 @@ export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefine
 }
 
 /** Says why the plan holds a raise back, or what must come with it. */
-function raiseNote({ status, note = '', killFix }: PlanEntry): string | undefined {
+function raiseNote({ status, note, killFix, rolloutNotes = [] }: PlanEntry): string | undefined {
   if (killFix !== undefined) return 'Raise the limit too.';
-  const parts = note.split('; ').filter((part) => status === 'unsafe' || /\broom\b/.test(part));
-  return parts.filter(Boolean).map(noteSentence).join(' ') || undefined;
+  const notes = status === 'unsafe' ? sentences(note) : rolloutNotes;
+  return notes.map(noteSentence).join(' ') || undefined;
 }
 
 function causeNote(summary: WorkloadSummary): string | undefined {

@@ -26,7 +26,7 @@ export interface RolloutNeeds {
 export interface PlanRoom {
   missingFor(change: ReviewPatch): MissingRoom | undefined;
   needsOf(change: ReviewPatch): RolloutNeeds;
-  fitsKillFix(fix: ReviewPatch): boolean;
+  shortageOfKillFix(fix: ReviewPatch): Shortage | undefined;
 }
 
 /** The changes that a flag would add to the plan. */
@@ -95,7 +95,7 @@ export function* findRoom(
   );
   const withFixes = killFixes.length > 0 ? yield* rehearse(withMore(certain, killFixes)) : whole;
   return {
-    fitsKillFix: (fix) => !withFixes.heldBack.has(keyOf(fix)),
+    shortageOfKillFix: (fix) => withFixes.heldBack.get(keyOf(fix)),
     missingFor: (change) => missing.get(keyOf(change)),
     needsOf: (change) => ({
       needsCutsFirst: rehearsed.afterCuts.has(keyOf(change)),

@@ -145,7 +145,8 @@ export function* planInSteps(review: Review): Steps<Plan> {
       const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
       const amounts = { requestBytes: made?.patchedBytes, changeBytes: made?.patchedChangeBytes ?? 0 };
       const fix = verdict?.status === 'needs_decision' ? killFixes.get(workload) : undefined;
-      const killFix = fix && room.fitsKillFix(fix) ? killFixOf(fix) : undefined;
+      const shortage = fix && room.shortageOfKillFix(fix);
+      const killFix = fix && !shortage ? killFixOf(fix) : undefined;
       const isRefused =
         verdict && !made && (obstacle?.kind === 'refused' || isBelowMinimum(workload, review));
       return [
@@ -158,6 +159,7 @@ export function* planInSteps(review: Review): Steps<Plan> {
             ...roomFields(choice),
             ...(isRefused && { isRefused }),
             ...(killFix && { killFix }),
+            ...(shortage && { heldRaiseNote: missingRoomNote(fix, { shortage }) }),
           },
         },
       ];
@@ -167,14 +169,18 @@ export function* planInSteps(review: Review): Steps<Plan> {
 
 type Choice = Omit<Decision, 'entry'>;
 
-function roomFields({
-  change,
-  obstacle,
-  offer,
-}: Choice): Pick<PlanEntry, 'lacksRoomIn' | 'raiseByHandBytes' | 'furtherCut'> {
+type RoomFields = Pick<
+  PlanEntry,
+  'lacksRoomIn' | 'heldRaiseNote' | 'rolloutNotes' | 'raiseByHandBytes' | 'furtherCut'
+>;
+
+function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
+  const notes = needs ? rolloutNotes(needs) : [];
   const isByHand = change && !obstacle && !change.patch;
   return {
     ...(obstacle?.kind === 'no_room' && { lacksRoomIn: obstacle.pool }),
+    ...(obstacle?.kind === 'no_room' && change && isRaise(change) && { heldRaiseNote: obstacle.reason }),
+    ...(notes.length > 0 && { rolloutNotes: notes }),
     ...(isByHand && isRaise(change) && { raiseByHandBytes: change.newRequestBytes }),
     ...(isByHand && !isRaise(change) && { furtherCut: { requestBytes: change.newRequestBytes } }),
     ...(offer && { furtherCut: { requestBytes: offer.change.newRequestBytes, flag: offer.flag } }),
@@ -209,8 +215,11 @@ function verdictOn(review: WorkloadReview, { change, obstacle, needs, offer }: C
   const place = made?.patch === undefined ? placeNote(review, made) : undefined;
   if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
   if (open !== undefined) return { status: 'needs_decision', note: open };
-  if (made?.patch === undefined)
-    return { status: 'needs_decision', note: 'its containers are unknown: set the request by hand' };
+  if (made?.patch === undefined) {
+    const cause =
+      review.replicas === 0 ? 'it has no pod now to make a patch from' : 'its containers are unknown';
+    return { status: 'needs_decision', note: elsewhereNote(`${cause}: set the request by hand`, made) };
+  }
   const notes = [...(needs ? rolloutNotes(needs) : []), ...correctionNotes(review)];
   return { status: 'ready', note: notes.join('; ') || undefined };
 }

@@ -129,3 +129,13 @@ test('protect mentions new requests only if it makes any', async () => {
   expect(text).toMatch(/^If a node loses 100Mi/);
   expect(text).not.toContain('new requests');
 });
+
+test('the command of each alert in the guide repeats its amount', async () => {
+  const alerts = [
+    ...readFileSync('docs/ratio-alerts.md', 'utf8').matchAll(
+      /request to (\d+Mi)\.[^`]+`kubectl evictrank (\S+)`/g,
+    ),
+  ];
+  expect(alerts).toHaveLength(2);
+  for (const [, amount, name = ''] of alerts) expect(await outputOf(name, 100)).toContain(amount);
+});

@@ -133,6 +133,7 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
   );
   const [cluster] = capacityRows(capacity, 168 * 3600);
   return {
+    snapshot: planned,
     review,
     cluster,
     summary: cluster?.summary.join(' '),

@@ -5,8 +5,8 @@ import { rolloutNotes } from '../../src/review/plan-room.ts';
 import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
 
 const summary = { requestBytes: 100, hourly: { peakBytes: 200 } } as WorkloadSummary;
-const noteFor = (status: PlanEntry['status'], note: string) =>
-  excessNote(summary, { status, note, requestBytes: undefined, changeBytes: 0 });
+const noteFor = (status: PlanEntry['status'], note: string, rolloutNotes: string[] = []) =>
+  excessNote(summary, { status, note, rolloutNotes, requestBytes: undefined, changeBytes: 0 });
 
 it('says why a raise is held back', () => {
   expect(noteFor('unsafe', 'needs 3584Mi, but pool main may have no room for its pods: add a node')).toBe(
@@ -17,6 +17,6 @@ it('says why a raise is held back', () => {
 it("keeps what the rollout of a ready raise needs, and leaves the plan's other notes to the workload's view", () => {
   const notes = rolloutNotes({ needsCutsFirst: true, lacksSurge: true });
   for (const note of notes)
-    expect(noteFor('ready', `check the sidecar; ${note}`)?.slice(1)).toBe(`${note.slice(1)}.`);
+    expect(noteFor('ready', `check the sidecar; ${note}`, [note])?.slice(1)).toBe(`${note.slice(1)}.`);
   expect(notes).toHaveLength(2);
 });

@@ -21,6 +21,7 @@ import { needsAction } from '../threats/need-for-action.ts';
 import { ordinal } from '../words/wording.ts';
 import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
 import { obstacleTexts, planRequest } from './pod-request.ts';
+import { heldRaiseText, rolloutWarnings } from './raise-room.ts';
 import { planRemoval } from './removal.ts';
 import { removalActions } from './removal-action.ts';
 import { podNames } from './trial.ts';
@@ -124,7 +125,7 @@ function raiseRequest(
   spec: MeasuredSpec,
   bounds: NamespaceBounds,
 ): readonly Action[] {
-  if (!explainsRequest(spec, ranked.pod)) return [];
+  if (!explainsRequest(spec, ranked.pod) || heldRaiseText({ ranked, node }, snapshot)) return [];
   const plan = planRequest({ ranked, node }, snapshot, highestRequest(spec));
   if (plan === undefined || 'obstacle' in plan) return [];
   const { requestBytes, place, evictedInstead } = plan;
@@ -147,7 +148,13 @@ function raiseRequest(
   };
   return requestActions(
     { ranked, node },
-    { change, effect, hasRoom: fits(ranked, node, requestBytes), exceeded },
+    {
+      change,
+      effect,
+      hasRoom: fits(ranked, node, requestBytes),
+      exceeded,
+      rolloutWarnings: rolloutWarnings({ ranked, node }, snapshot),
+    },
     snapshot,
   );
 }
@@ -155,6 +162,8 @@ function raiseRequest(
 /** Why no higher request is offered for a pod that exceeds its request. */
 export function whyNoRequest(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): string | undefined {
   if (snapshot.isPast || isDoubted(found)) return undefined;
+  const held = heldRaiseText(found, snapshot);
+  if (held !== undefined) return held;
   const isKnown = spec !== undefined && explainsRequest(spec, found.ranked.pod);
   const plan = planRequest(found, snapshot, isKnown ? highestRequest(spec) : undefined);
   return plan !== undefined && 'obstacle' in plan ? obstacleTexts[plan.obstacle] : undefined;

@@ -29,6 +29,7 @@ import { summaryOfPod, workloadOfPod } from '../remedies/covering-request.ts';
 import { limitToSet } from '../remedies/kill-fix.ts';
 import { nearestLimitDanger } from '../threats/near-limit.ts';
 import { requestText } from '../words/wording.ts';
+import { heldRaiseText, outgrowsNode } from './raise-room.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */
 export interface KnownSpec {
@@ -70,9 +71,10 @@ interface Raise {
   readonly bytes: number;
 }
 
-function higherLimit({ ranked }: FoundPod, snapshot: Snapshot, known?: KnownSpec): readonly Action[] {
+function higherLimit(found: FoundPod, snapshot: Snapshot, known?: KnownSpec): readonly Action[] {
+  const { ranked } = found;
   const { summary, replicas } = workloadOfPod(ranked, snapshot);
-  if (summary === undefined) return [];
+  if (summary === undefined || heldRaiseText(found, snapshot)) return [];
   const raise = known && (ofOnlyContainer(summary, known.spec) ?? afterKill(summary, known.spec, snapshot));
   if (known === undefined || raise === undefined) {
     const { recommendedRequestBytes: bytes } = summary;
@@ -84,6 +86,7 @@ function higherLimit({ ranked }: FoundPod, snapshot: Snapshot, known?: KnownSpec
   const { container, fromBytes, bytes } = raise;
   const after = withMemory(known.spec, raise);
   const newRequestBytes = quantityToNumber(podRequest(after, 'memory'));
+  if (outgrowsNode(found, snapshot, newRequestBytes)) return [];
   const exceeded = exceededBounds([
     {
       cluster,

@@ -1,9 +1,11 @@
 /** Whether a higher request helps one pod. */
+
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import type { RankOnNode } from '../nodes/node-order.ts';
 import { placesAfter } from '../remedies/counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../remedies/covering-request.ts';
 import { failedCheck, leaksWithoutLimit } from '../remedies/proposals.ts';
+import { outgrowsNode } from './raise-room.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
@@ -44,7 +46,8 @@ export function planRequest(
   const failed = failedCheck(summary, requestBytes);
   if (failed === 'impossible_peak') return { obstacle: 'peak' };
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
-  if (failed !== undefined) return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };
+  if (failed !== undefined || outgrowsNode(found, snapshot, requestBytes))
+    return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };
   const place = placesAfter(ranked, node, { requestBytes }).now;
   const shortage = shortageThatEvicts(found);
   const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));

@@ -169,18 +169,23 @@ export interface RequestOffer {
   readonly hasRoom: boolean | undefined;
   /** Why the API server would refuse it for this pod, and for all pods of its workload. */
   readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
+  /** These sentences say what a rollout needs, so that its pods start. */
+  readonly rolloutWarnings?: readonly string[];
 }
 
 /** Commands that change a request: permanently in the pod's workload, and in place if the kubelet supports that. */
 export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
   const { pod } = found.ranked;
-  const { change, hasRoom, exceeded } = offer;
+  const { change, hasRoom, exceeded, rolloutWarnings = [] } = offer;
   const effect = change.isSplitByRequests
     ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
     : offer.effect;
   const isRolling = rollingKinds.has(pod.workload.kind);
   const isResized = hasRoom === true && canResize(found, change);
-  const restart = hasRoom === false ? 'restarts its pods, which no longer fit here' : 'restarts its pods';
+  const restart =
+    hasRoom === false
+      ? 'restarts its pods, which stay Pending unless another node has room'
+      : 'restarts its pods';
   const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
   const resize = ifValid([...names, pod.name], {
     kind: 'set_memory',
@@ -193,7 +198,7 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
   const rollout = ifValid([...names, pod.workload.name], {
     kind: 'set_memory',
     command: kubectl(rolloutWords(pod, change), target),
-    effect: withWarnings(`${effect}; ${restart}`, exceeded?.byWorkload),
+    effect: withWarnings(`${effect}; ${restart}`, [...rolloutWarnings, ...(exceeded?.byWorkload ?? [])]),
   });
   return [...(isRolling ? rollout : []), ...(isResized ? resize : [])];
 }

@@ -1,5 +1,6 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
 
+import { heldRaiseText } from '../../advice/planner/raise-room.ts';
 import { kubectl, rollingKinds, type Target } from '../../advice/remedies/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
@@ -200,11 +201,12 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     advice === undefined
       ? []
       : [
-          ...field(label, adviceText(advice, isRaise), layout),
+          ...field(label, adviceText(advice, isRaise, label === 'do'), layout),
           ...(isSetInGit && advice.requestBytes && !advice.note ? inGit() : []),
         ];
-  // While the pod is in danger, only a higher request is worth the lines.
-  const raiseLines = isRaise ? reviewLines('then') : [];
+  // While the pod is short of memory, a lower request is not worth the lines.
+  const isOtherDanger = ['disk', 'inodes', 'pids', 'storage_limit'].includes(verdict.danger?.kind ?? '');
+  const laterLines = isRaise || (isOtherDanger && advice?.requestBytes) ? reviewLines('then') : [];
   if (step !== undefined) {
     const setsMemory =
       isSetInGit && leak === undefined && !workload.summary?.killedByHand && step.kind === 'set_memory';
@@ -212,7 +214,7 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
       ...(setsMemory ? inGit(...(explained.limitActions.length > 0 ? ['--raise-limits'] : [])) : []),
-      ...(step.kind === 'set_memory' || explained.limitActions.length > 0 ? [] : raiseLines),
+      ...(step.kind === 'set_memory' || explained.limitActions.length > 0 ? [] : laterLines),
     ];
   }
   if (leak !== undefined)
@@ -233,10 +235,11 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
           ]
         : []),
     ];
+  if (heldRaiseText(found, snapshot)) return field('do', whyNoRequest, layout);
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
     return field('do', killFix(kill, { summary: workload.summary, margin: snapshot.requestMargin }), layout);
-  if (whyNoRequest !== undefined) return [...field('do', whyNoRequest, layout), ...raiseLines];
+  if (whyNoRequest !== undefined) return [...field('do', whyNoRequest, layout), ...laterLines];
   if (advice !== undefined) return reviewLines('do');
   if (snapshot.plan === undefined && isSetInGit && recommended < requestBytes / 2)
     return [
@@ -247,18 +250,26 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
       ),
       ...inGit(),
     ];
+  if (verdict.level !== 'safe' || found.ranked.now.group === 'exceeds_request') return [];
+  const lacksWeek = workload.summary?.hourly === undefined && snapshot.windowCoverageRatio === 0;
   return field(
     'do',
-    verdict.level === 'safe' && found.ranked.now.group !== 'exceeds_request' && 'Nothing.',
+    lacksWeek
+      ? 'Nothing now. Its week was not checked: that needs Prometheus (--prometheus.url).'
+      : 'Nothing.',
     layout,
   );
 }
 
 /** This command reads one workload, but lower requests are safe or unsafe together. */
-function adviceText({ step, why, note, requestBytes }: AdviceInWords, isRaise: boolean): string {
+function adviceText(
+  { step, why, note, requestBytes }: AdviceInWords,
+  isRaise: boolean,
+  isOnlyStep: boolean,
+): string {
   const isLower = !isRaise && Boolean(requestBytes);
   return sentences(
-    isLower && 'Nothing urgent.',
+    isLower && isOnlyStep && 'Nothing urgent.',
     isLower && !note ? `${step}, if the review finds that safe.` : `${step}.`,
     note ?? (isRaise && (why ?? undefined)),
   ).join(' ');

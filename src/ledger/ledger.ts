@@ -80,6 +80,8 @@ export interface NamedPods {
   mayReturn: boolean;
   /** At the last refresh, to notice a resize. Never stored. */
   requestBytes?: number | undefined;
+  /** The hour in which a refresh last noticed a resize. Never stored. */
+  resizedHour?: number;
 }
 
 /** `peaks` are those of running pods alone. `usage` includes them, with the specs and peaks of all templates. */

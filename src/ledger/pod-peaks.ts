@@ -94,21 +94,26 @@ export function peakOfPod({ pods }: Ledger, pod: RunningPod, window: HourRange):
   const peak = { peakBytes, timeOverRequestRatio, observedHours };
   const resized = resizedLife(named, pod);
   if (resized === undefined) return peak;
-  return { ...peak, ...judgeResized(resized, ownHours(named, pod, window) ?? [], pod, window) };
+  return { ...peak, ...judgeResized(resized, named, pod, window) };
 }
 
 /** Compares each hour with the request of that hour. */
 function judgeResized(
   life: Life,
-  hours: readonly number[],
-  { requestBytes }: RunningPod,
+  named: NamedPods,
+  pod: RunningPod,
   window: HourRange,
 ): Pick<PodPeak, 'timeOverRequestRatio' | 'requestRatio'> {
+  const { requestBytes } = pod;
+  const hours = ownHours(named, pod, window) ?? [];
+  // The hours after the last resize have today's request, even if the query for the new spec fails.
+  const lastOldHour = (named.requestBytes === requestBytes ? named.resizedHour : undefined) ?? Infinity;
   const places = placesWithData(hours);
   let [over, requestRatio] = [0, 0];
   for (const i of places) {
     const bytes = hours[i] as number;
-    const template = templateAt(life, window.first + i);
+    const hour = window.first + i;
+    const template = hour > lastOldHour ? undefined : templateAt(life, hour);
     const ofHour = (template && requestOfSpec(template.spec)) ?? requestBytes ?? Infinity;
     if (bytes > ofHour) over++;
     if (ofHour > 0) requestRatio = Math.max(requestRatio, bytes / ofHour);

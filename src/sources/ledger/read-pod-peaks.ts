@@ -91,8 +91,10 @@ function noteResizes({ ledger, backlog }: LedgerReading, { pods, evaluatedAtMs }
   for (const pod of pods) {
     const named = ledger.pods.get(keyOfPod(pod));
     if (named === undefined || pod.requestBytes === undefined) continue;
-    if ((named.requestBytes ?? pod.requestBytes) !== pod.requestBytes)
+    if ((named.requestBytes ?? pod.requestBytes) !== pod.requestBytes) {
       backlog.resizedPods.set(pod.name, evaluatedAtMs);
+      named.resizedHour = hourAt(evaluatedAtMs);
+    }
     named.requestBytes = pod.requestBytes;
   }
 }

@@ -12,6 +12,9 @@ export const holdMinutes = 60;
 /** To skip the wait, the headroom must have fallen in two spans of this length in a row, which a one-time drop doesn't cause. */
 const fallMinutes = 5;
 
+/** A wait depends on the readings of this time before its signal came near an eviction. */
+export const readingsMs = 2 * fallMinutes * minuteMs;
+
 /** A change of less than this share of the capacity is not stored, so a steady signal takes one reading. */
 const noiseShare = 0.0005;
 
@@ -55,7 +58,7 @@ function withReading(
   { headroom, capacity }: Trend,
   atMs: number,
 ): Measurement[] {
-  const oldest = readings.findLastIndex((one) => one.atMs <= atMs - 2 * fallMinutes * minuteMs);
+  const oldest = readings.findLastIndex((one) => one.atMs <= atMs - readingsMs);
   // Also drop measurements from the future, in case the clock was set back.
   const kept = readings.filter((one, i) => i >= oldest && one.atMs < atMs);
   const last = kept.at(-1);

@@ -1,10 +1,12 @@
 /** What a single moment doesn't show of a node: growth, containers near their limits, and daily peaks. */
+
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { together } from '../../prometheus/together.ts';
 import { type DailyPeaks, withDays } from '../../ranking/node-days.ts';
 import { withSignalRows } from '../../ranking/signal-rows.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { readingsMs } from '../../ranking/warning-wait.ts';
 import { readDailyPeaks } from '../nodes/peaks.ts';
 import { createDiskHoursReader } from '../outlook/disk-cycles.ts';
 import { readDiskGrowth } from '../outlook/disk-growth.ts';
@@ -133,11 +135,20 @@ export const waits: SnapshotExtra = nodeExtra({
   keptMinutes: 3,
   answersOnce: true,
   needs: [growth, diskGrowth],
-  createMemory: () => ({ seenAtMs: -Infinity }),
+  createMemory: () => ({ seenAtMs: -Infinity, seenSinceMs: -Infinity, readNodes: new Set<string>() }),
   async read(question, memory) {
     const pauseMs = question.timeMs - memory.seenAtMs;
-    const found =
-      pauseMs < 0 || pauseMs >= unseenMs ? await readPastTrends(question) : new Map<never, never>();
+    if (pauseMs < 0 || pauseMs >= unseenMs) {
+      memory.seenSinceMs = question.timeMs;
+      memory.readNodes.clear();
+    }
+    // Only tight nodes are read, so a node that becomes tight soon after the start still lacks its earlier readings.
+    const lacksReadings = question.timeMs - memory.seenSinceMs < readingsMs;
+    const nodes = lacksReadings
+      ? question.nodes.filter((ranked) => !memory.readNodes.has(keyOfNode(ranked)))
+      : [];
+    const found = await readPastTrends({ ...question, nodes });
+    for (const ranked of found.keys()) memory.readNodes.add(keyOfNode(ranked));
     memory.seenAtMs = question.timeMs;
     return found;
   },

@@ -62,8 +62,8 @@ export async function explainPod(
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
   // Only Prometheus has more to read, and standard input can be read only once.
   const read = source.kind === 'prometheus' ? undefined : known?.loaded;
-  // The screen's step includes the review's advice.
-  const advises = given.output === 'table' && given.at === undefined;
+  // The steps follow the plan, as those of the API do.
+  const advises = given.at === undefined;
   const extras = advises ? [timeOver, pageCache, policies, cpu, poolNames, plan] : [timeOver];
   const isAbout = podOrWorkloadMatcher(named);
   // Only the details below the screen have the rank at the peaks, which needs those of the neighbors.

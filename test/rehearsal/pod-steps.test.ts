@@ -58,3 +58,13 @@ test('without a plan, a larger node elsewhere is no room', () => {
     why: expect.stringContaining('Use a larger node'),
   });
 });
+
+test('without a plan, a DaemonSet needs room on each of its nodes', () => {
+  const daemon = { ...db, kind: 'DaemonSet' };
+  const actionsNextTo = (request: number) => {
+    const { snapshot } = sample([{ pods: [daemon, bystander] }, { pods: [daemon, { ...api, request }] }]);
+    return stepsIn({ ...snapshot, plan: undefined }).actions;
+  };
+  expect(actionsNextTo(7)).toEqual([]);
+  expect(actionsNextTo(2)).not.toEqual([]);
+});

@@ -19,7 +19,7 @@ export const obstacleTexts = {
   leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
   nodes:
-    'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Use a DaemonSet for each node pool.',
+    'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Move other pods off the full ones, or use a DaemonSet for each node pool.',
   node: 'With a request that covers its usage, it would not fit on its node, even if other pods moved away. Use a larger node.',
   peak: 'No request is advised: its peak is above its limit of that time or the memory of its node, so its series are wrong.',
   order:

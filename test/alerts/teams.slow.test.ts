@@ -33,8 +33,8 @@ const delivered = (): string[] => [
   ),
 ];
 const ports = [await findFreePort(), await findFreePort()];
-// Prometheus 3 refuses samples that are more than ten minutes ahead.
-const prometheus = await startPrometheusWith(teamsCluster(Date.now() + 9 * 60_000), {
+// Prometheus 3 refuses samples that are more than ten minutes ahead, and the last ones are repeated for 4.5 minutes.
+const prometheus = await startPrometheusWith(teamsCluster(Date.now() + 5 * 60_000), {
   ruleFiles: [session.file('rules.json', { groups: [] })],
   alertmanagers: [alertmanager.address],
   scrapeTargets: Object.fromEntries(ports.map((port) => [`evictrank-${port}`, `127.0.0.1:${port}`])),

@@ -68,3 +68,12 @@ test('without a plan, a DaemonSet needs room on each of its nodes', () => {
   expect(actionsNextTo(7)).toEqual([]);
   expect(actionsNextTo(2)).not.toEqual([]);
 });
+
+test('a raise stays held back if the room on its node is unknown', () => {
+  const { snapshot } = sample(tight);
+  const nodes = snapshot.nodes.map((node) => ({ ...node, requestsBytes: undefined }));
+  expect(stepsIn({ ...snapshot, nodes })).toEqual({
+    actions: [],
+    why: expect.stringContaining('add a node'),
+  });
+});

@@ -10,8 +10,8 @@ import { missing, recorded, releases } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and the newest recorded one is from December 31. */
-const laterSession = startSession({ nowMs: Date.parse('2027-01-01T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from January 1. */
+const laterSession = startSession({ nowMs: Date.parse('2027-01-02T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 /** The command as the program defines it, with the options that its help hides. */
@@ -81,7 +81,7 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
   });
 });
 
-const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495'];
+const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495', '6548ed1'];
 
 it.each(withReviews)('compares a review with the one that %s wrote', async (commit) => {
   const review = JSON.parse(readFileSync(`${recorded}/${commit}/review.json`, 'utf8'));

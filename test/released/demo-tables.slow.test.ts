@@ -37,7 +37,7 @@ it.each(cases)(
   },
 );
 
-it.each(['9e11dd5', 'a609495'])('the preview of alerts keeps the fields of %s', async (commit) => {
+it.each(['9e11dd5', 'a609495', '6548ed1'])('the preview of alerts keeps the fields of %s', async (commit) => {
   const released = JSON.parse(readFileSync(`${recorded}/${commit}/preview.json`, 'utf8'));
   const fields = new Set([...fieldsOf(released)].map(([path]) => path));
   const args = ['alerts', '--preview', '--team-label=team', '--window.duration=1d', '-o', 'json'];

@@ -29,7 +29,17 @@ interface Case {
   columns?: string[];
 }
 
-const commits = ['d30709b', '6876542', '8a00240', 'a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495'];
+const commits = [
+  'd30709b',
+  '6876542',
+  '8a00240',
+  'a9cf021',
+  '98e3c84',
+  '053e9e0',
+  '9e11dd5',
+  'a609495',
+  '6548ed1',
+];
 
 export const releases = commits.map((commit) => ({
   commit,

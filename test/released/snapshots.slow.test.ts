@@ -66,6 +66,7 @@ describe.each([
   ['053e9e0', names],
   ['9e11dd5', names],
   ['a609495', names],
+  ['6548ed1', names],
 ])('a snapshot of %s', (commit, all) => {
   it.each(all)('%s keeps every field, also when it is written again', async (name) => {
     const [file, copy] = [`${recorded}/${commit}/${name}`, session.file('whole.json', '')];

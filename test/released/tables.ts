@@ -13,7 +13,14 @@ export interface TableCase {
 }
 
 /** Earlier releases didn't promise their piped tables. */
-export const releasesWithTables: readonly string[] = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495'];
+export const releasesWithTables: readonly string[] = [
+  'a9cf021',
+  '98e3c84',
+  '053e9e0',
+  '9e11dd5',
+  'a609495',
+  '6548ed1',
+];
 
 /** The tables that a release wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */
 export function releasedTables(commit: string, source: 'files' | 'demo'): TableCase[] {

@@ -96,6 +96,7 @@ it.each([
   ['053e9e0', 'http://127.0.0.1:19090', 1105],
   ['9e11dd5', 'http://127.0.0.1:19090', 1110],
   ['a609495', 'http://127.0.0.1:19090', 1119],
+  ['6548ed1', 'http://127.0.0.1:19090', 496],
 ])(
   'opens the window of %s with every fact and peak, also after saving it again',
   async (release, url, rowCount) => {

@@ -1,4 +1,5 @@
 /** Turns the fixed pools of a snapshot into the models that a rehearsal plays with. */
+
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { isControlPlane } from '../cluster/pools.ts';
@@ -7,6 +8,7 @@ import { groupBy, valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
+import { idleWorkloads } from '../ranking/idle-workloads.ts';
 import type { RankedNode, RestingWorkload, Snapshot } from '../ranking/snapshot.ts';
 import {
   basicResources,
@@ -78,7 +80,7 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
   const peaks = new Map(
     snapshot.workloads?.map(({ workload, peakBytes }) => [workloadText(workload), peakBytes]),
   );
-  const resting = (snapshot.resting ?? []).filter(({ workload }) => workload.cluster === cluster);
+  const resting = idleWorkloads(snapshot).filter(({ workload }) => workload.cluster === cluster);
 
   function podsOn({ pods, scheduling }: RankedNode, resources: readonly string[]): ModelPod[] {
     const modeled = pods.map(({ pod, peak, observedHours = 0 }, i): ModelPod => {

@@ -2,6 +2,8 @@
 
 import { hoursText, shortHistoryHours } from '../advice/words/ratio-wording.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
+import { fullName } from '../cluster/names.ts';
+import { isGroup } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { spanText } from '../dangers/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
@@ -52,7 +54,8 @@ const shortListRows = 8;
 
 /** Groups without a change are left out. */
 export function changeGroups(report: Report): readonly ChangeGroup[] {
-  const changes = mostUrgentFirst(report);
+  const folded = new Set(ownerlessPods(report).flat());
+  const changes = mostUrgentFirst(report).filter(({ review }) => !folded.has(review));
   const groups = groupBy(changes, groupOf);
   const applicable = (['raise', 'lower'] as const).flatMap(
     (id) => groups.get(id)?.slice(0, mostPerDirection) ?? [],
@@ -75,6 +78,31 @@ export function changeGroups(report: Report): readonly ChangeGroup[] {
       hidden: members.filter((change) => !shown.has(change)),
     };
   });
+}
+
+/** The pods without an owner in a namespace usually get their request from one setting, so an amount for each would not help. */
+function ownerlessPods(report: Report): readonly (readonly WorkloadReview[])[] {
+  const pods = report.workloads.filter(
+    (review) =>
+      review.workload.kind === 'Pod' &&
+      review.replicas > 0 &&
+      !isGroup(review.workload.name) &&
+      !review.oomKills &&
+      entryOf(review, report)?.status === 'set_elsewhere',
+  );
+  return [...groupBy(pods, namespaceOf).values()].filter(({ length }) => length > 1);
+}
+
+function namespaceOf({ workload: { cluster, namespace } }: WorkloadReview): string {
+  return fullName({ cluster, name: namespace });
+}
+
+/** Returns one line for each namespace whose pods without an owner have no rows. */
+export function ownerlessRemarks(report: Report): readonly string[] {
+  return ownerlessPods(report).map(
+    (pods) =>
+      `${pods.length} pods without an owner in ${namespaceOf(pods[0] as WorkloadReview)} need other requests. Size them together with --labels.pod-group.`,
+  );
 }
 
 function isApplicable({ status, killFix }: PlanEntry): boolean {

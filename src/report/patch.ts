@@ -10,7 +10,7 @@ import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
 import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
-import { correctionNotes, needsHigherLimit, placeNote } from '../review/plan-notes.ts';
+import { correctionNotes, needsHigherLimit, placeNote, reachNotes } from '../review/plan-notes.ts';
 import type { RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
@@ -132,18 +132,6 @@ function heldNotes({ held, offers }: PatchSet): readonly string[] {
 
 function listOf(workloads: readonly WorkloadReview[]): string {
   return workloads.map(nameOf).join(', ');
-}
-
-function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly string[] {
-  const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
-  if (patch === undefined) return [];
-  return sentences(
-    reach.mayBeOwned &&
-      reach.setter === undefined &&
-      "if an operator owns it, set this in the operator's resource instead",
-    doubted.length > 0 &&
-      `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
-  );
 }
 
 /** Users who merge a patch may not have seen the report. */

@@ -75,12 +75,14 @@ export function chooseWorkloads(
   const kinds = choice.kinds.map(kindMatcher);
   const { workloads: names = [], teams = [], teamOf } = choice;
   const named = names.map(workloadMatcher);
+  const isNamed = (workload: WorkloadKey): boolean =>
+    named.some((matches) => matches({ namespace: workload.namespace, workload }));
   const chosen = review.workloads.filter(
-    ({ workload, findings }) =>
+    ({ workload, family, findings }) =>
       isIn(choice.namespaces, workload.namespace) &&
       isIn(teams, teamOf?.(workload) ?? '') &&
       (kinds.length === 0 || kinds.some((isKind) => isKind(workload.kind))) &&
-      (named.length === 0 || named.some((isNamed) => isNamed({ namespace: workload.namespace, workload }))) &&
+      (named.length === 0 || isNamed(workload) || (family !== undefined && isNamed(family))) &&
       isIn(choice.findings, ...findings.map(({ id }) => id)),
   );
   const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });

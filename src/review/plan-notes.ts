@@ -1,6 +1,6 @@
 /** What the plan says about a change, next to its status. Each note starts in lowercase and has no period. */
 
-import { sentences } from '../advice/words/wording.ts';
+import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { AmountSetter } from '../cluster/amount-setters.ts';
 import { hasRole, isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
@@ -17,16 +17,17 @@ const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
   provider: 'the provider would revert a patch',
 };
 
-/** The API server refuses a manifest of these kinds with new requests. */
-const immutableKinds: ReadonlySet<string> = new Set(['Job', 'Pod']);
-
 /** Where to set the amount. Undefined if that is the workload's own template. */
-export function placeNote({ workload, reach }: WorkloadReview, change?: ReviewPatch): string | undefined {
+export function placeNote(
+  { workload, reach, family }: WorkloadReview,
+  change?: ReviewPatch,
+): string | undefined {
+  if (family !== undefined) return 'each run is created anew: set the request in the template of the runs';
   if (isGroup(workload.name))
     return 'these pods have no template in the cluster: set the request where they are created';
   if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
-  if (immutableKinds.has(workload.kind))
-    return `a ${workload.kind} can't be changed: change it at its source`;
+  if (workload.kind === 'Pod') return 'it has no template: set the request where the pod is created';
+  if (workload.kind === 'Job') return "a Job can't be changed: change it at its source";
   if (!isPatchable(workload))
     return `evictrank has no patch for its kind: edit the ${workload.kind}, or what creates it`;
   if (reach.setter !== undefined)
@@ -64,5 +65,18 @@ export function correctionNotes(review: WorkloadReview): readonly string[] {
       floorSource && `${name} needs ${formatMebibytes(recommendedRequestBytes)} for ${floorSource}`,
       limitDoubt && `${name} keeps its limit: ${limitDoubt}`,
     ),
+  );
+}
+
+/** Names what could undo a patch, and what series alone cannot rule out. */
+export function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly string[] {
+  const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
+  if (patch === undefined) return [];
+  return sentences(
+    reach.mayBeOwned &&
+      reach.setter === undefined &&
+      "if an operator owns it, set this in the operator's resource instead",
+    doubted.length > 0 &&
+      `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
   );
 }

@@ -62,7 +62,7 @@ export function* findRoom(
   { offers, killFixes }: FlaggedChanges,
 ): Steps<PlanRoom> {
   const pools =
-    open.length + killFixes.length > 0
+    open.length + killFixes.length > 0 && !review.skipsRehearsal
       ? yield* rolloutModels({ ...review.pools, nodes: review.rankedNodes })
       : [];
   const rehearse = (patches: readonly ReviewPatch[]): Steps<RehearsedChanges> =>

@@ -73,6 +73,8 @@ export interface Review {
   readonly rankedNodes: readonly RankedNode[];
   /** What the rehearsal of the plan knows about pools. */
   readonly pools?: PoolSnapshot;
+  /** It is true if too little was read to judge the room in pools. */
+  readonly skipsRehearsal?: boolean;
   /** Absent if quotas and LimitRanges are unknown. */
   readonly boundsOf?: BoundsLookup | undefined;
   /** All workloads, if `workloads` is filtered. The plan is made for all, so that a filter never makes a change ready. */

@@ -111,7 +111,7 @@ describe('patches', () => {
 
   test.each(['Job', 'Pod'])('only list the recommendation for a %s', (kind) => {
     const text = reviewPatches(reviewOf({ ...pod, workload: { kind, name: 'api' } }, app(400)));
-    expect(text).toMatch(new RegExp(`a ${kind} can't be changed`));
+    expect(text).toMatch(kind === 'Pod' ? 'it has no template' : "a Job can't be changed");
     expect(parseAllDocuments(text).every((document) => document.toJS() === null)).toBe(true);
   });
 });

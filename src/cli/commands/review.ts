@@ -125,7 +125,8 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     });
     const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
-    const resting = facts.restingWorkloads.map((workload) => ({
+    const families = snapshot.workloads.flatMap(({ family }) => family ?? []);
+    const resting = [...facts.restingWorkloads, ...families].map((workload) => ({
       namespace: workload.namespace,
       workload,
     }));

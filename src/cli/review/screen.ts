@@ -9,6 +9,7 @@ import {
   type ChangeGroup,
   changeGroups,
   hiddenText,
+  ownerlessRemarks,
   reasonText,
   rolloutRemarks,
 } from '../../report/change-list.ts';
@@ -157,6 +158,7 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
+    ...ownerlessRemarks(report),
     ...rolloutRemarks(report),
   );
 }

@@ -151,6 +151,11 @@ function namespaceSeries(cluster: DemoCluster): readonly Simple[] {
 /** `internal/store/horizontalpodautoscaler.go`. */
 function policySeries(cluster: DemoCluster): readonly Simple[] {
   return [
+    {
+      metric: 'kube_storageclass_info',
+      labels: { storageclass: 'gp3', provisioner: 'ebs.csi.aws.com' },
+      valueAt: one,
+    },
     ...cluster.autoscalers.flatMap(({ namespace, name, target }) => [
       {
         metric: 'kube_horizontalpodautoscaler_info',

@@ -1,8 +1,8 @@
 kube-state-metrics:
-  # The labels that name pools and teams, and that turn off ratio alerts.
+  # The labels that name pools, zones and teams, and that turn off ratio alerts.
   # This replaces any list that you have set, so add its entries here.
   metricLabelsAllowlist:
-    - nodes=[karpenter.sh/nodepool,eks.amazonaws.com/nodegroup,alpha.eksctl.io/nodegroup-name,cloud.google.com/gke-nodepool,kubernetes.azure.com/agentpool,agentpool,kops.k8s.io/instancegroup]
+    - nodes=[karpenter.sh/nodepool,eks.amazonaws.com/nodegroup,alpha.eksctl.io/nodegroup-name,cloud.google.com/gke-nodepool,kubernetes.azure.com/agentpool,agentpool,kops.k8s.io/instancegroup,topology.kubernetes.io/zone]
     - pods=[team,evictrank/ratio-alerts]
     - namespaces=[team,evictrank/ratio-alerts]
 kubelet:

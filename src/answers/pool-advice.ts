@@ -1,14 +1,8 @@
 /** What a pool can give up or needs, in words. */
 
-import { count, ordinalWord, sentences, size } from '../advice/words/wording.ts';
-import {
-  type ClusterCapacity,
-  type FailureRemedy,
-  mostSpareNodes,
-  type PoolCapacity,
-  type SpareLimit,
-} from '../cluster/pool-figures.ts';
-import { drainText, keepReason, shrinkText } from './pool-removal.ts';
+import { count, sentences, size } from '../advice/words/wording.ts';
+import type { ClusterCapacity, FailureRemedy, PoolCapacity, SpareLimit } from '../cluster/pool-figures.ts';
+import { removalAdvice } from './pool-removal.ts';
 import { dayAndTime, isNearlyUsedUp } from './pool-wording.ts';
 
 /** Undefined if the pool's row says everything. @param cluster its summary already names its full nodes and the start of its history. */
@@ -19,18 +13,15 @@ export function poolAdvice(
 ): string | undefined {
   if (pool.verdict === 'reserved') return evictionText(pool);
   const { cordonedNodes, sinceMs } = pool;
-  const shrink = shrinkText(pool);
   const parts = sentences(
-    shrink ?? spareText(pool, windowSeconds),
-    !shrink && failureText(pool),
-    !shrink && keepText(pool),
+    !pool.removal?.nodes.length && failureText(pool, windowSeconds),
+    ...removalAdvice(pool),
     !!cordonedNodes && `Its ${count(cordonedNodes, 'cordoned node')} cannot take pods.`,
     requestsText(pool),
     !cluster.fullNodes?.length && evictionText(pool),
     sinceMs !== undefined &&
       sinceMs !== cluster.sinceMs &&
       `Its history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`,
-    drainText(pool),
   );
   return parts.join(' ') || undefined;
 }
@@ -41,18 +32,19 @@ const fillingResources = {
   devices: 'Devices fill',
 } as const;
 
-function spareText(pool: PoolCapacity, windowSeconds: number): string | undefined {
-  const { spareNodes, spareLimit, nodes } = pool;
+/** Says nothing about a pool that survives a failure, before and after the plan. */
+function failureText(pool: PoolCapacity, windowSeconds: number): string | undefined {
+  const { spareNodes, plannedSpareNodes, spareLimit, nodes, failureRemedy } = pool;
   if (spareNodes === undefined) return uncountedText(pool);
   if (spareNodes === 0 && nodes === 1 && spareLimit?.kind === 'last_node')
     return 'Is a single node, so its pods stop if it fails.';
-  if (spareNodes > 0 && nodes > 1 && pool.isControlPlane) return 'Has room for the pods of a failed node.';
   const effect = spareLimit && effectOf(spareLimit, windowSeconds);
-  if (spareNodes === 0) return `Cannot lose a node${effect ? `: that would ${effect}` : ''}.`;
-  if (spareNodes === nodes) return 'Its pods also fit on the nodes of other pools.';
-  if (spareNodes === mostSpareNodes) return `Can lose at least ${spareNodes} of ${nodes} nodes.`;
-  const next = ordinalWord(spareNodes + 1).toLowerCase();
-  return `Can lose ${spareNodes} of ${nodes} nodes.${effect ? ` Losing ${next === 'eighth' ? 'an' : 'a'} ${next} would ${effect}.` : ''}`;
+  const parts = sentences(
+    spareNodes === 0 && `Cannot lose a node${effect ? `: that would ${effect}` : ''}.`,
+    spareNodes > 0 && plannedSpareNodes === 0 && 'After the plan, it cannot lose a node.',
+    failureRemedy && remedyText(failureRemedy),
+  );
+  return parts.join(' ') || undefined;
 }
 
 function uncountedText({
@@ -61,11 +53,12 @@ function uncountedText({
   nodes,
   busiest,
   fillsFirst,
+  idleMinimum,
 }: PoolCapacity): string | undefined {
   if (spareLimit?.kind === 'dedicated_node') return 'Is one dedicated node, so its pods stop if it fails.';
-  if (spareLimit?.kind === 'unknown') return 'Its spare nodes are unknown, because data is missing.';
-  if (spareLimit?.kind === 'nothing_moves') return 'Has no pods that could move.';
   if (!isAutoscaled) return undefined;
+  if (idleMinimum)
+    return `Scales by itself, but never had fewer than ${idleMinimum} nodes, although pods mostly requested less than half of them.`;
   const range =
     busiest && busiest.nodes !== nodes ? `, and had ${count(busiest.nodes, 'node')} at its busiest time` : '';
   return sentences(
@@ -74,7 +67,7 @@ function uncountedText({
   ).join(' ');
 }
 
-/** Completes "Losing one more would". */
+/** Completes "Losing a node would". */
 function effectOf(
   { kind, resource, node, systemBytes, atMs }: SpareLimit,
   windowSeconds: number,
@@ -138,31 +131,10 @@ function requestsText(pool: PoolCapacity): string | undefined {
   return isBoundByRequests ? lowering : undefined;
 }
 
-/** Only a pool that seems to have nodes to give needs the reason why it keeps them. */
-function keepText({ removal, spareNodes = 0 }: PoolCapacity): string | undefined {
-  return removal && spareNodes > 1
-    ? `No node can be removed, because ${keepReason(removal.limit)}.`
-    : undefined;
-}
-
-function failureText({
-  spareNodes,
-  plannedSpareNodes: planned,
-  failureRemedy,
-}: PoolCapacity): string | undefined {
-  const isChanged = planned !== undefined && planned !== spareNodes;
-  return (
-    sentences(
-      isChanged && `After the plan, it can lose ${planned === 0 ? 'no node' : count(planned, 'node')}.`,
-      failureRemedy && remedyText(failureRemedy),
-    ).join(' ') || undefined
-  );
-}
-
-function remedyText(remedy: FailureRemedy): string | undefined {
+function remedyText(remedy: FailureRemedy): string {
   switch (remedy.kind) {
     case 'plan':
-      return undefined;
+      return 'The recommended changes make that room.';
     case 'repair':
       return 'To survive a failure, reduce what those system services use.';
     case 'lower_requests':

@@ -1,32 +1,96 @@
 /** The nodes that a pool can give up, or why it keeps them, in words. */
 import { kubectl } from '../advice/remedies/commands.ts';
-import { count, sentences } from '../advice/words/wording.ts';
-import type { PoolCapacity, RemovalLimit } from '../cluster/pool-figures.ts';
-import { wholePercent } from './pool-wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
+import {
+  type ClusterCapacity,
+  isEvidenceMissing,
+  type KeptNode,
+  keepReasons,
+  type PoolCapacity,
+  type RemovalLimit,
+} from '../cluster/pool-figures.ts';
+import { seemsRoomy } from './pool-wording.ts';
 
-/** A longer command would fill the screen. */
+/** More would fill the screen. */
 const mostNamedNodes = 20;
 
-/** Undefined if the pool can't shrink. */
-export function shrinkText({ removal, nodes, unknownRequests }: PoolCapacity): string | undefined {
-  if (!removal?.nodes.length) return undefined;
-  const { nodes: names, memoryRatio = 0, cpuRatio } = removal;
-  const cpu = cpuRatio === undefined ? '' : ` and ${wholePercent(cpuRatio)} of its CPU`;
+/** With this flag, a review reads the cluster's objects even if it was given the URL of a Prometheus. */
+const reviewWithApi = 'review --kubernetes.pod-specs';
+
+/** Only a pool that seems to have nodes to give needs the reason why it keeps them. */
+export function removalAdvice(pool: PoolCapacity): readonly string[] {
+  const { removal, unknownRequests } = pool;
+  if (removal === undefined) return [];
+  const { nodes, afterPlan, kept = [], gapHours, limit } = removal;
+  if (afterPlan.length === 0) {
+    if (!seemsRoomy(pool)) return [];
+    const verdict = isEvidenceMissing(limit) ? 'No node is offered' : 'No node can be removed';
+    return sentences(`${verdict}, because ${keepReason(limit)}.`, evidenceStep(limit), ...keptText(kept));
+  }
+  const names =
+    nodes.length > mostNamedNodes ? 'the removableNodes of review -o json' : enumerate(nodes, mostNamedNodes);
   return sentences(
-    `Can shrink from ${nodes} to ${nodes - names.length} nodes, and still survive a failure.`,
-    `At the busiest time, it would have ${wholePercent(memoryRatio)} of its memory${cpu} requested.`,
-    unknownRequests > 0 && `That estimates the unknown requests of ${count(unknownRequests, 'pod')}.`,
+    nodes.length > 0 && `Remove ${names}.`,
+    afterPlan.length > nodes.length &&
+      `After the changes, a new review names the ${nodes.length > 0 ? 'others' : 'nodes to remove'}.`,
+    ...keptText(kept),
+    unknownRequests > 0 && `The unknown requests of ${count(unknownRequests, 'pod')} are estimated.`,
+    gapHours !== undefined &&
+      `Its history has a gap of ${gapHours} hours, which are taken to be like the same hours of other days.`,
+  );
+}
+
+function keptText(kept: readonly KeptNode[]): readonly string[] {
+  return keepReasons.flatMap((reason) => {
+    const own = kept.filter((one) => one.reason === reason);
+    if (own.length === 0) return [];
+    const [nodes, holders] = (['node', 'holder'] as const).map((field) =>
+      enumerate(
+        own.map((one) => one[field]),
+        3,
+      ),
+    );
+    const causes: Readonly<Record<KeptNode['reason'], string>> = {
+      local_volume: `the data of ${holders} is on a local volume`,
+      unused_volume: `the data of the ${own.length > 1 ? 'claims' : 'claim'} ${holders} is on a local volume`,
+      unknown_volume: `the data of ${holders} may be on a local volume`,
+      disruption_budget: `a disruption budget may refuse to evict ${holders}`,
+      no_owner: `no controller would recreate ${holders}`,
+    };
+    return `Keep ${nodes}, because ${causes[reason]}.`;
+  });
+}
+
+function evidenceStep({ kind, days }: RemovalLimit): string | undefined {
+  if (kind === 'short_history' && days)
+    return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
+  if (kind === 'unknown_zones')
+    return `Run ${reviewWithApi}, or export the node labels that evictrank check lists.`;
+  return kind === 'unknown_volume_node'
+    ? `Run ${reviewWithApi}, which reads it from the cluster.`
+    : undefined;
+}
+
+/** Says once for all pools what the rehearsal didn't know, and how to remove the nodes. */
+export function removalNote({ pools }: ClusterCapacity): string | undefined {
+  const offers = pools.flatMap(({ removal }) => (removal?.nodes.length ? removal : []));
+  const lacksVolumes = pools.some(
+    (pool) => seemsRoomy(pool) && pool.removal?.kept?.some(({ reason }) => reason === 'unknown_volume'),
+  );
+  const [first] = offers;
+  if (first === undefined)
+    return lacksVolumes ? `To read the volumes from the cluster, run ${reviewWithApi}.` : undefined;
+  const unread = first.checked === 'nothing' || lacksVolumes ? 'volumes, node selectors' : 'node selectors';
+  return sentences(
+    first.checked !== 'specs' &&
+      `Before you remove a node, run ${reviewWithApi}, which also checks ${unread} and anti-affinity.`,
+    'No review checks topology spread or pod affinity.',
+    offers.some(({ nodes }) => nodes.length > 1) && 'Cordon the named nodes, then drain them in order.',
+    offers.length > 1 && 'Review again after each pool.',
   ).join(' ');
 }
 
-/** The check command follows this sentence, and names the nodes. */
-export function drainText({ removal }: PoolCapacity): string | undefined {
-  const [first, ...others] = removal?.nodes ?? [];
-  if (others.length === 0) return first && `Drain ${first}.`;
-  const nodes = others.length < mostNamedNodes ? 'the nodes below' : 'the removableNodes of review -o json';
-  return `Cordon ${nodes}, then drain them in order.`;
-}
-
+/** Programs have this field. People get the note, because this command doesn't try a further failure. */
 export function checkCommandOf({ removal }: PoolCapacity): string | undefined {
   if (!removal?.nodes.length) return undefined;
   return kubectl(['evictrank', 'lose-node', ...removal.nodes.slice(0, mostNamedNodes)], {
@@ -37,14 +101,15 @@ export function checkCommandOf({ removal }: PoolCapacity): string | undefined {
 const resourceNames: Readonly<Record<string, string>> = { cpu: 'CPU', pods: 'a place within the pod limit' };
 
 /** Completes "No node can be removed, because". */
-export function keepReason({ kind, resource = '', node, isAfterPlan }: RemovalLimit): string {
+export function keepReason({ kind, resource = '', node, holder, isAfterPlan }: RemovalLimit): string {
   const step = `${isAfterPlan ? "with the plan's requests, " : ''}a drain and a failure could`;
   const reasons: Readonly<Record<RemovalLimit['kind'], string>> = {
     requests: `${step} leave pods waiting for ${resourceNames[resource] ?? resource}`,
     overload: `${step} overload ${node}`,
-    stateful_set: 'a StatefulSet runs one pod on each of its nodes, and needs another node after a failure',
+    stateful_set: `the StatefulSet ${holder} runs each pod on a node of its own, and needs another node after a failure`,
+    placement: `${step} leave ${holder} without a node that its volumes and placement rules allow`,
     last_nodes: 'it needs two nodes to survive a failure',
-    needed_nodes: 'each node is the last of its zone, or runs the control plane or a pod without an owner',
+    needed_nodes: 'each node is the last of its zone, runs the control plane, or has a pod that must stay',
     control_plane: 'its nodes run the control plane',
     reserved: 'its nodes are reserved',
     scales: 'it scales by itself',
@@ -54,6 +119,8 @@ export function keepReason({ kind, resource = '', node, isAfterPlan }: RemovalLi
     gaps: 'its history has gaps that may hide its busiest time',
     took_over: "it may have taken over another pool's pods, whose busiest time it has not seen yet",
     pod_limit: 'it is unknown how close its nodes came to their pod limit',
+    unknown_zones: `the volume of ${holder} is in an unknown zone`,
+    unknown_volume_node: `the claim ${holder} has a local volume on an unknown node`,
     missing_data: 'data about its nodes or pods is missing',
   };
   return reasons[kind];

@@ -3,15 +3,20 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { Capacity, ClusterCapacity, RemovalLimit } from '../cluster/pool-figures.ts';
 import { poolAdvice } from './pool-advice.ts';
-import { checkCommandOf, keepReason } from './pool-removal.ts';
-import { capacitySummary } from './pool-summary.ts';
+import { checkCommandOf, keepReason, removalNote } from './pool-removal.ts';
+import { capacitySummary, type PriceText } from './pool-summary.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
 import { clusterField, type Unwritten } from './schema.ts';
 
-export function capacityRows(clusters: readonly ClusterCapacity[], windowSeconds: number): Clusters {
+export function capacityRows(
+  clusters: readonly ClusterCapacity[],
+  windowSeconds: number,
+  priceText?: PriceText,
+): Clusters {
   return clusters.map((cluster) => ({
     ...clusterField(cluster.cluster),
-    summary: capacitySummary(cluster, windowSeconds),
+    summary: capacitySummary(cluster, windowSeconds, priceText),
+    removalNote: removalNote(cluster),
     tightestPool: cluster.tightestPool,
     podsWaitingForMemory: cluster.waitingPods?.length,
     ...fieldsOf(cluster),
@@ -21,6 +26,8 @@ export function capacityRows(clusters: readonly ClusterCapacity[], windowSeconds
       isGuessed: pool.isGuessed === true,
       ...fieldsOf(pool),
       removableNodes: pool.removal?.nodes ?? [],
+      removableNodesAfterPlan: pool.removal?.afterPlan ?? [],
+      keptNodes: pool.removal?.kept ?? [],
       removalLimit: limitFields(pool.removal?.limit),
       checkCommand: checkCommandOf(pool),
       week: pool.week && {

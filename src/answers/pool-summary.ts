@@ -1,7 +1,17 @@
-/** The sentences that open a capacity review: whether a cluster has enough memory, and where nodes can be removed. */
+/** The sentences that open a capacity review: whether a cluster has enough memory, and how many nodes it can give up. */
 import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
-import { type ClusterCapacity, isEvidenceMissing, type PoolCapacity } from '../cluster/pool-figures.ts';
-import { dayAndTime, isNearlyUsedUp, wholePercent } from './pool-wording.ts';
+import {
+  type ClusterCapacity,
+  type FullNode,
+  isEvidenceMissing,
+  type PodWithoutRoom,
+  type PoolCapacity,
+  type Removal,
+} from '../cluster/pool-figures.ts';
+import { dayAndTime, isNearlyUsedUp, seemsRoomy, wholePercent } from './pool-wording.ts';
+
+/** Returns the price of so much memory, such as `508 EUR a month`. */
+export type PriceText = (bytes: number) => string;
 
 const mostNames = 3;
 
@@ -11,77 +21,132 @@ const namesOf = (pools: readonly PoolCapacity[]): string =>
     mostNames,
   );
 
-export function capacitySummary(cluster: ClusterCapacity, windowSeconds: number): readonly string[] {
-  return sentences(enoughText(cluster, windowSeconds), removalText(cluster));
-}
+/** Clauses have lists of their own, so semicolons separate more than two. */
+const joinClauses = (clauses: readonly string[]): string =>
+  clauses
+    .map((clause, i) => (i > 0 && i === clauses.length - 1 ? `and ${clause}` : clause))
+    .join(clauses.length > 2 ? '; ' : ', ');
 
-function enoughText(cluster: ClusterCapacity, windowSeconds: number): string {
-  const { busiest, pools, peakAccuracy, sinceMs } = cluster;
-  const signs = sentences(waitingText(cluster), fullNodesText(cluster)).join(', and ');
-  const short = pools.filter(isNearlyUsedUp);
-  const isLocal =
-    cluster.nodes > 1 &&
-    cluster.fullNodes?.length !== cluster.nodes &&
-    !cluster.waitingPods?.some(({ isTooLarge }) => !isTooLarge);
-  const place = short.length > 0 ? ` in ${namesOf(short)}` : isLocal ? ' in places' : '';
-  const shortage = signs && `Memory is short${place}: ${signs}.`;
-  if (busiest === undefined || peakAccuracy === undefined)
-    return (
-      shortage || 'Whether there is enough memory is unknown, because the history of the nodes is missing.'
-    );
-  const { atMs, allocatableBytes, usageBytes, requestedBytes } = busiest;
-  const bound = { measured: '', estimated: 'about ', at_least: sinceMs === undefined ? 'at least ' : '' }[
-    peakAccuracy
-  ];
-  const figures = `at the busiest time (${dayAndTime(atMs, windowSeconds)}), pods used ${bound}${wholePercent(usageBytes / allocatableBytes)} of ${size(allocatableBytes)} and requested ${wholePercent(requestedBytes / allocatableBytes)}.`;
+export function capacitySummary(
+  cluster: ClusterCapacity,
+  windowSeconds: number,
+  priceText?: PriceText,
+): readonly string[] {
+  const { fullNodes = [], waitingPods = [], pools } = cluster;
+  const filledByPods = fullNodes.filter(({ isFilledBySystem }) => !isFilledBySystem);
+  const short = pools.filter((pool) => needsMoreNodes(pool, filledByPods));
+  const shortNodes = new Set(short.flatMap(({ nodeNames = [] }) => nodeNames));
+  const signs = sentences(
+    waitingText(waitingPods.filter(({ isTooLarge }) => !isTooLarge)),
+    fullNodesText(filledByPods.filter(({ name }) => shortNodes.has(name))),
+  );
+  const filledBySystem = fullNodes.filter(({ isFilledBySystem }) => isFilledBySystem).map(({ name }) => name);
+  const uneven = fullNodesText(filledByPods.filter(({ name }) => !shortNodes.has(name)));
+  const others = sentences(
+    filledBySystem.length > 0 && `system services fill ${enumerate(filledBySystem.sort(), mostNames)}`,
+    uneven && `${uneven} while other nodes had room`,
+    waitingText(waitingPods.filter(({ isTooLarge }) => isTooLarge)),
+  );
   const start =
-    sinceMs === undefined ? '' : ` The history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`;
-  if (shortage) return `${shortage} Overall, ${figures}${start}`;
-  if (short.length > 0)
-    return `Memory is short in ${namesOf(short)}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}${start}`;
-  const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || cluster.waitingPods === undefined;
-  return `Enough memory${isPartial ? ' as far as is known' : ''}: ${figures}${start}`;
+    cluster.sinceMs === undefined
+      ? ''
+      : ` The history only begins on ${dayAndTime(cluster.sinceMs, windowSeconds)}.`;
+  return sentences(
+    verdictText(cluster, short, joinClauses(signs)) + start,
+    removalText(cluster, offerText(cluster, short.length > 0, priceText)),
+    others.length > 0 &&
+      `More nodes would not fix ${others.length > 1 ? 'these' : 'this'}: ${joinClauses(others)}.`,
+  );
 }
 
-function waitingText({ waitingPods = [] }: ClusterCapacity): string | undefined {
-  const [first, ...others] = waitingPods;
-  if (first === undefined) return undefined;
-  // A finding of the review names these pods.
-  if (waitingPods.every(({ isTooLarge }) => isTooLarge))
-    return `${count(waitingPods.length, 'pod')} ${others.length > 0 ? 'wait' : 'waits'} for a larger node`;
-  return `${first.name} ${others.length > 0 ? `and ${count(others.length, 'other pod')} wait` : 'waits'} for memory`;
+/** A full node next to one with room needs higher requests, not another node. */
+function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): boolean {
+  const full = new Set(filledByPods.map(({ name }) => name));
+  const lacksRoom = pool.removal?.limit.kind === 'held_raises' && pool.failureRemedy?.kind === 'add_node';
+  return isNearlyUsedUp(pool) || lacksRoom || pool.nodeNames?.every((name) => full.has(name)) === true;
 }
 
-function fullNodesText({ fullNodes = [] }: ClusterCapacity): string | undefined {
-  const [first, ...others] = fullNodes;
+function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], signs: string): string {
+  const { pools, peakAccuracy, sinceMs, waitingPods } = cluster;
+  const figures = figuresText(cluster);
+  const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
+  if (signs) return `${shortage}: ${signs}.${figures ? ` Overall, ${figures}` : ''}`;
+  if (figures === undefined)
+    return 'Whether there is enough memory is unknown, because the history of the nodes is missing.';
+  if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
+  const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
+  return `Enough memory${isPartial ? ' as far as is known' : ''}: ${figures}`;
+}
+
+/** These are the peaks that the table has for each pool. */
+function figuresText(cluster: ClusterCapacity): string | undefined {
+  const { busiest, peakAccuracy, peakRatio = 0, peakRequestedRatio = 0, sinceMs, nodes } = cluster;
+  if (busiest === undefined || peakAccuracy === undefined) return undefined;
+  const bounds = {
+    measured: 'at most',
+    estimated: 'up to about',
+    at_least: sinceMs === undefined ? 'at least' : 'up to',
+  };
+  const isSameSize = busiest.nodes === nodes && !cluster.pools.some(({ isAutoscaled }) => isAutoscaled);
+  const whole = isSameSize ? size(busiest.allocatableBytes) : "the nodes' memory";
+  return `pods used ${bounds[peakAccuracy]} ${wholePercent(peakRatio)} of ${whole}, and requested ${wholePercent(peakRequestedRatio)}.`;
+}
+
+function waitingText([first, ...others]: readonly PodWithoutRoom[]): string | undefined {
   if (first === undefined) return undefined;
-  if (others.length > 0) return `${first.name} and ${count(others.length, 'other node')} ran low`;
+  if (others.length === 0) return `${first.name} waits for ${size(first.requestBytes)}`;
+  return `${first.name} and ${count(others.length, 'other pod')} wait for ${first.isTooLarge ? 'a larger node' : 'memory'}`;
+}
+
+function fullNodesText(nodes: readonly FullNode[]): string | undefined {
+  const [first, ...others] = nodes;
+  if (first === undefined) return undefined;
+  if (others.length > 0)
+    return `${enumerate(
+      nodes.map(({ name }) => name),
+      2,
+    )} ran low`;
   const { name, headroomBytes } = first;
   return `node ${name} ${headroomBytes > 0 ? `came within ${size(headroomBytes)} of an eviction` : 'was full'}`;
 }
 
-function removalText({ pools, nodes }: ClusterCapacity): string | undefined {
+/** @param namesPools true next to a shortage, which the offer would otherwise seem to contradict. */
+function offerText(
+  { pools, nodes }: ClusterCapacity,
+  namesPools: boolean,
+  priceText?: PriceText,
+): string | undefined {
+  const sumOf = (amountOf: (removal: Removal) => number): number =>
+    pools.reduce((sum, { removal }) => sum + (removal ? amountOf(removal) : 0), 0);
+  const now = sumOf((removal) => removal.nodes.length);
+  const later = sumOf(({ afterPlan }) => afterPlan.length);
+  if (later === 0) return undefined;
+  const bytes = sumOf(({ afterPlanBytes }) => afterPlanBytes);
+  const saving = `(${sentences(size(bytes), priceText?.(bytes)).join(', ')})`;
+  const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
+  const offer = namesPools
+    ? `You can remove ${count(now || later, 'node')} from ${namesOf(shrinking)}`
+    : `You can remove ${now || later} of ${nodes} nodes`;
+  if (now === 0) return `${offer} after the recommended changes ${saving}, but none before.`;
+  return `${offer} now${later > now ? `, and ${later} after the recommended changes` : ''} ${saving}.`;
+}
+
+function removalText({ pools, nodes }: ClusterCapacity, offer: string | undefined): string | undefined {
   if (nodes === 1) return undefined;
-  const shrinking = pools.filter(({ removal }) => removal?.nodes.length);
   const full = pools.filter(
-    (pool) =>
-      pool.spareNodes === 0 && pool.failureRemedy?.kind !== 'other_pools' && !shrinking.includes(pool),
+    ({ spareNodes, failureRemedy, removal }) =>
+      spareNodes === 0 && failureRemedy?.kind !== 'other_pools' && !removal?.afterPlan.length,
   );
   const warning = full.length === 0 ? '' : ` There is no room for a node failure in ${namesOf(full)}.`;
-  const offers = shrinking.map(
-    ({ pool, removal }) => `${count(removal?.nodes.length ?? 0, 'node')} from ${pool}`,
+  if (offer !== undefined) return offer + warning;
+  const unknown = pools.filter(
+    (pool) => seemsRoomy(pool) && (!pool.removal || isEvidenceMissing(pool.removal.limit)),
   );
-  if (offers.length > 0)
-    return `You can remove ${enumerate(offers, mostNames)}${offers.length > 1 ? ', one pool at a time' : ''}.${warning}`;
-  const roomy = pools.filter(
-    ({ spareNodes = 0, spareLimit }) => spareNodes > 1 || spareLimit?.kind === 'unknown',
-  );
-  const unknown = roomy.filter(({ removal }) => removal === undefined || isEvidenceMissing(removal.limit));
   if (unknown.length > 0)
     return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.${warning}`;
-  if (full.length + roomy.length > 0) return `Keep all nodes.${warning}`;
-  if (pools.some(({ spareNodes }) => spareNodes === 1))
-    return 'Keep all nodes: no pool has more than the one spare node that a failure needs.';
+  const idle = pools.filter(({ idleMinimum }) => idleMinimum);
+  if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.${warning}`;
+  if (pools.some(({ spareNodes }) => spareNodes) || full.length > 0) return `Keep all nodes.${warning}`;
   return pools.some(({ isAutoscaled }) => isAutoscaled)
     ? 'There are no nodes to remove by hand: the autoscaler removes them when pods request less.'
     : undefined;

@@ -1,6 +1,6 @@
 /** The table of pools, in the words that the terminal, the report and the web UI share. */
 import { enumerate, sentences, windowName } from '../advice/words/wording.ts';
-import { mostSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
+import { isEvidenceMissing, mostSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { wholePercent } from './pool-wording.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
@@ -10,7 +10,8 @@ export interface PoolRow extends Unwritten<CapacityFields> {
   readonly name: string;
   readonly advice?: string | null | undefined;
   readonly isGuessed?: boolean;
-  readonly checkCommand?: string | null | undefined;
+  /** The pools that the row sums up. */
+  readonly pools: Cluster['pools'];
 }
 
 export interface PoolColumn {
@@ -30,7 +31,7 @@ type Cluster = Clusters[number];
 const prefixOf = ({ cluster }: Cluster, all: Clusters): string => (all.length > 1 ? `${cluster}/` : '');
 
 function rowsOf(cluster: Cluster, all: Clusters): PoolRow[] {
-  return cluster.pools.map((pool) => ({ ...pool, name: prefixOf(cluster, all) + pool.pool }));
+  return cluster.pools.map((pool) => ({ ...pool, pools: [pool], name: prefixOf(cluster, all) + pool.pool }));
 }
 
 /** For people. The summary has the totals, and each pool's advice has its verdict, with the reason. */
@@ -63,7 +64,7 @@ export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTa
     { title: 'Requested', align: 'right', text: (row) => shareText(row.requestedBytes, row) },
     { ...peakUsed, title: `${windowName(windowSeconds)} peak` },
     { title: 'After the plan', align: 'right', text: (row) => shareText(row.plannedBytes, row) },
-    { title: 'Spare nodes', align: 'right', text: (row) => spareText(row, row.plannedSpareNodes) },
+    { title: 'Spare nodes', align: 'right', text: spareText },
     evictions,
     { title: 'Verdict', text: ({ verdict }) => (verdict ? poolVerdicts[verdict] : '?') },
   ];
@@ -79,7 +80,7 @@ function shareText(bytes: Amount, { allocatableBytes, unknownRequests }: PoolRow
   return `${unknownRequests > 0 ? '≥ ' : ''}${wholePercent(bytes / allocatableBytes)}`;
 }
 
-function spareText({ spareNodes, isAutoscaled }: PoolRow, planned?: Amount): string {
+function spareText({ spareNodes, plannedSpareNodes: planned, isAutoscaled }: PoolRow): string {
   if (typeof spareNodes !== 'number') return isAutoscaled ? 'scales' : '-';
   const counts = [...new Set([spareNodes, planned ?? spareNodes])];
   return counts.map((count) => `${count}${count === mostSpareNodes ? '+' : ''}`).join(' → ');
@@ -115,15 +116,25 @@ const evictions: PoolColumn = {
   text: (row) => String(row.evictions ?? '?'),
 };
 
+function removableText(
+  { pools, isAutoscaled }: PoolRow,
+  list: 'removableNodes' | 'removableNodesAfterPlan',
+): string {
+  if (isAutoscaled) return 'scales';
+  const sum = pools.reduce((count, pool) => count + pool[list].length, 0);
+  if (pools.length > 0 && !pools.some(({ removalLimit }) => isEvidenceMissing(removalLimit)))
+    return String(sum);
+  return sum > 0 ? `≥ ${sum}` : '?';
+}
+
 function columnsOf(subject: string): readonly PoolColumn[] {
   return [
     { title: subject, text: ({ name }) => name },
     nodes,
-    allocatable,
     peakRequested,
     peakUsed,
-    { title: 'Spare nodes', align: 'right', text: (row) => spareText(row) },
-    evictions,
+    { title: 'Can remove', align: 'right', text: (row) => removableText(row, 'removableNodes') },
+    { title: 'After changes', align: 'right', text: (row) => removableText(row, 'removableNodesAfterPlan') },
   ];
 }
 
@@ -141,7 +152,12 @@ export function legendOf({ columns, rows }: PoolTable): readonly string[] {
   const meanings = symbols.flatMap(([cell, meaning]) =>
     cells.some((text) => cell.test(text)) ? meaning : [],
   );
-  return sentences(meanings.length > 0 && `${enumerate(meanings)}.`);
+  return sentences(
+    meanings.length > 0 && `${enumerate(meanings)}.`,
+    columns.includes(evictions) &&
+      rows.some((row) => row.evictions) &&
+      'This table counts only the evictions for memory.',
+  );
 }
 
 /** The legend of a table, and what else its reader must know. */
@@ -156,8 +172,6 @@ export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
         )} ${guessed.length === 1 ? 'is' : 'are'}`;
   return sentences(
     ...legendOf({ columns, rows }),
-    rows.filter((row) => 'pool' in row && row.spareNodes).length > 1 &&
-      "Two pools' spare nodes may rely on the same free memory.",
     guessed.length > 0 &&
       `${subject} guessed from node sizes, roles and taints. To export the pool labels, run evictrank check.`,
   );

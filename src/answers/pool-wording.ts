@@ -18,5 +18,7 @@ export function isNearlyUsedUp({ peakRatio = 0 }: Capacity): boolean {
   return peakRatio >= nearlyAll;
 }
 
-/** Introduces a pool's `checkCommand`. */
-export const checkLead = "Prometheus doesn't know affinities or volumes, so check first:";
+/** Whether a reader could expect the pool to give up nodes, now or after the plan. */
+export function seemsRoomy({ spareNodes = 0, plannedSpareNodes = 0, spareLimit }: Capacity): boolean {
+  return Math.max(spareNodes, plannedSpareNodes) > 1 || spareLimit?.kind === 'unknown';
+}

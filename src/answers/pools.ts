@@ -1,6 +1,7 @@
 /** The capacity of pools in the API and in the review's JSON. */
 import { z } from 'zod';
 import {
+  keepReasons,
   type PoolVerdict,
   poolVerdicts,
   removalLimitKinds,
@@ -24,7 +25,9 @@ const capacity = z.object({
   peakRequestedRatio: z
     .number()
     .nullable()
-    .describe('The highest share of the allocatable memory that was requested in the window.'),
+    .describe(
+      'The highest share of the allocatable memory that was requested in the window. A lowered request counts with its new amount.',
+    ),
   busiest: z
     .object({ at: time, nodes: z.int(), allocatableBytes: bytes, requestedBytes: bytes, usageBytes: bytes })
     .nullable()
@@ -73,18 +76,40 @@ const pool = capacity.extend({
     .describe(
       'Nodes that can be removed before or after the plan, so that the pool still survives a failure. Cordon them all, and drain them in this order.',
     ),
+  removableNodesAfterPlan: z
+    .array(z.string())
+    .describe('The whole list once the plan is rolled out, including `removableNodes`.'),
+  keptNodes: z
+    .array(
+      z.object({
+        node: z.string(),
+        holder: z
+          .string()
+          .describe(
+            'The pod that keeps the node, as `namespace/name`. For `unused_volume`, it is the claim.',
+          ),
+        reason: z.enum(keepReasons),
+      }),
+    )
+    .describe('Nodes that must stay. Empty if no removal was rehearsed.'),
   removalLimit: z
     .object({ kind: z.enum(removalLimitKinds), reason: z.string().describe('The same for people.') })
     .describe('Why no more nodes can be removed.'),
   checkCommand: z
     .string()
     .nullable()
-    .describe('Checks the first 20 removable nodes against the affinities in the cluster.'),
+    .describe(
+      'Checks the drain of the first 20 removable nodes against the affinities and volumes in the cluster, without a further failure.',
+    ),
 });
 
 const clusterCapacity = capacity.extend({
   cluster,
   summary: sentences.describe('Whether there is enough memory and where nodes can be removed, for people.'),
+  removalNote: z
+    .string()
+    .nullable()
+    .describe('What was not checked about the removable nodes, and how to remove them, for people.'),
   tightestPool: z.string().nullable().describe('The pool that limits `spareNodes`.'),
   podsWaitingForMemory: z
     .int()

@@ -5,6 +5,7 @@ import {
   allowListOf,
   withKeys,
 } from '../cluster/allow-list.ts';
+import { stagedInputs } from '../inputs/catalogue/detail-inputs.ts';
 
 /** A common way to collect metrics, with settings that add what evictrank reads. */
 export interface Collector {
@@ -32,6 +33,11 @@ const cadvisorMetrics = [
   'container_pressure_memory_waiting_seconds_total',
 ];
 
+/** A review reads these before it offers a node for removal. */
+const tieMetrics = [stagedInputs.volumes, stagedInputs.disruption_budgets].flatMap(({ metric }) =>
+  metric.split(', '),
+);
+
 // cspell:ignore eksctl
 /** What k8s-monitoring exports by default, in addition to the labels of pools. Helm would replace that list by ours. */
 export const grafanaNodeLabels: readonly string[] = [
@@ -53,7 +59,7 @@ export const grafanaNodeLabels: readonly string[] = [
 function allowListValues(labels: AllowList, indent = ''): string {
   return [
     'kube-state-metrics:',
-    '  # The labels that name pools and teams, and that turn off ratio alerts.',
+    '  # The labels that name pools, zones and teams, and that turn off ratio alerts.',
     '  # This replaces any list that you have set, so add its entries here.',
     '  metricLabelsAllowlist:',
     ...allowListEntries(labels).map((entry) => `    - ${entry}`),
@@ -138,6 +144,7 @@ clusterMetrics:
         - kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode
         - kube_horizontalpodautoscaler_info
         - kube_horizontalpodautoscaler_spec_target_metric
+${tieMetrics.map((name) => `        - ${name}`).join('\n')}
   kubelet:
     metricsTuning:
       includeMetrics:
@@ -166,7 +173,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: (labels = allowListOf()) => `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric"
+  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${tieMetrics.join('|')}"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
   cadvisor = "${cadvisorMetrics.join('|')}"
 # For pools and teams, also add this option to az aks update --enable-azure-monitor-metrics:
@@ -183,7 +190,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     settings: (labels = allowListOf()) => `metricRelabeling:
   - action: keep
     sourceLabels: [__name__]
-    regex: kube_(limitrange|resourcequota|namespace_labels|(pod|node|replicaset|job|cronjob|horizontalpodautoscaler)_.+)
+    regex: kube_(limitrange|resourcequota|namespace_labels|(pod|node|replicaset|job|cronjob|horizontalpodautoscaler|persistentvolume|persistentvolumeclaim|storageclass|poddisruptionbudget)_.+)
 # For pools and teams, also add this argument to the container of kube-state-metrics:
 # ${allowListFlag(labels)}
 `,

@@ -1,6 +1,6 @@
-/** The labels that kube-state-metrics must export for pools, teams and opt-outs. It exports none by default. */
+/** The labels that kube-state-metrics must export for pools, zones, teams and opt-outs. It exports none by default. */
 import type { WorkloadLabels } from '../config/workload-labels.ts';
-import { usualPoolLabels } from './pools.ts';
+import { usualPoolLabels, zoneLabel } from './pools.ts';
 import { optOutLabel } from './teams.ts';
 
 export const labeledResources = ['nodes', 'pods', 'namespaces'] as const;
@@ -22,7 +22,7 @@ export function allowListOf({
 }: LabelSettings = {}): AllowList {
   const { group = [], role = [] } = workloadLabels ?? {};
   return {
-    nodes: [poolLabel ?? [], usualPoolLabels].flat(),
+    nodes: [poolLabel ?? [], usualPoolLabels, zoneLabel].flat(),
     pods: [...group, ...role, teamLabel, optOutLabel.key],
     namespaces: [teamLabel, optOutLabel.key],
   };

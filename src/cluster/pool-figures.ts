@@ -112,6 +112,7 @@ export const removalLimitKinds = [
   'requests',
   'overload',
   'stateful_set',
+  'placement',
   // No other node may be removed.
   'last_nodes',
   'needed_nodes',
@@ -125,6 +126,8 @@ export const removalLimitKinds = [
   'gaps',
   'took_over',
   'pod_limit',
+  'unknown_zones',
+  'unknown_volume_node',
   'missing_data',
 ] as const;
 
@@ -135,6 +138,10 @@ export interface RemovalLimit {
   readonly resource?: string;
   /** The node that fills up, for `overload`. */
   readonly node?: string;
+  /** The pod, workload or claim that the reason is about, as `namespace/name`. */
+  readonly holder?: string | undefined;
+  /** The whole days of history, for `short_history`. */
+  readonly days?: number;
   /** True if the trial only failed with the plan's requests. */
   readonly isAfterPlan?: boolean;
 }
@@ -143,15 +150,36 @@ export function isEvidenceMissing({ kind }: RemovalLimit): boolean {
   return removalLimitKinds.indexOf(kind) >= removalLimitKinds.indexOf('short_history');
 }
 
+export const keepReasons = [
+  'local_volume',
+  'unused_volume',
+  'unknown_volume',
+  'disruption_budget',
+  'no_owner',
+] as const;
+
+/** A node that must stay. */
+export interface KeptNode {
+  readonly node: string;
+  /** The pod that keeps it, as `namespace/name`. For `unused_volume`, it is the claim. */
+  readonly holder: string;
+  readonly reason: (typeof keepReasons)[number];
+}
+
 export interface Removal {
   /** The names of the nodes, in the order to drain them. */
   readonly nodes: readonly string[];
+  /** The whole list once the plan is rolled out, and the allocatable memory of those nodes. */
+  readonly afterPlan: readonly string[];
+  readonly afterPlanBytes: number;
+  readonly kept?: readonly KeptNode[];
+  /** What the trials knew about the placement of pods: their specs and volumes, only their volumes, or neither. */
+  readonly checked?: 'specs' | 'volumes' | 'nothing';
+  /** The longest gap in the history, if other days had to stand in for it. */
+  readonly gapHours?: number | undefined;
   /** How many nodes the pool had in the rehearsal. */
   readonly ofNodes: number;
   readonly limit: RemovalLimit;
-  /** The requested shares of the remaining nodes at the busiest time, without the plan. */
-  readonly memoryRatio?: number;
-  readonly cpuRatio?: number | undefined;
   /** These options direct a command to the pool's cluster. */
   readonly kubectlFlags?: readonly string[] | undefined;
 }
@@ -166,11 +194,13 @@ export interface FullNode {
   readonly name: string;
   /** Its lowest headroom in the window. */
   readonly headroomBytes: number;
+  readonly isFilledBySystem?: boolean;
 }
 
 export interface PodWithoutRoom {
   /** The name starts with the namespace. */
   readonly name: string;
+  readonly requestBytes: number;
   /** True if it would not even fit on an empty node. */
   readonly isTooLarge: boolean;
 }
@@ -183,8 +213,15 @@ export interface PoolCapacity extends Capacity, LargestChanges {
   /** True if its nodes run the control plane, whose quorum no count considers. */
   readonly isControlPlane?: boolean;
   readonly failureRemedy?: FailureRemedy | undefined;
+  /** The lowest size of a pool that scales, if it mostly idled there. */
+  readonly idleMinimum?: number | undefined;
   /** Undefined until it has been rehearsed. */
   readonly removal?: Removal | undefined;
+}
+
+/** Undefined if the pool scales by itself, or if evidence is missing. */
+export function knownRemoval({ removal, isAutoscaled }: PoolCapacity): Removal | undefined {
+  return removal && !isAutoscaled && !isEvidenceMissing(removal.limit) ? removal : undefined;
 }
 
 export interface ClusterCapacity extends Capacity {

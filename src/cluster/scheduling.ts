@@ -4,7 +4,7 @@ import { quantityToNumber } from '../foundation/quantity.ts';
 import { listContainers, type ResourceList } from '../kubelet/pod-spec.ts';
 import { cgroupRequest } from '../kubelet/request.ts';
 import type { KubernetesNode, KubernetesPod } from '../kubernetes/objects.ts';
-import type { LabelMap, SchedulingRules, Taint } from '../kubernetes/scheduling-rules.ts';
+import type { LabelMap, NodeTerm, SchedulingRules, Taint } from '../kubernetes/scheduling-rules.ts';
 import type { Node, NodeRestrictions } from './cluster.ts';
 import type { Pod } from './pod.ts';
 
@@ -18,22 +18,34 @@ export interface NodeScheduling {
   readonly isCordoned?: boolean | undefined;
   readonly taints?: readonly Taint[] | undefined;
   readonly labels?: LabelMap | undefined;
+  /** Series may show it without the other labels. */
+  readonly zone?: string | undefined;
+}
+
+/** A persistent volume. */
+export interface Volume {
+  readonly kind: 'local' | 'zonal' | 'network' | 'unknown';
+  /** A node must match one of them to mount it. */
+  readonly nodeTerms?: readonly NodeTerm[] | undefined;
 }
 
 export interface PodScheduling {
   readonly requests?: Amounts | undefined;
   readonly labels?: LabelMap | undefined;
   readonly rules?: SchedulingRules | undefined;
+  readonly volumes?: readonly Volume[] | undefined;
 }
 
 export interface SchedulingFacts {
+  /** True if a pod without `volumes` is known to have none. */
+  readonly knowsClaims?: boolean;
   ofNode(node: Omit<Node, 'pods'>): NodeScheduling;
   ofPod(pod: Pod): PodScheduling;
 }
 
 export type KeptAmounts = Readonly<Record<string, number>>;
 
-export interface KeptPodScheduling extends Omit<PodScheduling, 'requests'> {
+export interface KeptPodScheduling extends Omit<PodScheduling, 'requests' | 'volumes'> {
   readonly requests?: KeptAmounts | undefined;
 }
 

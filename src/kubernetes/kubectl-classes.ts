@@ -12,7 +12,7 @@ export function priorityClassesOfKubectl(
   // The user may switch to another cluster while the service runs.
   let contextFlag = flags.find((flag) => flag.startsWith('--context='));
   return async () => {
-    contextFlag ??= `--context=${(await kubectl(['config', 'current-context', ...flags], environment)).trim()}`;
+    contextFlag ??= `--context=${await currentContext(flags, environment)}`;
     const text = await kubectl(
       ['get', 'priorityclasses', ...flags, contextFlag, '--output=json'],
       environment,
@@ -23,6 +23,14 @@ export function priorityClassesOfKubectl(
       throw new KubernetesApiError('kubectl did not answer with JSON');
     }
   };
+}
+
+/** Reads only the kubeconfig. @throws KubernetesApiError */
+export async function currentContext(
+  flags: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Promise<string> {
+  return (await kubectl(['config', 'current-context', ...flags], environment)).trim();
 }
 
 function kubectl(args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {

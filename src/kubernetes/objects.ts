@@ -140,6 +140,7 @@ const volume = z.object({
   hostPath: source,
   configMap: source,
   gitRepo: source,
+  persistentVolumeClaim: z.object({ claimName: optional(z.string()) }).nullish(),
   emptyDir: optional(z.object({ medium: optional(z.string()), sizeLimit: optional(quantity) })),
 });
 const namespace = z.string().min(1).default('default');

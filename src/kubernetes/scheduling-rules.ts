@@ -14,10 +14,10 @@ const requirement = z.object({
 export type Requirement = z.output<typeof requirement>;
 const requirements = z.array(requirement).nullish();
 
-const labelSelector = z.object({ matchLabels: labelMap.nullish(), matchExpressions: requirements });
+export const labelSelector = z.object({ matchLabels: labelMap.nullish(), matchExpressions: requirements });
 export type LabelSelector = z.output<typeof labelSelector>;
 
-const nodeTerm = z.object({ matchExpressions: requirements, matchFields: requirements });
+export const nodeTerm = z.object({ matchExpressions: requirements, matchFields: requirements });
 export type NodeTerm = z.output<typeof nodeTerm>;
 
 const podTerm = z.object({

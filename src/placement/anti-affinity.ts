@@ -6,7 +6,9 @@ import { compareText } from '../foundation/text.ts';
 import type { LabelMap, LabelSelector, PodTerm } from '../kubernetes/scheduling-rules.ts';
 import { labelValue, matchesSelector } from './selectors.ts';
 
-interface Member {
+export const hostLabel = 'kubernetes.io/hostname';
+
+export interface Member {
   readonly namespace: string;
   readonly scheduling: PodScheduling;
 }
@@ -129,7 +131,10 @@ function termsOf({ scheduling }: Member): readonly PodTerm[] {
   return scheduling.rules?.antiAffinity ?? [];
 }
 
-function termsAgainst(owner: Member, { namespace, scheduling: { labels } }: Member): readonly PodTerm[] {
+export function termsAgainst(
+  owner: Member,
+  { namespace, scheduling: { labels } }: Member,
+): readonly PodTerm[] {
   return termsOf(owner).filter(({ labelSelector, namespaces, namespaceSelector }) => {
     if (!labelSelector || labels === undefined || !matchesSelector(labels, labelSelector)) return false;
     if (namespaces?.includes(namespace)) return true;

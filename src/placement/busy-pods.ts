@@ -2,7 +2,14 @@
 import { workloadText } from '../cluster/workload.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { RestingWorkload } from '../ranking/snapshot.ts';
-import { type Amounts, type ModelPod, memoryIn, type PoolModel, podsOf } from '../rehearsal/model.ts';
+import {
+  type Amounts,
+  isRestricted,
+  type ModelPod,
+  memoryIn,
+  type PoolModel,
+  podsOf,
+} from '../rehearsal/model.ts';
 import { lastingMoments, type Moment } from './pool-moments.ts';
 import { total } from './pool-sums.ts';
 
@@ -23,17 +30,51 @@ const recurringSamples = 3;
 /** If samples are further apart, a single one may be all that is seen of a job. */
 const fineStepMs = 5 * 60_000;
 
-export function atBusiest(today: PoolModel, whole: PoolPast, purpose: Purpose): PoolModel {
+/** A workload that has pods only at some times. */
+interface Job {
+  readonly key: string;
+  readonly requestBytes: number;
+  readonly peakBytes: number;
+}
+
+export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose): PoolModel {
   const week = purpose === 'rollout' ? withoutLargerPool(whole) : whole;
-  const extra = extraRequests(today, week, purpose);
-  const jobs = restingPods(extra, week.resting);
+  // A removal is for good, so the jobs that run in this minute count like those of any other time of the week.
+  const isRun = (pod: ModelPod): boolean =>
+    purpose === 'removal' && pod.isShortLived === true && !pod.isRequestUnknown && !isRestricted(pod);
+  const runs = podsOf(present).filter(isRun);
+  const today = {
+    ...present,
+    nodes: present.nodes.map((node) => ({ ...node, pods: node.pods.filter((pod) => !isRun(pod)) })),
+  };
+  const extra = extraRequests(today, week, purpose).map(
+    (amount, i) => amount + total(runs, ({ requests }) => requests[i]),
+  );
+  const known = jobsOf(week.resting, runs);
+  const jobs = jobPods(extra, known);
   const rest = extra.map((amount, i) => Math.max(0, amount - total(jobs, ({ requests }) => requests[i])));
   const busyPods = sortBy([...jobs, ...guessedPods(rest, today)], ({ requests }) => -memoryIn(requests));
   const placed = new Set(jobs.map(({ workload }) => workload.key));
-  const idlePods = week.resting
+  const idlePods = known
     .map((job) => podOfJob(job, extra))
     .filter(({ workload }) => !placed.has(workload.key));
   return withUsageOf(week.past, { ...today, busyPods, idlePods });
+}
+
+function jobsOf(resting: readonly RestingWorkload[], runs: readonly ModelPod[]): readonly Job[] {
+  const jobs = [
+    ...resting.map(({ workload, requestBytes = 0, peakBytes = 0 }) => ({
+      key: workloadText(workload),
+      requestBytes,
+      peakBytes,
+    })),
+    ...runs.map(({ workload, requests, peakBytes }) => ({
+      key: workload.key,
+      requestBytes: memoryIn(requests),
+      peakBytes,
+    })),
+  ];
+  return sortBy(jobs, ({ key }) => key);
 }
 
 /** A load that only a larger pool could hold has left with its nodes. It would hold back every raise, even one that ends kills. */
@@ -52,15 +93,9 @@ function extraRequests(today: PoolModel, { past, now }: PoolPast, purpose: Purpo
   const sampled = past.filter(({ requests }) => requests);
   const isFine = sampled.some(({ atMs }, i) => (sampled[i + 1]?.atMs ?? Infinity) - atMs <= fineStepMs);
   const lasting = isFine ? lastingMoments(sampled) : sampled;
-  const bound = podsOf(today).filter(({ workload }) => workload.isBound);
-  // The DaemonSets of nodes that are gone need no room.
-  const movableOf = (resource: string): ((moment: Moment) => number) => {
-    const perNode = total(bound, ({ requests }) => requests[today.resources.indexOf(resource)]) / now.nodes;
-    return ({ requests, nodes }) => (requests?.[resource] ?? 0) - perNode * Math.max(0, nodes - now.nodes);
-  };
-  const podsAt = movableOf('pods');
+  const podsAt = ({ requests }: Moment): number => requests?.pods ?? 0;
   return today.resources.map((resource) => {
-    const amountAt = movableOf(resource);
+    const amountAt = ({ requests }: Moment): number => requests?.[resource] ?? 0;
     function extras(moments: readonly Moment[]): Float64Array {
       let base = amountAt(now);
       return Float64Array.from(moments, (moment) => {
@@ -79,12 +114,12 @@ function extraRequests(today: PoolModel, { past, now }: PoolPast, purpose: Purpo
  * An average would hide one large job among many small pods, so each workload that can explain a part gets a pod of its size.
  * The largest always gets one, because its runs may lie between two samples.
  */
-function restingPods(extra: Amounts, resting: readonly RestingWorkload[]): readonly ModelPod[] {
+function jobPods(extra: Amounts, jobs: readonly Job[]): readonly ModelPod[] {
   const [extraBytes = 0, , extraPods = 0] = extra;
   let leftBytes = extraBytes * (1 + noiseRatio);
   const pods: ModelPod[] = [];
-  for (const job of sortBy(resting, ({ requestBytes = 0 }) => -requestBytes)) {
-    const { requestBytes = 0 } = job;
+  for (const job of sortBy(jobs, ({ requestBytes }) => -requestBytes)) {
+    const { requestBytes } = job;
     if (pods.length > 0 && (requestBytes > leftBytes || pods.length >= extraPods)) continue;
     leftBytes -= requestBytes;
     pods.push(podOfJob(job, extra));
@@ -93,19 +128,19 @@ function restingPods(extra: Amounts, resting: readonly RestingWorkload[]): reado
 }
 
 /** Only a job's memory is known. It gets the same share of the other resources. */
-function podOfJob({ workload, requestBytes = 0, peakBytes = 0 }: RestingWorkload, extra: Amounts): ModelPod {
+function podOfJob({ key, requestBytes, peakBytes }: Job, extra: Amounts): ModelPod {
   const share = Math.min(1, requestBytes / (memoryIn(extra) || 1));
   const requests = extra
     .map((amount) => Math.floor(amount * share))
     .with(0, requestBytes)
     .with(2, 1);
-  return { workload: { key: workloadText(workload) }, requests, peakBytes };
+  return { workload: { key }, requests, peakBytes };
 }
 
 /** Splits the amounts evenly. The pods count as replicas of today's workloads of that size, or else of all workloads. */
 function guessedPods(extra: Amounts, today: PoolModel): readonly ModelPod[] {
   if (extra.every((amount) => amount === 0)) return [];
-  const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.isExclusive);
+  const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.rivals);
   const largestOf = (sizes: readonly Amounts[], i: number): number =>
     sizes.reduce((most, size) => Math.max(most, size[i] ?? 0), 0);
   const nodeSizes = today.nodes.map(({ allocatable }) => allocatable);

@@ -2,6 +2,7 @@
 
 import { joinKey } from '../cluster/keys.ts';
 import type { Capacity, ClusterCapacity, PoolCapacity, PoolVerdict } from '../cluster/pool-figures.ts';
+import { valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import { hourMs } from '../inputs/queries/hours.ts';
@@ -20,7 +21,7 @@ import {
   weekFigures,
 } from './pool-moments.ts';
 import { countSpares, type Spares, uncounted } from './pool-spares.ts';
-import { firstToFill, requestsOf, total } from './pool-sums.ts';
+import { allocatableOf, firstToFill, requestsOf, total } from './pool-sums.ts';
 import { fullNodes, waitingForMemory } from './shortage.ts';
 import { areRestrictionsRead } from './spare-nodes.ts';
 
@@ -35,6 +36,8 @@ export interface NodeEvictions {
 interface Row {
   readonly pools: readonly Pool[];
   readonly past: readonly Moment[];
+  /** The chart shows the requests as they were. */
+  readonly measured?: readonly Moment[];
   readonly isWhole: boolean;
   readonly spares: Spares | undefined;
   readonly plannedSpares: Spares | undefined;
@@ -56,17 +59,9 @@ function* clusterCapacity(
   snapshot: PoolSnapshot,
   evictions: readonly NodeEvictions[] | undefined,
 ): Steps<ClusterCapacity> {
-  const {
-    nodes: all,
-    plan,
-    inputs,
-    evaluatedAtMs,
-    poolTraits: traits,
-    poolWeek: week,
-    waitingPods,
-  } = snapshot;
+  const { nodes: all, plan, inputs, poolWeek: week, waitingPods } = snapshot;
   const cluster = all[0]?.node.cluster;
-  const { pools, gone } = clusterPools(all, traits, week, evaluatedAtMs ?? week?.endMs ?? 0);
+  const { pools, gone } = clusterPools(all, snapshot);
   const planned = plan && (yield* withPlannedRequests(all, plan));
   const spares = areRestrictionsRead(inputs) ? yield* countSpares(pools) : undefined;
   const plannedSpares = spares && planned && (yield* countSpares(pools, planned));
@@ -87,7 +82,7 @@ function* clusterCapacity(
       ...amountsOf(nodes, now),
       plannedBytes: planned && requestsOf(nodes.map((node) => planned.get(node) ?? node)),
       ...weekFigures(past, now, row.isWhole),
-      week: week && past.length > 0 ? hourlyWeek(past, ofCluster, week) : undefined,
+      week: week && past.length > 0 ? hourlyWeek(row.measured ?? past, ofCluster, week) : undefined,
       sinceMs: week && sinceMs > week.startMs + hourMs ? sinceMs : undefined,
       spareNodes: counts.always.count,
       plannedSpareNodes: row.plannedSpares?.always.count,
@@ -115,10 +110,12 @@ function* clusterCapacity(
       nodeNames: pool.nodes.map(({ node }) => node.name),
       isControlPlane: pool.nodes.every((node) => runsControlPlane(node, snapshot)),
       failureRemedy: remedies?.get(pool),
+      idleMinimum: idleMinimumOf(pool),
       ...largestChanges(pool.nodes, plan),
       ...measure({
         pools: [pool],
         past: pool.past,
+        measured: pool.measured,
         isWhole: isWhole && !pool.isYoung,
         spares: spares?.ofPools.get(pool),
         plannedSpares: plannedSpares?.ofPools.get(pool),
@@ -165,6 +162,27 @@ function amountsOf(nodes: readonly RankedNode[], now: Moment): Amounts {
     cordonedNodes: cordoned.length,
     cordonedBytes: total(cordoned, ({ node }) => node.allocatableBytes ?? 0),
   };
+}
+
+/** By default, Cluster Autoscaler removes a node whose requests stay below this share (`--scale-down-utilization-threshold`). */
+const scaleDownRatio = 0.5;
+
+/** Returns the lowest size of a pool that scales, if it spent most of the window there with nodes to spare. Karpenter has no minimum. */
+function idleMinimumOf({ isAutoscaled, isOfKarpenter, past, nodes }: Pool): number | undefined {
+  if (!isAutoscaled || isOfKarpenter) return undefined;
+  const sampled = past.filter(({ requests }) => requests);
+  const fewest = sampled.reduce((least, moment) => Math.min(least, moment.nodes), nodes.length);
+  const sizes = new Map<string, number>();
+  const sizeOf = (resource: string): number =>
+    valueAt(sizes, resource, () => total(nodes, (node) => allocatableOf(node, resource)) / nodes.length);
+  const idle = sampled.filter(
+    ({ nodes: count, requests = {} }) =>
+      count === fewest &&
+      Object.entries(requests).every(
+        ([resource, amount]) => amount <= scaleDownRatio * fewest * sizeOf(resource),
+      ),
+  );
+  return fewest > 2 && 2 * idle.length > sampled.length ? fewest : undefined;
 }
 
 /** Recommended requests have a margin, and pods don't peak together, so a well-sized pool uses less than it requests. */

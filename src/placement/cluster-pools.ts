@@ -4,15 +4,19 @@ import { isAddedOnDemand } from '../cluster/node-supply.ts';
 import { taintText } from '../cluster/pools.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { hourMs } from '../inputs/queries/hours.ts';
-import type { PastPool, PoolWeek } from '../ledger/pool-week.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
-import { isCordoned, isReserved, type KnownTraits, type NodePool, nodePools } from './node-pools.ts';
+import type { PastPool } from '../ledger/pool-week.ts';
+import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
+import { withTodaysRequests } from './lowered-requests.ts';
+import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
 import { isUnbroken, type Moment, momentsOf, sumMoments } from './pool-moments.ts';
 import { presentOf, total } from './pool-sums.ts';
 
 export interface Pool extends NodePool {
   readonly now: Moment;
+  /** Requests that have been lowered count with today's amount. */
   readonly past: readonly Moment[];
+  /** The same moments as they were. */
+  readonly measured: readonly Moment[];
   /** The moments of the pools that it replaced. */
   readonly inherited: readonly Moment[];
   readonly isTainted: boolean;
@@ -41,23 +45,26 @@ export function machinesByCluster(nodes: readonly RankedNode[]): readonly (reado
   return [...groupBy(machines, ({ node }) => node.cluster ?? '').values()];
 }
 
-export function clusterPools(
-  all: readonly RankedNode[],
-  traits: KnownTraits | undefined,
-  week: PoolWeek | undefined,
-  nowMs: number,
-): ClusterPools {
+export type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'evaluatedAtMs' | 'workloads'>>;
+
+export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): ClusterPools {
+  const { poolTraits, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
   const known = week?.pools.get(all[0]?.node.cluster ?? '');
-  const current = nodePools(all, traits).map((pool) => ({
-    ...pool,
-    past: momentsOf(known?.get(pool.name), pool.nodes),
-  }));
+  const restate = withTodaysRequests(facts.workloads);
+  const current = nodePools(all, poolTraits).map((pool) => {
+    const measured = momentsOf(known?.get(pool.name), pool.nodes);
+    return { ...pool, measured, past: restate(measured, pool.nodes) };
+  });
   const gone = [...(known ?? [])]
     .filter(([name]) => !current.some((pool) => pool.name === name))
     .map(([, pool]) => ({ taints: pool.taints, past: momentsOf(pool, all) }));
   const clusterSinceMs = Math.min(...[...current, ...gone].map(({ past }) => past[0]?.atMs ?? nowMs));
   const emptied = [...(known ?? [])].filter(([name, past]) =>
-    wasEmptied(past, current.find((pool) => pool.name === name)?.nodes ?? [], nowMs),
+    wasEmptied(
+      past,
+      current.find((pool) => pool.name === name),
+      nowMs,
+    ),
   );
   const pools = current.map((pool): Pool => {
     const { nodes, past } = pool;
@@ -93,11 +100,16 @@ export function clusterPools(
 }
 
 /** Whether a pool's open nodes can no longer hold what it once ran. A pool that scales gets nodes again, unless it was deleted. */
-function wasEmptied({ moments, scales }: PastPool, nodes: readonly RankedNode[], nowMs: number): boolean {
+function wasEmptied(
+  { moments, scales }: PastPool,
+  today: Pick<Pool, 'nodes' | 'past'> | undefined,
+  nowMs: number,
+): boolean {
+  const { nodes = [], past = [...moments.values()] } = today ?? {};
   if (scales && (nodes.length > 0 || [...moments.keys()].some((atMs) => nowMs - atMs < 24 * hourMs)))
     return false;
   const openBytes = total(nodes, (ranked) => (isCordoned(ranked) ? 0 : ranked.node.allocatableBytes));
-  return [...moments.values()].some(
+  return past.some(
     ({ requests, allocatableBytes }) => Math.min(requests?.memory ?? 0, 0.99 * allocatableBytes) > openBytes,
   );
 }

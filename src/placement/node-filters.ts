@@ -1,4 +1,5 @@
-/** The scheduler's filters that don't depend on other pods: NodeUnschedulable, TaintToleration and NodeAffinity. */
+/** The scheduler's filters that don't depend on other pods: NodeUnschedulable, TaintToleration, NodeAffinity and VolumeBinding. */
+import { zoneLabel } from '../cluster/pools.ts';
 import type { NodeScheduling, PodScheduling } from '../cluster/scheduling.ts';
 import type { PressureCondition } from '../kubelet/conditions.ts';
 import {
@@ -74,13 +75,17 @@ function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean 
 export function nodeObstacle(
   name: string,
   node: NodeScheduling,
-  { rules = noRules }: PodScheduling,
+  { rules = noRules, volumes }: PodScheduling,
 ): string | undefined {
   const { tolerations, nodeSelector, nodeTerms } = rules;
-  const { isCordoned, taints, labels } = node;
+  const { isCordoned, taints, labels, zone = '' } = node;
   if (isCordoned && !isTolerated(cordon, tolerations)) return 'cordon';
   const taint = taints?.find((one) => one.effect !== 'PreferNoSchedule' && !isTolerated(one, tolerations));
   if (taint !== undefined) return `taint ${taint.key}`;
+  const volume = volumes?.find((one) =>
+    one.nodeTerms?.every((term) => !matchesNodeTerm(name, { [zoneLabel]: zone, ...labels }, term)),
+  );
+  if (volume !== undefined) return `${volume.kind} volume`;
   if (labels === undefined) return undefined;
   if (!matchesSelector(labels, { matchLabels: nodeSelector })) return 'node selector';
   if (nodeTerms?.every((term) => !matchesNodeTerm(name, labels, term))) return 'node affinity';

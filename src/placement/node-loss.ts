@@ -87,7 +87,8 @@ export function movePods(
       ({ pod, obstacles }) => ({
         ...summarize(pod),
         obstacles,
-        ...(replaced.has(pod.node) && { waitsForNode: true as const }),
+        ...(replaced.has(pod.node) &&
+          !facts.ofPod(pod).volumes?.some(({ kind }) => kind === 'local') && { waitsForNode: true as const }),
       }),
     ),
     hosts: leastHeadroomFirst(hosts.map((host) => simulateArrivals(host)(host.arrived))),

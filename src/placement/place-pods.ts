@@ -9,7 +9,7 @@ import { arePortsInConflict, type HostPort } from '../kubernetes/host-ports.ts';
 import type { LabelMap } from '../kubernetes/scheduling-rules.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { scoredBytes } from '../rehearsal/scheduler.ts';
-import { createAntiAffinity } from './anti-affinity.ts';
+import { createAntiAffinity, hostLabel } from './anti-affinity.ts';
 import { nodeObstacle, withPressureTaints } from './node-filters.ts';
 import { isOfNode } from './node-pools.ts';
 import { memoryOf } from './nodes-needed.ts';
@@ -160,7 +160,7 @@ function emptyHost(node: RankedNode, scheduling: NodeScheduling): Host {
     node,
     arrived: [],
     scheduling: withPressureTaints(scheduling, node.node.conditions),
-    topology: { 'kubernetes.io/hostname': name, ...scheduling.labels },
+    topology: { [hostLabel]: name, ...scheduling.labels },
     isKnown: canHost(node),
     poolTaints: taintText(scheduling.taints),
     seemsReserved: seemsReserved(node, scheduling),
@@ -244,7 +244,7 @@ function freeShare(host: Host, addedBytes: number): number {
 
 /** Equal for pods that `hostObstacle` treats alike. */
 function needsOf({ pod, scheduling, needsWindows, poolTaints }: NewPod): string {
-  const { requests = [], rules } = scheduling;
+  const { requests = [], rules, volumes } = scheduling;
   const nodeRules = { ...rules, antiAffinity: undefined };
   return JSON.stringify([
     pod.cluster,
@@ -253,6 +253,7 @@ function needsOf({ pod, scheduling, needsWindows, poolTaints }: NewPod): string 
     requestedBytes(pod, scheduling),
     [...requests],
     nodeRules,
+    volumes,
   ]);
 }
 

@@ -1,10 +1,12 @@
-/** Turns the fixed pools of a snapshot into the models that a rehearsal plays with. */
+/** Turns the pools of a snapshot into the models that a rehearsal plays with. */
 
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { isControlPlane } from '../cluster/pools.ts';
-import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
-import { groupBy, valueAt } from '../foundation/maps.ts';
+import { restrictionScheduling, type SchedulingFacts } from '../cluster/scheduling.ts';
+import { type Ties, unknownTies } from '../cluster/ties.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
@@ -14,14 +16,17 @@ import {
   basicResources,
   type ModelNode,
   type ModelPod,
-  type ModelWorkload,
   type PoolModel,
+  type Tie,
 } from '../rehearsal/model.ts';
+import { comesInRuns } from '../sizing/time-over.ts';
 import { atBusiest, type Purpose } from './busy-pods.ts';
 import { clusterPools, machinesByCluster, type Pool, taintsOf } from './cluster-pools.ts';
-import { isCordoned, isOfNode } from './node-pools.ts';
+import { modelRules } from './model-rules.ts';
+import { isCordoned } from './node-pools.ts';
 import { type Moment, sumMoments } from './pool-moments.ts';
-import { allocatableOf, total } from './pool-sums.ts';
+import { allocatableOf, total, withoutGoneDaemons } from './pool-sums.ts';
+import { withTies } from './volumes.ts';
 
 export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
   Partial<
@@ -34,21 +39,26 @@ export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
       | 'evaluatedAtMs'
       | 'inputs'
       | 'plan'
+      | 'ties'
       | 'waitingPods'
       | 'kubectlFlags'
     >
   >;
 
 /** Returns the pools of each cluster. */
-export function poolsOf({
-  nodes,
-  poolTraits,
-  poolWeek,
-  evaluatedAtMs,
-}: PoolSnapshot): readonly (readonly Pool[])[] {
-  return machinesByCluster(nodes).map(
-    (machines) => clusterPools(machines, poolTraits, poolWeek, evaluatedAtMs ?? poolWeek?.endMs ?? 0).pools,
-  );
+export function poolsOf(snapshot: PoolSnapshot): readonly (readonly Pool[])[] {
+  return machinesByCluster(snapshot.nodes).map((machines) => clusterPools(machines, snapshot).pools);
+}
+
+export interface ClusterTies {
+  readonly ties: Ties;
+  readonly facts: SchedulingFacts;
+}
+
+/** @param pools those of one cluster. */
+export function tiesOf(snapshot: PoolSnapshot, pools: readonly Pool[]): ClusterTies {
+  const ties = snapshot.ties?.get(pools[0]?.nodes[0]?.node.cluster ?? '') ?? unknownTies;
+  return { ties, facts: withTies(restrictionScheduling, ties, snapshot.poolTraits) };
 }
 
 /**
@@ -63,11 +73,33 @@ export function* rolloutModels(snapshot: PoolSnapshot): Steps<readonly PoolModel
     const modelOf = modelMaker(snapshot, pools);
     const fixed = pools.filter(({ isAutoscaled }) => !isAutoscaled);
     for (const alike of groupBy(fixed, kindOf).values()) models.push(yield* modelOf(alike, 'rollout'));
+    for (const pool of pools)
+      if (pool.isAutoscaled) models.push(onlyBound(yield* modelOf([pool], 'rollout')));
   }
   return models;
 }
 
+/** In a pool that scales, only a pod that can't move to a new node needs room. The others keep their place and their request. */
+function onlyBound({ name, resources, nodes }: PoolModel): PoolModel {
+  const workload = { key: '' };
+  const convert = (pod: ModelPod): ModelPod =>
+    pod.workload.canLeave ? { workload, requests: pod.requests, peakBytes: pod.peakBytes } : pod;
+  return {
+    name,
+    resources,
+    busyPods: [],
+    nodes: nodes.map((node) => ({ ...node, pods: node.pods.map(convert) })),
+  };
+}
+
 export type ModelMaker = (pools: readonly Pool[], purpose: Purpose) => Steps<PoolModel>;
+
+/** What the nodes of one model share. */
+interface PoolTraits {
+  readonly resources: readonly string[];
+  readonly poolTaints: string;
+  readonly tieOf: (pod: Pod) => Tie | undefined;
+}
 
 const nodesAtOnce = 100;
 /** A pod that ran for fewer hours may not have seen its workload's daily peak. */
@@ -76,13 +108,19 @@ const settledHours = 24;
 /** @param all the pools of one cluster. */
 export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelMaker {
   const cluster = all[0]?.nodes[0]?.node.cluster;
-  const workloadOf = workloadLookup(all);
+  const { facts } = tiesOf(snapshot, all);
+  const { workloadOf, tiesAmong } = modelRules(all, facts);
   const peaks = new Map(
     snapshot.workloads?.map(({ workload, peakBytes }) => [workloadText(workload), peakBytes]),
   );
+  const jobs = new Set(
+    snapshot.workloads
+      ?.filter((one) => one.workload.kind === 'Job' || comesInRuns(one))
+      .map(({ workload }) => workloadText(workload)),
+  );
   const resting = idleWorkloads(snapshot).filter(({ workload }) => workload.cluster === cluster);
 
-  function podsOn({ pods, scheduling }: RankedNode, resources: readonly string[]): ModelPod[] {
+  function podsOn({ pods, scheduling }: RankedNode, { resources, tieOf }: PoolTraits): ModelPod[] {
     const modeled = pods.map(({ pod, peak, observedHours = 0 }, i): ModelPod => {
       const workload = workloadOf(pod);
       const workloadPeak = observedHours < settledHours && !workload.isBound ? peaks.get(workload.key) : 0;
@@ -92,16 +130,24 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
           return pod.requestBytes ?? (typeof pod.cgroupLimit === 'number' ? pod.cgroupLimit : peakBytes);
         return resource === 'pods' ? 1 : (scheduling?.pods[i]?.requests?.[resource] ?? 0);
       });
-      return { workload, requests, peakBytes, isRequestUnknown: pod.requestBytes === undefined };
+      const isShortLived = observedHours < settledHours && jobs.has(workload.key);
+      return {
+        workload,
+        requests,
+        peakBytes,
+        tie: tieOf(pod),
+        isRequestUnknown: pod.requestBytes === undefined,
+        isShortLived,
+      };
     });
     // The eviction order changes with usage, and must not change the trials.
     return sortBy(modeled, ({ workload }) => workload.key);
   }
 
-  function nodeOf(ranked: RankedNode, resources: readonly string[], poolTaints: string): ModelNode {
+  function nodeOf(ranked: RankedNode, traits: PoolTraits): ModelNode {
+    const { resources, poolTaints } = traits;
     const { node } = ranked;
-    const pods = podsOn(ranked, resources);
-    const traits = snapshot.poolTraits?.get(joinKey(cluster, node.name));
+    const pods = podsOn(ranked, traits);
     const usedBytes = total(ranked.pods, ({ pod }) => pod.usageBytes ?? 0);
     const headroomBytes = nearestThreshold(ranked.headroom)?.bytes ?? Infinity;
     const accepts = taintsOf(ranked) === poolTaints ? 'all' : 'returning';
@@ -116,11 +162,10 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
       ),
       usableBytes: Math.min(node.allocatableBytes ?? Infinity, usedBytes + headroomBytes),
       accepts: isCordoned(ranked) || node.notReady !== undefined ? 'none' : accepts,
-      // A drain would end a pod without an owner for good.
-      mustStay:
-        runsControlPlane(ranked, snapshot) ||
-        ranked.pods.some(({ pod }) => pod.workload.kind === 'Pod' && !pod.isStatic),
-      zone: traits?.zone,
+      hasState: ranked.pods.some(
+        ({ pod }) => pod.workload.kind === 'StatefulSet' || facts.ofPod(pod).volumes,
+      ),
+      zone: facts.ofNode(node).zone,
       pods,
     };
   }
@@ -128,12 +173,13 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
   return function* (pools, purpose) {
     const ranked = pools.flatMap(({ nodes }) => nodes);
     const now = sumMoments(pools.map((pool) => [pool.now]))[0] as Moment;
-    const past = sumMoments(pools.map((pool) => pool.past));
+    const past = withoutGoneDaemons(sumMoments(pools.map((pool) => pool.past)), now, ranked);
     const requested = new Set(basicResources);
     for (const { requests } of [now, ...past]) for (const resource in requests) requested.add(resource);
     const resources = [...requested];
     const [poolTaints = ''] = sortBy(ranked.map(taintsOf), ({ length }) => length);
-    const nodes = yield* mapInSteps(ranked, nodesAtOnce, (node) => nodeOf(node, resources, poolTaints));
+    const traits = { resources, poolTaints, tieOf: tiesAmong(ranked) };
+    const nodes = yield* mapInSteps(ranked, nodesAtOnce, (node) => nodeOf(node, traits));
     const name = sortBy(pools, (pool) => -pool.now.allocatableBytes)[0]?.name ?? '';
     const ranHere = ({ lastNode }: RestingWorkload): boolean =>
       pools.some((pool) => pool.name === snapshot.poolWeek?.poolOfNode.get(joinKey(cluster, lastNode)));
@@ -151,43 +197,4 @@ export function runsControlPlane({ node, pods }: RankedNode, { poolTraits }: Poo
     isControlPlane({ roles, taints: node.restrictions?.taints ?? [] }) ||
     pods.some(({ pod }) => pod.isStatic && /^(?:etcd|kube-apiserver)-/.test(pod.name))
   );
-}
-
-const spreadKinds = new Set([
-  'Deployment',
-  'DeploymentConfig',
-  'ReplicaSet',
-  'ReplicationController',
-  'Rollout',
-  'StatefulSet',
-]);
-/** By default, a quarter of a Deployment's pods may be unavailable, rounded down. With fewer replicas than this, no pod may be. */
-const fewestWithoutSurge = 4;
-
-function workloadLookup(pools: readonly Pool[]): (pod: Pod) => ModelWorkload {
-  const keyOf = ownerTextLookup();
-  const nodesOf = new Map<string, string[]>();
-  const scaling = new Set<string>();
-  for (const { nodes, isAutoscaled } of pools)
-    for (const { pods } of nodes)
-      for (const { pod } of pods) {
-        valueAt(nodesOf, keyOf(pod), () => []).push(pod.node);
-        if (isAutoscaled) scaling.add(keyOf(pod));
-      }
-  function describe(pod: Pod): ModelWorkload {
-    const key = keyOf(pod);
-    const { kind } = pod.workload;
-    const nodes = nodesOf.get(key) ?? [];
-    return {
-      key,
-      isBound: isOfNode(pod),
-      // No series shows anti-affinity, but replicated databases usually require it.
-      isExclusive: kind === 'StatefulSet' && nodes.length > 1 && new Set(nodes).size === nodes.length,
-      isSpread: spreadKinds.has(kind),
-      needsSurge: kind === 'Deployment' && nodes.length < fewestWithoutSurge,
-      canLeave: scaling.has(key) && !isOfNode(pod),
-    };
-  }
-  const workloads = new Map<string, ModelWorkload>();
-  return (pod) => valueAt(workloads, keyOf(pod), () => describe(pod));
 }

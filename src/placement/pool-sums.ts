@@ -1,7 +1,7 @@
 /** Sums over today's nodes, and how many of them the sums of the window leave spare. */
 import { type Capacity, mostSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import { isCordoned } from './node-pools.ts';
+import { isCordoned, isOfNode } from './node-pools.ts';
 import { lastingMoments, type Moment, podsUsage } from './pool-moments.ts';
 import { fewest, limitOfResource, mostOf, type Spare } from './spare-nodes.ts';
 
@@ -54,6 +54,33 @@ export interface Demand {
   readonly addedBytes?: number | undefined;
 }
 
+/** The DaemonSets of nodes that are gone need no room. @param nodes they show what such pods take on each node. */
+export function withoutGoneDaemons(
+  past: readonly Moment[],
+  now: Moment,
+  nodes: readonly RankedNode[],
+): readonly Moment[] {
+  if (past.every((moment) => moment.nodes <= now.nodes)) return past;
+  const perNode: Record<string, number> = {};
+  let usedBytes = 0;
+  for (const { pods, scheduling } of nodes)
+    for (const [i, { pod }] of pods.entries()) {
+      if (!isOfNode(pod)) continue;
+      usedBytes += (pod.usageBytes ?? 0) / nodes.length;
+      const requests = { ...scheduling?.pods[i]?.requests, memory: pod.requestBytes ?? 0, pods: 1 };
+      for (const [resource, amount] of Object.entries(requests))
+        perNode[resource] = (perNode[resource] ?? 0) + amount / nodes.length;
+    }
+  return past.map((moment) => {
+    const gone = moment.nodes - now.nodes;
+    if (gone <= 0) return moment;
+    const requests = moment.requests && { ...moment.requests };
+    for (const resource in requests)
+      requests[resource] = (requests[resource] ?? 0) - gone * (perNode[resource] ?? 0);
+    return { ...moment, requests, usedBytes: moment.usedBytes - gone * usedBytes };
+  });
+}
+
 /** The ledger keeps 32 bits of each amount. */
 const roundingRatio = 1e-6;
 
@@ -68,7 +95,7 @@ export function spareBySums(
 ): Spare {
   const isRoom = (ranked: RankedNode): boolean => !isCordoned(ranked) && ranked.node.notReady === undefined;
   const [own, around] = [nodes.filter(isRoom), others.filter(isRoom)];
-  const lasting = lastingMoments(past);
+  const lasting = lastingMoments(withoutGoneDaemons(past, now, nodes));
   function countBy(resource: string, limit: SpareLimit, needOf: (moment: Moment) => number): Spare | [] {
     const worst = lasting.reduce((most, moment) => (needOf(moment) > needOf(most) ? moment : most), now);
     const sizeOf = (node: RankedNode): number => allocatableOf(node, resource) ?? Number.NaN;

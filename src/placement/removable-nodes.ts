@@ -4,27 +4,17 @@ import { joinKey } from '../cluster/keys.ts';
 import type { ClusterCapacity, Removal, RemovalLimit } from '../cluster/pool-figures.ts';
 import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
-import { enoughRatio, type RankedPod } from '../ranking/snapshot.ts';
-import {
-  type Amounts,
-  type Change,
-  type Changes,
-  changesIn,
-  cpuIn,
-  memoryIn,
-  type PoolModel,
-  podsOf,
-} from '../rehearsal/model.ts';
-import { type RehearsedRemoval, rehearseRemoval } from '../rehearsal/removal.ts';
+import type { RankedPod } from '../ranking/snapshot.ts';
+import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
+import { rehearseRemoval } from '../rehearsal/removal.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
 import type { Pool } from './cluster-pools.ts';
+import { keptNodes, unplacedVolume } from './kept-nodes.ts';
 import { isOfNode } from './node-pools.ts';
-import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane } from './pool-model.ts';
-import { isUnbroken, type Moment } from './pool-moments.ts';
+import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane, tiesOf } from './pool-model.ts';
 import { total } from './pool-sums.ts';
+import { longestGapHours, missingEvidence } from './removal-evidence.ts';
 import { waitingForMemory } from './shortage.ts';
-import { areRestrictionsRead } from './spare-nodes.ts';
 
 /** By cluster and pool. */
 export type Removals = ReadonlyMap<string, Removal>;
@@ -37,17 +27,44 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
     const hasWaitingPods = waitingForMemory(pools, snapshot.waitingPods).some(
       ({ isTooLarge }) => !isTooLarge,
     );
+    const { ties, facts } = tiesOf(snapshot, pools);
+    const keptByName = keptNodes(
+      pools.flatMap(({ nodes }) => nodes),
+      ties,
+      facts,
+    );
     for (const pool of pools) {
-      const kind =
-        reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : missingEvidence(pool, snapshot));
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
-      if (kind !== undefined) {
-        removals.set(key, { nodes: [], ofNodes: pool.nodes.length, limit: { kind } });
+      const ofNodes = pool.nodes.length;
+      const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
+      const obstacle = kind
+        ? { kind }
+        : (missingEvidence(pool, snapshot) ?? unplacedVolume(pool.nodes, ties, facts));
+      if (obstacle !== undefined) {
+        removals.set(key, { nodes: [], afterPlan: [], afterPlanBytes: 0, ofNodes, limit: obstacle });
         continue;
       }
+      const staying = pool.nodes
+        .filter((ranked) => keptByName.has(ranked.node.name) || runsControlPlane(ranked, snapshot))
+        .map(({ node }) => node.name);
       const model = yield* modelOf([pool], 'removal');
-      const removal = describe(model, yield* rehearseRemoval(model, changesIn(model, changes)));
-      removals.set(key, { ...removal, kubectlFlags: snapshot.kubectlFlags });
+      const { nodes, afterPlan, limit } = yield* rehearseRemoval(
+        model,
+        changesIn(model, changes),
+        new Set(staying),
+      );
+      const fromSeries = facts.knowsClaims ? 'volumes' : 'nothing';
+      removals.set(key, {
+        nodes: nodes.map(({ name }) => name),
+        afterPlan: afterPlan.map(({ name }) => name),
+        afterPlanBytes: total(afterPlan, ({ allocatable }) => memoryIn(allocatable)),
+        ofNodes,
+        limit,
+        kept: staying.flatMap((name) => keptByName.get(name) ?? []),
+        checked: ties.podRules ? 'specs' : fromSeries,
+        gapHours: longestGapHours(pool, snapshot),
+        kubectlFlags: snapshot.kubectlFlags,
+      });
     }
   }
   return removals;
@@ -65,7 +82,7 @@ export function withRemovals(
       const names = new Set(pool.nodeNames);
       const isSame =
         removal?.ofNodes === pool.nodes && !cluster.waitingPods?.some(({ isTooLarge }) => !isTooLarge);
-      const holds = removal?.nodes.every((name) => names.has(name) && isSame);
+      const holds = removal?.afterPlan.every((name) => names.has(name) && isSame);
       return holds ? { ...pool, removal } : pool;
     }),
   }));
@@ -103,54 +120,4 @@ function reasonToKeep(
   }
   const lacksRoom = nodes.some(({ pods }) => pods.some(isHeldBack));
   return lacksRoom ? 'held_raises' : undefined;
-}
-
-function missingEvidence(
-  { nodes, past, tookOver }: Pool,
-  { poolWeek: week, plan, inputs, waitingPods }: PoolSnapshot,
-): Reason {
-  const hasCpu = past.some(({ requests }) => requests?.cpu);
-  const isKnown = nodes.every(
-    (ranked) =>
-      (ranked.node.notReady !== undefined ||
-        (ranked.node.hasUsageData && ranked.node.allocatableBytes !== undefined)) &&
-      (!hasCpu || ranked.scheduling?.allocatable?.cpu !== undefined),
-  );
-  if (!isKnown || !week || !plan || !waitingPods || !areRestrictionsRead(inputs)) return 'missing_data';
-  if (tookOver) return 'took_over';
-  const isYoung = (past[0]?.atMs ?? Infinity) > week.startMs + hourMs;
-  if (isYoung || week.endMs - week.startMs < 24 * hourMs) return 'short_history';
-  const isThroughout = (isRead: (moment: Moment) => unknown): boolean => {
-    const read = past.filter(isRead);
-    const times = [week.startMs, ...read.map(({ atMs }) => atMs), week.endMs];
-    return (
-      isUnbroken(read, week.endMs) && times.every((atMs, i) => (times[i + 1] ?? atMs) - atMs <= longestGapMs)
-    );
-  };
-  if (
-    !isThroughout(
-      (moment) => moment.requests && moment.measuredBytes >= enoughRatio * moment.allocatableBytes,
-    )
-  )
-    return 'gaps';
-  const hasLimits = nodes.every(({ node }) => node.restrictions?.maxPods !== undefined);
-  return hasLimits && isThroughout(({ requests }) => requests?.pods) ? undefined : 'pod_limit';
-}
-
-/** A longer gap could hide the busiest hours. */
-const longestGapMs = 3 * hourMs;
-
-function describe(model: PoolModel, { nodes: removed, limit }: RehearsedRemoval): Removal {
-  const left = model.nodes.filter((node) => !removed.includes(node));
-  const moved = removed.flatMap(({ pods }) => pods.filter(({ workload }) => !workload.isBound));
-  const pods = podsOf({ ...model, nodes: left }).concat(moved);
-  const shareOf = (amountIn: (amounts: Amounts) => number): number =>
-    total(pods, ({ requests }) => amountIn(requests)) /
-    total(left, ({ allocatable }) => amountIn(allocatable));
-  return {
-    nodes: removed.map(({ name }) => name),
-    ofNodes: model.nodes.length,
-    limit,
-    ...(removed.length > 0 && { memoryRatio: shareOf(memoryIn), cpuRatio: shareOf(cpuIn) || undefined }),
-  };
 }

@@ -1,4 +1,5 @@
 /** The shortages that a pool's sums don't show: pods that wait for memory, and single nodes that fill up. */
+import { findSystemUse } from '../advice/causes/system-use.ts';
 import { largestLike } from '../cluster/node-supply.ts';
 import type { FullNode, PodWithoutRoom } from '../cluster/pool-figures.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
@@ -37,6 +38,7 @@ export function waitingForMemory(
     )
     .map(({ namespace, name, requestBytes }) => ({
       name: `${namespace}/${name}`,
+      requestBytes,
       isTooLarge: requestBytes > largestBytes,
     }));
   return sortBy(pods, ({ name }) => name);
@@ -44,10 +46,14 @@ export function waitingForMemory(
 
 /** Returns the nodes that were tight at some time of the window, the fullest first. */
 export function fullNodes(nodes: readonly RankedNode[]): readonly FullNode[] {
-  const full = nodes.flatMap(({ node, days, headroom }): FullNode | [] => {
-    const lowestBytes = days?.lowestHeadroomBytes ?? nearestThreshold(headroom)?.bytes ?? Infinity;
+  const systemUseOf = findSystemUse(nodes);
+  const full = nodes.flatMap((ranked): FullNode | [] => {
+    const { node, days, headroom } = ranked;
+    const nowBytes = nearestThreshold(headroom)?.bytes ?? Infinity;
+    const lowestBytes = days?.lowestHeadroomBytes ?? nowBytes;
     const headroomBytes = days?.daysAtThreshold ? Math.min(0, lowestBytes) : lowestBytes;
-    return headroomBytes < tightAmount(node.capacityBytes ?? 0) ? { name: node.name, headroomBytes } : [];
+    if (headroomBytes >= tightAmount(node.capacityBytes ?? 0)) return [];
+    return { name: node.name, headroomBytes, isFilledBySystem: systemUseOf(ranked) !== undefined };
   });
   return sortBy(full, ({ headroomBytes }) => headroomBytes);
 }

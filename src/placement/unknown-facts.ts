@@ -5,6 +5,7 @@ import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { selectsNodes } from './node-filters.ts';
 import { canHost } from './place-pods.ts';
+import { isReachUnknown } from './volumes.ts';
 
 export interface PlacementLimits {
   /** Facts that matter for these pods, and that the source lacks. */
@@ -36,9 +37,10 @@ export function placementLimits(
       'node labels',
     nodes.some((node) => node.pods.some(({ pod }) => lacksRules(facts.ofPod(pod)))) &&
       'the scheduling rules of running pods',
+    pods.some(({ volumes }) => volumes?.some(isReachUnknown)) && 'where some volumes can be mounted',
   );
   const leftOut = sentences(
-    'This is an estimate: pod affinity, topology spread, volumes and preemption are ignored.',
+    `This is an estimate: pod affinity, topology spread${facts.knowsClaims ? '' : ', volumes'} and preemption are ignored.`,
     unknownFacts.length > 0 && `Unknown in this source, and not checked: ${enumerate(unknownFacts, 10)}.`,
     lacks('taints') && 'Nodes that run only DaemonSets and static pods get no other pods.',
   );

@@ -5,6 +5,7 @@ import type { NodeTraits } from '../cluster/pools.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { OwnerLabels } from '../cluster/teams.ts';
+import type { TiesByCluster } from '../cluster/ties.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import type {
   Abstention,
@@ -14,6 +15,7 @@ import type {
   LeakTrend,
   Margin,
   PlanEntry,
+  RequestCut,
   SizingFacts,
 } from '../cluster/workload-figures.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
@@ -131,6 +133,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly killProof?: KillProof | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
+  /** Set if its request was higher in the window. Never stored. */
+  readonly cuts?: readonly RequestCut[] | undefined;
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;
@@ -205,9 +209,10 @@ export interface Snapshot extends OwnerLabels {
   readonly unplanned?: ReadonlySet<string> | undefined;
   /** Only the service has it, and it is never stored. */
   readonly capacity?: readonly ClusterCapacity[] | undefined;
-  /** These three are what the plan and the capacity know about pools. Traits are by cluster and node. Never stored. */
+  /** These four are what the plan and the capacity know about pools. Traits are by cluster and node. Never stored. */
   readonly poolTraits?: ReadonlyMap<string, NodeTraits> | undefined;
   readonly poolWeek?: PoolWeek | undefined;
+  readonly ties?: TiesByCluster | undefined;
   readonly waitingPods?: readonly WaitingPod[] | undefined;
   readonly priorities: readonly PriorityCount[];
   readonly inputs: readonly InputState[];

@@ -20,7 +20,7 @@ import { atBusiestTime, type Host } from './scheduler.ts';
 export type Shortage = { readonly pool: string } & (
   | { readonly kind: 'more_nodes'; readonly nodes: number | undefined }
   | { readonly kind: 'larger_nodes' }
-  /** The pod of a DaemonSet lacks room on this node. */
+  /** A pod lacks room on the only node that it may use, such as the pod of a DaemonSet. */
   | { readonly kind: 'full_node'; readonly node: string }
   /** Its pods could take the memory that pods with a held-back raise or an unknown request already use. */
   | { readonly kind: 'overload' }
@@ -163,7 +163,8 @@ function shortagesOf(pending: ReadonlyMap<string, readonly PendingPod[]>, model:
   const perNodeOf = podsPerNewNode(model);
   function shortageOf(pods: readonly PendingPod[]): Shortage {
     const { pod, host } = pods[0] as PendingPod;
-    if (host && pod.workload.isBound) return { kind: 'full_node', pool, node: host.node.name };
+    if (host && (pod.workload.isBound || pod.tie?.nodes.size === 1))
+      return { kind: 'full_node', pool, node: host.node.name };
     if (perNodeOf(pod) < 1) return { kind: 'larger_nodes', pool };
     return { kind: 'more_nodes', pool, nodes: Math.max(1, Math.ceil(pods.length / perNodeOf(pod))) };
   }

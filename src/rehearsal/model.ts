@@ -12,13 +12,26 @@ export const basicResources: readonly string[] = ['memory', 'cpu', 'pods'];
 export const memoryIn = (amounts: Amounts): number => amounts[0] as number;
 export const cpuIn = (amounts: Amounts): number => amounts[1] as number;
 
+/** The workloads whose pods can't share a node with those of one workload, which may be among them. */
+export interface Rivals {
+  readonly keys: ReadonlySet<string>;
+  /** The name of that workload, for people. */
+  readonly of: string;
+  readonly isGuessed: boolean;
+}
+
+/** The only nodes on which one pod may start. */
+export interface Tie {
+  readonly pod: string;
+  readonly nodes: ReadonlySet<string>;
+}
+
 /** Replicas share this object. */
 export interface ModelWorkload {
   readonly key: string;
   /** Its pods belong to their nodes, as those of a DaemonSet do. */
   readonly isBound?: boolean;
-  /** No two of its pods may share a node. */
-  readonly isExclusive?: boolean;
+  readonly rivals?: Rivals | undefined;
   /** The scheduler spreads its pods over the nodes by default. */
   readonly isSpread?: boolean;
   /** Its rollout waits until a new pod runs next to all the old ones. */
@@ -31,6 +44,9 @@ export interface ModelPod {
   readonly workload: ModelWorkload;
   readonly requests: Amounts;
   readonly peakBytes: number;
+  readonly tie?: Tie | undefined;
+  /** True for one run of a job. */
+  readonly isShortLived?: boolean;
   /** If set, its memory request is a high estimate, and some trials take it to be none. */
   readonly isRequestUnknown?: boolean;
   /**
@@ -47,7 +63,8 @@ export interface ModelNode {
   readonly usableBytes: number;
   /** `returning` means that only the pods that it has today are known to tolerate its taints. */
   readonly accepts: 'all' | 'returning' | 'none';
-  readonly mustStay?: boolean;
+  /** True if it has a pod of a StatefulSet, or one with a volume. Moving those takes longer, and may interrupt a service. */
+  readonly hasState?: boolean;
   readonly zone?: string | undefined;
   readonly pods: readonly ModelPod[];
 }
@@ -71,6 +88,10 @@ export interface Change {
 /** The changes by workload key, the most urgent first. */
 export type Changes = ReadonlyMap<string, Change>;
 
+export function isRestricted({ tie, workload }: ModelPod): boolean {
+  return !workload.isBound && (tie ?? workload.rivals) !== undefined;
+}
+
 export function podsOf({ nodes, busyPods }: PoolModel): readonly ModelPod[] {
   return nodes.flatMap(({ pods }) => pods).concat(busyPods);
 }
@@ -93,10 +114,10 @@ export function raisedPods(pods: readonly ModelPod[], changes: Changes): ModelPo
 }
 
 export function changedPod(pod: ModelPod, { requestBytes }: Change): ModelPod {
-  const { workload, requests, peakBytes, guessedFromBytes } = pod;
+  const { workload, requests, peakBytes, tie, guessedFromBytes } = pod;
   if (guessedFromBytes === undefined)
-    return { workload, requests: requests.with(0, requestBytes), peakBytes };
+    return { workload, requests: requests.with(0, requestBytes), peakBytes, tie };
   const share = guessedFromBytes > memoryIn(requests) ? memoryIn(requests) / guessedFromBytes : 1;
   const addedBytes = share * Math.max(0, requestBytes - guessedFromBytes);
-  return { workload, requests: requests.with(0, memoryIn(requests) + addedBytes), peakBytes };
+  return { workload, requests: requests.with(0, memoryIn(requests) + addedBytes), peakBytes, tie };
 }

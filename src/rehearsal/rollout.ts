@@ -4,12 +4,7 @@ import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { type Luck, unluckyOrder } from './luck.ts';
 import { type Change, type Changes, changedPod, type ModelPod, raisedPods } from './model.ts';
-import { bind, fitsNowhere, type Host, schedule, unbind } from './scheduler.ts';
-
-interface BoundPod {
-  readonly pod: ModelPod;
-  readonly host: Host;
-}
+import { type BoundPod, bind, fitsNowhere, type Host, schedule, unbind } from './scheduler.ts';
 
 export interface PendingPod {
   readonly pod: ModelPod;
@@ -69,7 +64,7 @@ function inOrder(rollouts: readonly Rollout[], order: RolloutOrder, luck: Luck):
   return sortBy(mixed, ({ change }) => Number(change.isRaise), { isDescending: order === 'any' });
 }
 
-/** No series shows a workload's strategy, so trials alternate between a rolling update and ending all old pods first. */
+/** A workload's strategy is not read, so trials alternate between a rolling update and ending all old pods first. */
 function replacePods(
   { key, change, oldPods, newPod }: Rollout,
   hosts: readonly Host[],

@@ -23,6 +23,11 @@ export interface Host {
   peakBytes: number;
 }
 
+export interface BoundPod {
+  readonly pod: ModelPod;
+  readonly host: Host;
+}
+
 export function hostOf(node: ModelNode, pods: readonly ModelPod[] = node.pods): Host {
   const host: Host = {
     node,
@@ -34,10 +39,6 @@ export function hostOf(node: ModelNode, pods: readonly ModelPod[] = node.pods): 
   };
   for (const pod of pods) bind(pod, host);
   return host;
-}
-
-export function copyOf(hosts: readonly Host[]): Host[] {
-  return hosts.map(({ node, pods }) => hostOf(node, pods));
 }
 
 function account({ requests, peakBytes }: ModelPod, host: Host, sign: 1 | -1): void {
@@ -65,8 +66,17 @@ export function lackingResource({ requests }: ModelPod, { free }: Host): number 
   return -1;
 }
 
+function isRuledOut({ tie, workload: { rivals, isBound } }: ModelPod, { node, pods }: Host): boolean {
+  if (tie !== undefined && !tie.nodes.has(node.name)) return true;
+  if (rivals === undefined || isBound) return false;
+  for (const { workload } of pods) if (rivals.keys.has(workload.key)) return true;
+  return false;
+}
+
 export function fitsNowhere(pod: ModelPod, hosts: readonly Host[]): boolean {
-  return hosts.every((host) => host.node.accepts !== 'all' || lackingResource(pod, host) >= 0);
+  return hosts.every(
+    (host) => host.node.accepts !== 'all' || lackingResource(pod, host) >= 0 || isRuledOut(pod, host),
+  );
 }
 
 function replicasOn({ pods }: Host, { workload }: ModelPod): number {
@@ -81,7 +91,7 @@ function replicasOn({ pods }: Host, { workload }: ModelPod): number {
  * @param home the node of the pod that this one replaces.
  */
 export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home?: Host): Host | undefined {
-  const { isBound, isExclusive, isSpread } = pod.workload;
+  const { isBound, isSpread } = pod.workload;
   const choice = isBound && home ? [home] : hosts;
   const bytes = scoredBytes(memoryIn(pod.requests));
   const cpu = scoredCpu(cpuIn(pod.requests));
@@ -95,7 +105,7 @@ export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home
     const host = choice[(start + i) % choice.length] as Host;
     const { accepts, allocatable } = host.node;
     const isAccepted = accepts === 'all' || isBound || (accepts === 'returning' && host === home);
-    if (!isAccepted || lackingResource(pod, host) >= 0) continue;
+    if (!isAccepted || lackingResource(pod, host) >= 0 || isRuledOut(pod, host)) continue;
     scored++;
     let cost = Math.max(
       (host.scoredBytes + bytes) / memoryIn(allocatable),
@@ -103,9 +113,8 @@ export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home
     );
     if (cost < bestCost) cost += scoreNoise * luck.draw();
     if (cost >= bestCost) continue;
-    const replicas = isSpread || isExclusive ? replicasOn(host, pod) : 0;
-    cost += spreadWeight * replicas;
-    if (cost >= bestCost || (isExclusive && replicas > 0)) continue;
+    if (isSpread) cost += spreadWeight * replicasOn(host, pod);
+    if (cost >= bestCost) continue;
     best = host;
     bestCost = cost;
   }

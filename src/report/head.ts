@@ -83,7 +83,7 @@ export function reviewNotes(report: Report): readonly string[] {
       `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
     filters === undefined && memoryText(cluster),
     price !== undefined &&
-      `Money is ${moneyText(price.perGibMonth, price, 2)} a month for each requested GiB. The bill changes only when nodes are removed or added.`,
+      `Money is ${moneyText(price.perGibMonth, price, 2)} a month for each GiB. The bill changes only when nodes are removed or added.`,
     ...exceptionNotes(matching, report),
     ...report.findingGaps,
     ...(report.failures ?? []),

@@ -3,7 +3,6 @@
 import { renderToString } from 'preact-render-to-string';
 import { count } from '../advice/words/wording.ts';
 import { printableLine } from '../foundation/text.ts';
-import { formatMoment } from '../foundation/time.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
@@ -13,8 +12,9 @@ import { FirstFindings, OtherFindings } from './finding-cards.tsx';
 import { findingList } from './finding-list.ts';
 import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
+import { periodText, reviewTitle } from './heading.ts';
 import { openingCapacity, type Report, type Section } from './report.ts';
-import { plannedTotals, reviewTitle, shownTotals } from './scope.ts';
+import { plannedTotals, shownTotals } from './scope.ts';
 import { columnsOf, type Column as TextColumn } from './text.ts';
 
 export function reviewHtml(review: Report, evaluatedAtMs: number): string {
@@ -45,7 +45,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
   return (
     <main>
       <h1>{reviewTitle(review)}</h1>
-      <p class="minor">As of {formatMoment(evaluatedAtMs)}</p>
+      <p class="minor">{periodText(review, evaluatedAtMs)}</p>
       {gaps.map((gap) => (
         <p key={gap} class="notice tone-warning">
           Incomplete: {gap}
@@ -58,19 +58,22 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
       <TotalFigures totals={shownTotals(review)} isPlan={plannedTotals(review) !== undefined} />
       <FirstFindings first={first} report={review} evaluatedAtMs={evaluatedAtMs} />
       {groups !== undefined && <Teams title={groups.title} columns={groups.columns} rows={groups.rows} />}
-      <OtherFindings others={others} />
-      <h2>Background</h2>
-      <div class="sections">
-        <SectionCard level="h3" section={{ title: 'In total', lines: state }} />
-        {sections.map((section) => (
-          <SectionCard key={section.title} section={section} level="h3" />
-        ))}
-      </div>
-      <h2>{tableTitle}</h2>
-      <div class="workloads">
-        <Table label={tableTitle} columns={htmlColumns(columnsOf(review))} rows={workloads} />
-      </div>
-      {notes.length > 0 && <SectionCard section={{ title: 'Notes', lines: notes }} />}
+      <details>
+        <summary>Details: other findings, background and each workload</summary>
+        <OtherFindings others={others} />
+        <h2>Background</h2>
+        <div class="sections">
+          <SectionCard level="h3" section={{ title: 'In total', lines: state }} />
+          {sections.map((section) => (
+            <SectionCard key={section.title} section={section} level="h3" />
+          ))}
+        </div>
+        <h2>{tableTitle}</h2>
+        <div class="workloads">
+          <Table label={tableTitle} columns={htmlColumns(columnsOf(review))} rows={workloads} />
+        </div>
+        {notes.length > 0 && <SectionCard section={{ title: 'Notes', lines: notes }} />}
+      </details>
     </main>
   );
 }

@@ -1,4 +1,5 @@
 /** The plan in a report: its headline, and the workloads that need more than a patch. */
+
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -8,7 +9,7 @@ import { nameOf } from '../review/review.ts';
 import { advisedChange, type PlanEntry, planStatuses, planStatusIds } from '../sizing/plan-entry.ts';
 import { costAside } from './price.ts';
 import type { Report, Section } from './report.ts';
-import { savingAside } from './savings.ts';
+import { priceOfRequests, savingAside } from './savings.ts';
 import { plannedTotals, reviewTotals, scopeText } from './scope.ts';
 
 /** The first line of every view. */
@@ -23,7 +24,12 @@ export function headlineOf(report: Report): string {
   const hasStatus = Object.values(plan?.statuses ?? {}).some((number) => number > 0);
   if (freedBytes === null && !hasStatus) return `No request can be recommended for ${all}.`;
   const [freed, added] = [plan?.freedBytes ?? freedBytes ?? 0, plan?.addedBytes ?? addedBytes ?? 0];
-  const asides = { freed: savingAside(freed, report), added: costAside(added, report.price), scope: aside };
+  const price = priceOfRequests(report);
+  const asides = {
+    freed: savingAside(freed, report),
+    added: costAside(added, price),
+    scope: aside,
+  };
   const fixes = killFixesOf(report, report.matching);
   if (plan !== undefined && fixes.length === 0) return planHeadline(plan, workloads, asides);
   if (plan !== undefined) {
@@ -35,7 +41,7 @@ export function headlineOf(report: Report): string {
       plan.patched > fixes.filter(({ requestBytes }) => requestBytes !== undefined).length;
     return hasOtherPatches
       ? `${planHeadline(plan, workloads, asides)} Ending the OOM kills of ${count(fixes.length, 'workload')} takes another ${readableBytes(moreBytes)}.`
-      : `Change ${fixes.length} of ${all}. That adds ${readableBytes(added + moreBytes)}${costAside(added + moreBytes, report.price)}.`;
+      : `Change ${fixes.length} of ${all}. That adds ${readableBytes(added + moreBytes)}${costAside(added + moreBytes, price)}.`;
   }
   const errors = sentences(
     freed > 0 && `${readableBytes(freed)} too much${asides.freed}`,

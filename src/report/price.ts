@@ -41,7 +41,11 @@ export function moneyText(
   return `${amount < 0 ? '-' : ''}${/^\w/.test(name) ? `${number} ${name}` : `${name}${number}`}`;
 }
 
+export function monthlyText(bytes: number, price: Price): string {
+  return `${moneyText(costOf(bytes, price), price)} a month`;
+}
+
 /** ` ($122 a month)`, to follow an amount. Empty without a price. */
 export function costAside(bytes: number, price: Price | undefined): string {
-  return price === undefined ? '' : ` (${moneyText(costOf(bytes, price), price)} a month)`;
+  return price === undefined ? '' : ` (${monthlyText(bytes, price)})`;
 }

@@ -5,12 +5,14 @@ import type { Clusters } from '../answers/pools.ts';
 import type { ClusterCapacity } from '../cluster/pool-figures.ts';
 import type { EvictionHistory } from '../history/evictions.ts';
 import type { ScopedReview } from '../review/choice.ts';
-import type { Price } from './price.ts';
+import { monthlyText, type Price } from './price.ts';
 import type { TradeOff } from './trade-off.ts';
 import type { Trend } from './trend.ts';
 
 export interface Report extends ScopedReview {
   readonly windowSeconds?: number | undefined;
+  /** The context of kubectl that names the cluster. */
+  readonly contextName?: string | undefined;
   /** Those of the window, in the whole cluster. */
   readonly evictions?: EvictionHistory | undefined;
   readonly capacity?: readonly ClusterCapacity[] | undefined;
@@ -24,8 +26,10 @@ export interface Report extends ScopedReview {
 }
 
 /** Empty for a review of some workloads, which opens with those. */
-export function openingCapacity({ filters, capacity = [], windowSeconds = 0 }: Report): Clusters {
-  return filters === undefined ? capacityRows(capacity, windowSeconds) : [];
+export function openingCapacity({ filters, capacity = [], windowSeconds = 0, price }: Report): Clusters {
+  return filters === undefined
+    ? capacityRows(capacity, windowSeconds, price && ((bytes) => monthlyText(bytes, price)))
+    : [];
 }
 
 /** Several clusters get a line each. */
@@ -33,6 +37,11 @@ export function summaryLines(clusters: Clusters): readonly string[] {
   return clusters.flatMap(({ cluster, summary }) =>
     clusters.length > 1 ? `Cluster ${cluster}: ${summary.join(' ')}` : summary,
   );
+}
+
+/** Clusters with the same note share it. */
+export function removalNotes(clusters: Clusters): readonly string[] {
+  return [...new Set(clusters.flatMap(({ removalNote }) => removalNote ?? []))];
 }
 
 /** A part of the first screen. */

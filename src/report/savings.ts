@@ -1,6 +1,7 @@
 /** Freed memory saves money only while memory, and not CPU, decides the number of nodes. */
+import { knownRemoval } from '../cluster/pool-figures.ts';
 import { percent } from '../review/findings.ts';
-import { costOf, moneyText } from './price.ts';
+import { monthlyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { plannedTotals } from './scope.ts';
 import { totalText } from './text.ts';
@@ -29,14 +30,20 @@ export function savedBytes(
   return bytes * Math.min(1, nodesNeeded.bindingMemoryBytes / Math.max(bytes, clusterBytes));
 }
 
+/** Undefined if the review opens with the nodes to remove. In fixed pools, only those save money. */
+export function priceOfRequests({ filters, capacity = [], price }: Report): Price | undefined {
+  const pools = capacity.flatMap((cluster) => cluster.pools);
+  return filters === undefined && pools.length > 0 && pools.every(knownRemoval) ? undefined : price;
+}
+
 /** ` ($122 a month)`, to follow a freed amount. Empty without a price or a saving. */
 export function savingAside(bytes: number, report: Report): string {
-  const { cluster, price } = report;
+  const price = priceOfRequests(report);
   if (price === undefined) return '';
   const saved = savedBytes(bytes, freedByPlan(report), report);
   if (saved === 0) return '';
-  const bound = cluster.nodesNeeded === undefined ? 'at most ' : '';
-  return ` (${bound}${moneyText(costOf(saved, price), price)} a month)`;
+  const bound = report.cluster.nodesNeeded === undefined ? 'at most ' : '';
+  return ` (${bound}${monthlyText(saved, price)})`;
 }
 
 /** How much of each resource is requested, and which one binds. Undefined if CPU is unknown. */

@@ -20,11 +20,6 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
     .join(', ');
 }
 
-export function reviewTitle(review: ScopedReview): string {
-  const scope = scopeText(review);
-  return scope === undefined ? 'Capacity review' : `Capacity review: ${scope}`;
-}
-
 /** Undefined for a snapshot, which has no plan. Like all totals, it leaves out workloads without pods. */
 export function plannedTotals(
   review: ScopedReview,

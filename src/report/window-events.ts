@@ -1,4 +1,5 @@
 /** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
+
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
@@ -8,6 +9,7 @@ import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isForMemory } from '../history/evictions.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
+import { fullNodes } from '../placement/shortage.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isOfNamespaces } from '../review/choice.ts';
 import { nameOf, type WorkloadReview } from '../review/review.ts';
@@ -135,6 +137,11 @@ export function windowSection(report: Report): Section {
   const isAnyNodeKnown = ownNodes(report).some(({ days }) => days !== undefined);
   // The findings name them.
   const killedText = oomKills.count ? `, in ${count(oomKills.workloads.length, 'workload')}` : '';
+  const nearly = fullNodes(ownNodes(report)).length - (nodesAtThreshold.count ?? Infinity);
+  const nearlyText =
+    nearly > 0
+      ? ` ${count(nearly, nodesAtThreshold.count ? 'other node' : 'node')} ran low without reaching it.`
+      : '';
   const whose = report.filters === undefined ? 'Nodes' : 'Nodes of these pods';
   return {
     title: `What went wrong in ${seconds === null ? 'the window' : `the last ${spanText(seconds)}`}`,
@@ -146,7 +153,7 @@ export function windowSection(report: Report): Section {
         unattributed > 0 && `Kubelets also counted ${unattributed} that no pod matches.`,
       ).join(' '),
       `OOM kills: ${amount(oomKills, 'unknown')}${oomKills.count === 0 ? ' in these workloads' : killedText}.`,
-      `${whose} at their memory threshold: ${amount(nodesAtThreshold, isAnyNodeKnown ? 'none found, but some lack data' : 'unknown')}${nodesAtThreshold.count ? ` of ${nodesAtThreshold.nodes}` : ''}${named('namely', nodesAtThreshold.days, (days) => count(days, 'day'))}.`,
+      `${whose} at their memory threshold: ${amount(nodesAtThreshold, isAnyNodeKnown ? 'none found, but some lack data' : 'unknown')}${nodesAtThreshold.count ? ` of ${nodesAtThreshold.nodes}` : ''}${named('namely', nodesAtThreshold.days, (days) => count(days, 'day'))}.${nearlyText}`,
     ),
   };
 }

@@ -88,7 +88,7 @@ function checkRoom(
 }
 
 /**
- * Lowers requests one by one, the largest gain first, and lets new pods use the memory that is freed.
+ * Lowers requests one by one, the largest gain first, and lets new pods use the freed memory that no raise on the node takes.
  * A higher request is always accepted: even if it saves no pod, it keeps the scheduler from overfilling the node.
  * @returns the requests that a node has no memory for, each with the pods that would be evicted.
  */
@@ -98,6 +98,11 @@ export function findCrowding(
 ): ReadonlyMap<NewRequest, readonly RankedPod[]> {
   const nodeOf = new Map(nodes.flatMap((node) => node.pods.map((ranked) => [ranked, node] as const)));
   const filledBytes = new Map<RankedNode, number>();
+  for (const { pods, patchedBytes = 0, requestBytes } of requests)
+    for (const ranked of patchedBytes > requestBytes ? pods : []) {
+      const node = nodeOf.get(ranked);
+      if (node) filledBytes.set(node, (filledBytes.get(node) ?? 0) - (patchedBytes - requestBytes));
+    }
   const refused = new Map<NewRequest, readonly RankedPod[]>();
   const lowered = requests
     .map((request) => ({ request, bytes: freedBytes(request, request.pods) }))
@@ -152,7 +157,7 @@ function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
 /** True for an unknown headroom; such a node is reported as unchecked. */
 function hasMemoryFor({ node, bytes }: Fill): boolean {
   const { state } = node.signals['memory.available'];
-  if (state === 'evicting' || state === 'tight') return false;
+  if (state === 'evicting' || state === 'tight') return bytes < 0;
   return bytes <= (nearestThreshold(node.headroom)?.bytes ?? Number.POSITIVE_INFINITY);
 }
 

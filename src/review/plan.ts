@@ -16,7 +16,14 @@ import { findCrowding, isFutile } from './new-requests.ts';
 import { findOffers, type Offer } from './offers.ts';
 import { highestBytes, isSmall, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
 import { correctionNotes, heldLimitNote, placeNote } from './plan-notes.ts';
-import { findRoom, isRaise, missingRoomNote, type RolloutNeeds, rolloutNotes } from './plan-room.ts';
+import {
+  findRoom,
+  isRaise,
+  missingRoomNote,
+  type PlanRoom,
+  type RolloutNeeds,
+  rolloutNotes,
+} from './plan-room.ts';
 import { findRefused } from './raises.ts';
 import { type Review, reviewedAtOnce, type WorkloadReview } from './review.ts';
 import { findCrowdedOut } from './shared-room.ts';
@@ -108,11 +115,16 @@ export function* planInSteps(review: Review): Steps<Plan> {
   for (const one of findCrowdedOut(open(), rankedNodes)) obstacles.set(one, { kind: 'crowded_out' });
   yield;
   const rest = open();
-  const crowding = findCrowding(rest, rankedNodes);
-  for (const one of rest) {
-    const displaced = crowding.get(one);
-    if (displaced !== undefined) obstacles.set(one, { kind: 'crowding', displaced });
+  /** Returns whether it refused any. */
+  function refuseCrowding(among: readonly ReviewPatch[]): boolean {
+    const crowding = findCrowding(among, rankedNodes);
+    for (const one of among) {
+      const displaced = crowding.get(one);
+      if (displaced !== undefined) obstacles.set(one, { kind: 'crowding', displaced });
+    }
+    return crowding.size > 0;
   }
+  refuseCrowding(rest);
   yield;
   const offers = findOffers(review, rest);
   const killFixes = new Map<WorkloadReview, ReviewPatch>();
@@ -122,19 +134,24 @@ export function* planInSteps(review: Review): Steps<Plan> {
       obstacle === undefined || obstacle.kind === 'small' ? planKillFix(workload, review) : undefined;
     if (fix !== undefined) killFixes.set(workload, fix);
   }
-  const room = yield* findRoom(review, open(), {
-    offers: [...offers.values()],
-    killFixes: [...killFixes.values()],
-  });
-  for (const change of open()) {
-    const missing = room.missingFor(change);
-    if (missing !== undefined)
+  const flagged = { offers: [...offers.values()], killFixes: [...killFixes.values()] };
+  let room: PlanRoom;
+  let isRaiseHeld: boolean;
+  // A cut may have counted on a raise to take the memory that it frees. Without that raise, it is judged again.
+  do {
+    room = yield* findRoom(review, open(), flagged);
+    isRaiseHeld = false;
+    for (const change of open()) {
+      const missing = room.missingFor(change);
+      if (missing === undefined) continue;
+      isRaiseHeld ||= isRaise(change);
       obstacles.set(change, {
         kind: 'no_room',
         reason: missingRoomNote(change, missing),
         pool: missing.shortage.pool,
       });
-  }
+    }
+  } while (isRaiseHeld && refuseCrowding(open()));
   return new Map(
     yield* mapInSteps([...changes], reviewedAtOnce, ([workload, change]): [WorkloadReview, Decision] => {
       const obstacle = change && obstacles.get(change);

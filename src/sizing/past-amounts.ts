@@ -1,5 +1,7 @@
 /** Compares the peaks of a workload with the requests and limits that its pods had at the time. */
+
 import type { Pod } from '../cluster/pod.ts';
+import type { RequestCut } from '../cluster/workload-figures.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
@@ -19,6 +21,21 @@ export function lowestLimitOf(current: readonly Template[]): number | undefined 
     sumOfLimits(spec.containers.filter(({ kind }) => kind !== 'init')),
   );
   return limits.length === 0 || limits.includes(Infinity) ? undefined : Math.min(...limits);
+}
+
+/** Returns the largest cut first. A template that ran next to today's, as a canary does, had only some pods, so those hours don't count. */
+export function requestCuts({ all, current }: WorkloadTemplates): readonly RequestCut[] | undefined {
+  if (current.length === 0 || all.length === current.length) return undefined;
+  const todayBytes = Math.max(...current.map(({ spec }) => requestOfSpec(spec) ?? Infinity));
+  const rolledOutHour = Math.min(...current.map(({ firstHour }) => firstHour)) + 1;
+  const cuts = all
+    .map(({ spec, firstHour, lastHour }) => ({
+      first: firstHour,
+      last: Math.min(lastHour, rolledOutHour),
+      bytes: (requestOfSpec(spec) ?? 0) - todayBytes,
+    }))
+    .filter(({ first, last, bytes }) => bytes > 0 && first <= last);
+  return cuts.length > 0 ? cuts.sort((a, b) => b.bytes - a.bytes) : undefined;
 }
 
 /** How far a peak may exceed the limits: a pod's working set includes its sandbox, and the kernel lets it overshoot briefly. */

@@ -17,7 +17,7 @@ import type { MissingEvidence } from './gate.ts';
 import type { History, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
-import { isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
+import { isPeakAboveLimit, lowestLimitOf, requestCuts, requestRatios } from './past-amounts.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
 import { releasesOf } from './rollbacks.ts';
 import {
@@ -159,6 +159,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       missingEvidence:
         doubtAbout(workload, hours, reading) ??
         missingEvidence(counted, current, { neededHours: hours, window }),
+      cuts: requestCuts(templates),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
       leak: fix.wasLeak ? undefined : worstLeak(running, reading),
     },

@@ -1,4 +1,4 @@
-import { serviceAccountApi } from '../kubernetes/api.ts';
+import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
 import { listPodSpecs, type PodSpecs } from '../kubernetes/pod-specs.ts';
 import { withLiveApi } from './kubernetes.ts';
 import type { PrometheusSource, SourceContext } from './source.ts';
@@ -9,14 +9,21 @@ import type { PrometheusSource, SourceContext } from './source.ts';
  * @throws KubernetesApiError
  */
 export async function readPodSpecs(
-  { config, kubectlFlags: flags = [] }: PrometheusSource,
+  source: PrometheusSource,
   context: SourceContext,
 ): Promise<PodSpecs | undefined> {
-  const { environment, presentMs } = context;
-  if (!config.kubernetesPodSpecs || presentMs !== undefined) return undefined;
+  if (!source.config.kubernetesPodSpecs || context.presentMs !== undefined) return undefined;
+  return await withClusterApi(source, context, listPodSpecs);
+}
+
+/** Runs `read` with the API of the cluster that a Prometheus watches. @throws KubernetesApiError */
+export function withClusterApi<Result>(
+  { kubectlFlags: flags = [] }: PrometheusSource,
+  context: SourceContext,
+  read: (api: KubernetesApi) => Promise<Result>,
+): Promise<Result> {
+  const { environment } = context;
   // `helm test` runs a command in the image, which has no kubectl.
   const usesAccount = environment.KUBERNETES_SERVICE_HOST && !environment.KUBECONFIG && flags.length === 0;
-  return usesAccount
-    ? await listPodSpecs(serviceAccountApi(environment))
-    : await withLiveApi(flags, context, listPodSpecs);
+  return usesAccount ? read(serviceAccountApi(environment)) : withLiveApi(flags, context, read);
 }

@@ -14,6 +14,13 @@ const amounts = {
   usageBytes: 44 * gibibyte,
 };
 const busiest = { ...amounts, atMs };
+const none = {
+  nodes: [],
+  afterPlan: [],
+  afterPlanBytes: 0,
+  ofNodes: 10,
+  limit: { kind: 'last_nodes' },
+} as const;
 const general: PoolCapacity = {
   ...amounts,
   pool: 'general',
@@ -29,6 +36,7 @@ const general: PoolCapacity = {
   fillsFirst: 'memory',
   isAutoscaled: false,
   verdict: 'balanced',
+  removal: none,
 };
 
 type Change = Partial<PoolCapacity>;
@@ -40,22 +48,22 @@ function answerFor(...changes: readonly Change[]): Clusters {
 }
 
 test('opens with whether there is enough, and names a full pool next to a roomy one', () => {
-  const removal = { nodes: ['n1'], ofNodes: 10, limit: { kind: 'last_nodes' } } as const;
+  const removal = { ...none, nodes: ['n1'], afterPlan: ['n1', 'n2'], afterPlanBytes: 20 * gibibyte };
   expect(answerFor({ removal }, { pool: 'db', spareNodes: 0 })[0]?.summary).toEqual([
-    'Enough memory: at the busiest time (Tue 14:10 UTC), pods used 44% of 100 GiB and requested 63%.',
-    'You can remove 1 node from general. There is no room for a node failure in db.',
+    'Enough memory: pods used at most 44% of 100 GiB, and requested 63%.',
+    'You can remove 1 of 10 nodes now, and 2 after the recommended changes (20 GiB). There is no room for a node failure in db.',
   ]);
 });
 
 test.each<[Change, string]>([
   [{ busiest: undefined }, 'enough memory is unknown'],
-  [
-    { removal: { nodes: [], ofNodes: 10, limit: { kind: 'short_history' } } },
-    'removed from general is unknown',
-  ],
+  [{ removal: { ...none, limit: { kind: 'short_history' } } }, 'removed from general is unknown'],
   [{ spareNodes: 1 }, 'Keep all nodes'],
   [{ spareNodes: 0, peakRatio: 0.95 }, 'Memory is short in general'],
-  [{ spareNodes: undefined, spareLimit: { kind: 'unknown' } }, 'removed from general is unknown'],
+  [
+    { spareNodes: undefined, spareLimit: { kind: 'unknown' }, removal: undefined },
+    'removed from general is unknown',
+  ],
   [{ spareNodes: undefined, isAutoscaled: true }, 'the autoscaler removes them'],
 ])('does not advise removing nodes with %j', (change, words) => {
   const summary = answerFor(change)[0]?.summary.join(' ');
@@ -72,10 +80,13 @@ const underRequested: Change = {
 
 test.each<[string, Change]>([
   [
-    'a third would overload n1, where system services use 9 GiB',
-    { spareLimit: { kind: 'overload', node: 'n1', systemBytes: 9 * gibibyte } },
+    'that would overload n1, where system services use 9 GiB',
+    { spareNodes: 0, spareLimit: { kind: 'overload', node: 'n1', systemBytes: 9 * gibibyte } },
   ],
-  ["too little memory for the pods' requests on Tue 14:10 UTC", { spareLimit: { kind: 'memory', atMs } }],
+  [
+    "too little memory for the pods' requests on Tue 14:10 UTC",
+    { spareNodes: 0, spareLimit: { kind: 'memory', atMs } },
+  ],
   [
     'Cannot lose a node: that would leave too few devices (gpu)',
     { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
@@ -104,4 +115,27 @@ test('explains only the symbols that the table has, and says which pools are gue
 test('has exactly the fields of the schema', () => {
   const answer = written<unknown>(answerFor({ nodeNames: ['n1'], spareLimit: { kind: 'cpu', atMs } }));
   expect(poolList.shape.capacity.parse(answer)).toEqual(answer);
+});
+
+test('says nothing about failures if the pool survives one', () => {
+  expect(answerFor({ spareNodes: 1, spareLimit: { kind: 'memory' } })[0]?.pools[0]?.advice).toBeUndefined();
+});
+
+test.each([
+  [['n1'], /^Enough memory.* More nodes would not fix this: node n1 was full while other nodes had room/],
+  [['n1', 'n2'], /^Memory is short in general: n1 and n2 ran low/],
+])('memory is short only if more nodes would help; full nodes: %j', (names, words) => {
+  const fullNodes = names.map((name) => ({ name, headroomBytes: 0 }));
+  const pools = [{ ...general, nodeNames: ['n1', 'n2'] }];
+  expect(
+    capacityRows([{ ...general, pools, fullNodes, waitingPods: [] }], 86_400)[0]?.summary.join(' '),
+  ).toMatch(words);
+});
+
+test('the price is that of the nodes', () => {
+  const pools = [{ ...general, removal: { ...none, afterPlan: ['n1'], afterPlanBytes: 10 * gibibyte } }];
+  const [cluster] = capacityRows([{ ...general, pools }], 86_400, (bytes) => `${bytes / gibibyte} EUR`);
+  expect(cluster?.summary[1]).toBe(
+    'You can remove 1 of 10 nodes after the recommended changes (10 GiB, 10 EUR), but none before.',
+  );
 });

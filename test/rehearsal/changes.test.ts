@@ -39,6 +39,31 @@ test('a pool that scales keeps its raises', () => {
   );
 });
 
+test.each([
+  [4, 'unsafe'],
+  [2, 'ready'],
+])('a DaemonSet that needs %i GiB in a pool that scales is %s', (peak, status) => {
+  const pods = [api, { name: 'agent', kind: 'DaemonSet', request: 1, peak }];
+  expect(sample(nodesOf(3, { pods, isOfKarpenter: true })).entry('agent')?.status).toBe(status);
+});
+
+test('a cut and a raise do not block each other', () => {
+  const { entry } = sample(twoNodes({ ...api, request: 9, peak: 1 }, { ...db, peak: 7 }));
+  expect([entry('api')?.status, entry('db')?.status]).toEqual(['ready', 'ready']);
+});
+
+test('a cut does not count on a raise that is held back', () => {
+  const { entry } = sample([
+    {
+      pods: [
+        { ...api, request: 9, peak: 3 },
+        { ...db, peak: 8 },
+      ],
+    },
+  ]);
+  expect([entry('api')?.status, entry('db')?.status]).toEqual(['unsafe', 'unsafe']);
+});
+
 test('another pool is no room', () => {
   expect(sample([...twoNodes(api), { pods: [], label: 'other' }]).entry('db')?.status).toBe('unsafe');
 });

@@ -1,19 +1,20 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { zoneOf } from '../../src/cluster/node-traits.ts';
+import { hourAt } from '../../src/inputs/queries/hours.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };
 const light = { pods: [api] };
 
-test('names the nodes, the shares that remain, and the check', () => {
+test('names the nodes and the check', () => {
   const { pool, summary } = sample(nodesOf(4, { pods: [{ ...api, cpu: 500 }] }));
-  expect(summary).toMatch(/^Enough memory: .* You can remove 2 nodes from main\.$/);
+  expect(summary).toMatch(/^Enough memory: .* You can remove 2 of 4 nodes now \(20 GiB\)\.$/);
   expect(pool).toMatchObject({
     removableNodes: ['n0', 'n1'],
     checkCommand: 'kubectl evictrank lose-node n0 n1',
   });
-  expect(pool?.advice).toMatch(/from 4 to 2 nodes.* 40% of its memory and 25% of its CPU/);
+  expect(pool?.advice).toMatch(/^Remove n0 and n1\./);
 });
 
 test('does not stop at ten nodes', () => {
@@ -29,12 +30,16 @@ test.each<[string, SampleNode, Past?]>([
   ['waiting for memory', light, busier({ memory: gi(16), pods: 8 })],
   ['within the pod limit', { ...light, maxPods: 17 }, busier({ memory: gi(1), pods: 52 })],
   ['overload', { pods: [{ name: 'worker', request: 1, peak: 6 }] }],
-  ['a StatefulSet runs one pod on each', { pods: [{ ...api, kind: 'StatefulSet' }] }],
+  [
+    'the StatefulSet shop/api runs each pod on a node of its own',
+    { pods: [{ ...api, kind: 'StatefulSet' }] },
+  ],
   ['run the control plane', { ...light, roles: ['etcd'] }],
-  ['a pod without an owner', { pods: [{ ...api, kind: 'Pod' }] }],
+  ['a pod that must stay', { pods: [{ ...api, kind: 'Pod' }] }],
   ['scales by itself', { ...light, isOfKarpenter: true }],
   ['too short', light, (today, hoursAgo) => (hoursAgo < 48 ? today : undefined)],
-  ['gaps', light, (today, hoursAgo) => (hoursAgo < 48 || hoursAgo > 56 ? today : undefined)],
+  ['gaps', light, (today, hoursAgo) => (hoursAgo < 48 || hoursAgo > 72 ? today : undefined)],
+  ['gaps', light, (today, hoursAgo) => (Math.abs((hoursAgo % 24) - 10) > 2 ? today : undefined)],
   ['unknown how close its nodes came to their pod limit', light, withoutCounts],
 ])('keeps all of four nodes: %s', (reason, node, past) => {
   const { pool, summary } = sample(nodesOf(4, node), past);
@@ -114,8 +119,8 @@ test('pods without requests spread over the other nodes', () => {
 
 test.each([
   [1, 'Enough memory', 2],
-  [9, 'Memory is short: shop/job waits for memory', 0],
-  [90, '1 pod waits for a larger node', 2],
+  [9, 'Memory is short: shop/job waits for 9 GiB', 0],
+  [90, 'More nodes would not fix this: shop/job waits for 90 GiB', 2],
 ])('a Pending pod of %i GiB: %s', (size, words, removable) => {
   const waitingPods = [{ cluster: undefined, namespace: 'shop', name: 'job', requestBytes: gi(size) }];
   const { summary, pool } = sample(nodesOf(4, light), undefined, { waitingPods });
@@ -124,7 +129,9 @@ test.each([
 });
 
 test('the answer names a node that nearly fills', () => {
-  expect(sample([...nodesOf(3, light), { ...light, system: 9.75 }]).summary).toContain('node n3 came within');
+  expect(sample([...nodesOf(3, light), { ...light, system: 9.75 }]).summary).toContain(
+    'system services fill n3',
+  );
 });
 
 test.each<[string, SampleNode[]]>([
@@ -132,7 +139,7 @@ test.each<[string, SampleNode[]]>([
     'lower its requests with review --keep-limits',
     nodesOf(3, { pods: [{ ...api, request: 8, limit: 8, peak: 2 }] }),
   ],
-  ['After the plan, it can lose', nodesOf(3, { pods: [{ ...api, request: 8, peak: 2 }] })],
+  ['The recommended changes make that room', nodesOf(3, { pods: [{ ...api, request: 8, peak: 2 }] })],
   ['Is a single node', [light]],
   [
     'would move to a pool that scales',
@@ -157,4 +164,44 @@ test.each([
     { pods: [{ name: 'report', kind: 'CronJob', request: 8 }] },
   ]).review.pools?.workloads?.map((job) => ({ ...job, lastHour: 0, lastNode }));
   expect(sample(nodes, undefined, { resting }).pool?.removableNodes).toHaveLength(removable);
+});
+
+test('a gap whose hours other days show is a caution', () => {
+  const { pool } = sample(nodesOf(4, light), (today, hoursAgo) =>
+    hoursAgo < 48 || hoursAgo > 52 ? today : undefined,
+  );
+  expect(pool?.advice).toMatch(/^Remove n0 and n1\. Its history has a gap of 4 hours/);
+});
+
+test('a short history names the flag that gives an answer', () => {
+  const { pool } = sample(nodesOf(4, light), (today, hoursAgo) => (hoursAgo < 146 ? today : undefined));
+  expect(pool?.advice).toContain('add --window.duration=6d');
+});
+
+test('counts the nodes that only the plan frees', () => {
+  const { pool } = sample(nodesOf(6, { pods: [{ ...api, request: 9, peak: 2 }] }));
+  expect([pool?.removableNodes.length, pool?.removableNodesAfterPlan.length]).toEqual([0, 3]);
+});
+
+test.each([
+  ['the same pods', { memory: gi(28) }, 2],
+  ['a job next to them', { memory: gi(28 + 4), pods: 1 }, 1],
+  ['fewer pods, one of them a job', { memory: gi(28), pods: -1 }, 1],
+])('a lowered request counts with its new amount; the week had %s', (_, added, removable) => {
+  const { snapshot } = sample(nodesOf(4, light));
+  const cuts = [{ first: 0, last: hourAt(snapshot.evaluatedAtMs) - 48, bytes: gi(7) }];
+  const workloads = snapshot.workloads.map((workload) => ({ ...workload, cuts }));
+  const past = busier(added, 120);
+  expect(sample(nodesOf(4, light), past).pool?.removableNodes).toEqual([]);
+  expect(sample(nodesOf(4, light), past, { workloads }).pool?.removableNodes).toHaveLength(removable);
+});
+
+test.each([
+  [2, 'check the minimum size of main'],
+  [7, 'the autoscaler removes them'],
+])('a pool that scales, and stays at four nodes with %i GiB requested on each: %s', (request, words) => {
+  const nodes = nodesOf(4, { pods: [{ ...api, request }] });
+  const { poolWeek } = sample(nodes).snapshot;
+  Object.assign(poolWeek?.pools.get('')?.get('main') ?? {}, { scales: true });
+  expect(sample(nodes, undefined, { poolWeek }).summary).toContain(words);
 });

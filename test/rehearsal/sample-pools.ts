@@ -1,8 +1,10 @@
 /** Clusters with a week of history, without Prometheus. Amounts of memory are GiB. */
+
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { capacityRows } from '../../src/answers/pool-rows.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import type { NodeTraits } from '../../src/cluster/pools.ts';
+import { unknownTies } from '../../src/cluster/ties.ts';
 import { groupBy } from '../../src/foundation/maps.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import type { PoolMoment } from '../../src/ledger/pool-week.ts';
@@ -110,6 +112,7 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
       poolOfNode: new Map([...poolTraits].map(([key, { label = '' }]) => [key, label])),
     },
     waitingPods: [],
+    ties: new Map([['', { ...unknownTies, claims: new Map() }]]),
     ...more,
   };
   const review = reviewCapacity(

@@ -85,5 +85,6 @@ export const extraQueries: readonly string[] = [
   'termination_reasons',
   'time_over',
   'vertical_autoscalers',
+  'volumes',
   'waiting_pods',
 ];

@@ -15,7 +15,7 @@ const onEach = (pool: string, size: number, name: string, life: number[], gibiby
 
 test('a roomy pool gets a count, and the advice to shrink', async () => {
   const { review } = await store(weekOf(poolOf('web', 4), onEach('web', 4, 'api', always, 2)));
-  expect(await review()).toContain('You can remove 2 nodes from web');
+  expect(await review()).toContain('You can remove 2 of 4 nodes now');
 });
 
 test.each([

@@ -4,6 +4,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { loseNodes } from '../../placement/node-loss.ts';
 import { clustersIn } from '../../ranking/snapshot.ts';
 import { withPastNodes } from '../../sources/review/scheduling.ts';
+import { withVolumes } from '../../sources/review/ties.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { loadForPlacement, requireHosts } from '../load-placement.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
@@ -26,7 +27,8 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (names: readonly string[], given: LoseNodeOptions) => {
     const source = chooseSource(given, context);
-    const { scheduling, ...loaded } = await loadForPlacement(source, context);
+    const loaded = await loadForPlacement(source, context);
+    const scheduling = await withVolumes(loaded, loaded.fallback ?? source, sourceContext(context));
     const snapshot = await withPastNodes(loaded.snapshot, loaded.fallback ?? source, sourceContext(context));
     const byName = groupBy(snapshot.nodes, ({ node }) => node.name);
     const lost = names.map(bareName).flatMap((name) => byName.get(name) ?? chooseNodes(snapshot, name));

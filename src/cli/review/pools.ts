@@ -9,9 +9,8 @@ import {
   tableNotes,
   widePoolTable,
 } from '../../answers/pool-table.ts';
-import { checkLead } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
-import { openingCapacity, type Report, summaryLines } from '../../report/report.ts';
+import { openingCapacity, type Report, removalNotes, summaryLines } from '../../report/report.ts';
 import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -25,21 +24,21 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   const clusters = openingCapacity(report);
   if (clusters.length === 0) return [];
   const all = poolTable(clusters);
+  const wrapped = (lines: readonly string[]): string[] => lines.flatMap((line) => wrap(line, layout));
   // Programs find the released table by its header, and a row by its first word.
   if (!layout.isFolded) {
-    const wrapped = (lines: readonly string[]): string[] => lines.flatMap((line) => wrap(line, layout));
-    const ofPools = all.rows.flatMap((row) =>
-      row.advice ? [...wrap(`- ${row.name}: ${adviceText(row)}`, layout), ...commandLines(row, 2)] : [],
-    );
-    const notes = wrapped(tableNotes({ ...all, columns: [] }));
+    const ofPools = wrapped(all.rows.flatMap(({ name, advice }) => (advice ? `- ${name}: ${advice}` : [])));
+    const notes = wrapped([...removalNotes(clusters), ...tableNotes({ ...all, columns: [] })]);
     return [poolDetails(report, layout), [...wrapped(summaryLines(clusters)), ...ofPools, ...notes]];
   }
   const isCut = !showsDetails(layout) && all.rows.length > mostRows;
   const isByCluster = isCut && clusters.length > 1;
   const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
   const shown = rows.filter(
-    ({ spareNodes, checkCommand }, i) =>
-      !isCut || i < mostRows || checkCommand || (!isByCluster && spareNodes === 0),
+    ({ spareNodes, pools }, i) =>
+      !isCut ||
+      i < mostRows ||
+      (!isByCluster && (spareNodes === 0 || pools[0]?.removableNodesAfterPlan.length)),
   );
   const notes = sentences(
     shown.length < rows.length && `${rows.length - shown.length} more with --verbose.`,
@@ -57,6 +56,7 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
       ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : gap),
       ...advice,
     ],
+    isByCluster ? [] : wrapped(removalNotes(clusters)),
   ];
 }
 
@@ -69,25 +69,13 @@ export function poolDetails(report: Report, layout: Layout): Block {
   ];
 }
 
-function adviceText({ advice, checkCommand }: PoolRow): string {
-  return checkCommand ? `${advice} ${checkLead}` : (advice ?? '');
-}
-
-/** The command is not wrapped, so that it can be pasted. */
-function commandLines({ checkCommand }: PoolRow, indent: number): Block {
-  return checkCommand ? [' '.repeat(indent) + printable(checkCommand)] : [];
-}
-
 function adviceLines(rows: readonly PoolRow[], layout: Layout): Block {
   const indent =
     2 + Math.max(0, ...rows.map(({ name }) => name.length).filter((length) => length <= longestName));
   return rows.flatMap((row) => {
     const { name } = row;
     const label = layout.colors.cyan(printable(name));
-    const [first = '', ...more] = [
-      ...wrap(adviceText(row), layout, { indent }),
-      ...commandLines(row, indent),
-    ];
+    const [first = '', ...more] = wrap(row.advice ?? '', layout, { indent });
     return name.length > longestName ? [label, first, ...more] : [label + first.slice(name.length), ...more];
   });
 }

@@ -7,6 +7,7 @@ import { teamLabelKey } from '../../config/workload-labels.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
 import { compareText } from '../../foundation/text.ts';
+import { currentContext } from '../../kubernetes/kubectl-classes.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
 import type { Report } from '../../report/report.ts';
@@ -105,10 +106,20 @@ export async function loadReport(
   return {
     ...review,
     ...facts,
+    contextName: await contextNameOf(source, context),
     windowSeconds: snapshot.windowSeconds,
     teamLabel,
     price,
     trend: earlier && trendOf(review, earlier),
     tradeOff: finishAtOnce(tradeOffInSteps(review, snapshot, { includesSmall: includeSmall === true })),
   };
+}
+
+/** The current context names the cluster only if its Prometheus was found through it. */
+async function contextNameOf(source: Source, { terminal }: CommandContext): Promise<string | undefined> {
+  if (source.kind !== 'prometheus') return undefined;
+  const { kubectlFlags: flags = [], service } = source;
+  const given = flags.map((flag) => /^--(?:context|cluster)=(.+)/.exec(flag)?.[1]).find(Boolean);
+  if (given || !service || flags.some((flag) => flag.startsWith('--server='))) return given;
+  return await currentContext(flags, terminal.environment).catch(() => undefined);
 }

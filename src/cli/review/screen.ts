@@ -15,7 +15,7 @@ import {
 } from '../../report/change-list.ts';
 import { headlineOf, killFixesOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
-import { bindingText } from '../../report/savings.ts';
+import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { entryOf, planOf } from '../../review/plan.ts';
@@ -35,7 +35,8 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
   const isBindingAsked =
-    freed > 0 && ((report.filters === undefined && pools.length === 0) || report.price !== undefined);
+    freed > 0 &&
+    ((report.filters === undefined && pools.length === 0) || priceOfRequests(report) !== undefined);
   return [
     ...pools,
     [
@@ -147,9 +148,11 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   const plan = report.source === 'snapshot' ? undefined : planOf(report);
   const small = report.workloads.filter((one) => plan?.get(one)?.obstacle?.kind === 'small').length;
   const systemUseOf = findSystemUse(report.rankedNodes);
-  const nodes = report.filters
-    ? []
-    : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
+  // The answer about the pools names these nodes.
+  const nodes =
+    report.filters || report.capacity?.length
+      ? []
+      : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
   const unsized = report.workloads.filter(({ recommendation }) => recommendation.abstention !== undefined);
   const leftOut = sentences(
     small > 0 && `${small} not worth a restart`,

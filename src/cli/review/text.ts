@@ -1,9 +1,8 @@
 /** The review in a terminal and in Markdown. */
 
 import { count, sentences } from '../../advice/words/wording.ts';
-import { type PoolRow, poolTable, tableNotes } from '../../answers/pool-table.ts';
-import { checkLead } from '../../answers/pool-wording.ts';
-import { printable, printableLine } from '../../foundation/text.ts';
+import { poolTable, tableNotes } from '../../answers/pool-table.ts';
+import { printable } from '../../foundation/text.ts';
 import { inWindow } from '../../report/change-list.ts';
 import {
   findingList,
@@ -14,10 +13,16 @@ import {
 } from '../../report/finding-list.ts';
 import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
+import { periodText, reviewTitle } from '../../report/heading.ts';
 import { notReadySection } from '../../report/plan-section.ts';
-import { openingCapacity, type Report, type Section, summaryLines } from '../../report/report.ts';
+import {
+  openingCapacity,
+  type Report,
+  removalNotes,
+  type Section,
+  summaryLines,
+} from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
-import { reviewTitle } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import type { WorkloadReview } from '../../review/review.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
@@ -120,11 +125,12 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     lines.map((line) => `- ${escapeMarkdown(line)}`);
   return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
-    [`As of ${new Date(evaluatedAtMs).toISOString()}.`],
+    [`${periodText(report, evaluatedAtMs)}.`],
     ...summaryLines(clusters).map((line) => [`**${escapeMarkdown(line)}**`]),
     pools.rows.length === 0 ? [] : markdownTable(pools.columns, pools.rows),
     tableNotes(pools).map(escapeMarkdown),
-    pools.rows.flatMap(poolItem),
+    items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
+    removalNotes(clusters).map(escapeMarkdown),
     [`**${escapeMarkdown(gain)}**`],
     items(state),
     ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
@@ -149,11 +155,4 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     headed('Workloads', markdownTable(columnsOf(report), report.workloads)),
     headed('Notes', items(reviewNotes(report))),
   );
-}
-
-/** The command is an indented code block, which no name can end. */
-function poolItem({ name, advice, checkCommand }: PoolRow): readonly string[] {
-  if (!advice) return [];
-  const item = `- ${escapeMarkdown(`${name}: ${advice}`)}`;
-  return checkCommand ? [`${item} ${checkLead}`, '', `      ${printableLine(checkCommand)}`] : [item];
 }

@@ -181,6 +181,16 @@ export const stagedInputs = {
     cost: 'Workloads that are scaled to zero are not reviewed, and a deleted CronJob counts until it leaves the window.',
   },
   node_pools: { metric: 'kube_node_labels, kube_node_role', cost: 'Pools are named by taints and size.' },
+  volumes: {
+    metric:
+      'kube_pod_spec_volumes_persistentvolumeclaims_info, kube_persistentvolumeclaim_info, kube_persistentvolume_info, kube_storageclass_info',
+    cost: 'Nodes with a pod of a StatefulSet are not offered for removal, and the volumes of other pods are not checked.',
+  },
+  disruption_budgets: {
+    metric:
+      'kube_poddisruptionbudget_status_pod_disruptions_allowed, kube_poddisruptionbudget_status_expected_pods',
+    cost: 'A budget may refuse the drain of a node that is offered for removal.',
+  },
   cpu_requests: {
     metric: 'kube_pod_container_resource_requests, kube_node_status_allocatable',
     cost: 'Placement and spare nodes ignore CPU.',

@@ -1,6 +1,6 @@
 /** The few sums that the Capacity dashboard reads. */
 import { joinKey } from '../../cluster/keys.ts';
-import { type ClusterCapacity, isEvidenceMissing, type PoolCapacity } from '../../cluster/pool-figures.ts';
+import { type ClusterCapacity, knownRemoval, type PoolCapacity } from '../../cluster/pool-figures.ts';
 import { teamOf } from '../../cluster/teams.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { valueAt } from '../../foundation/maps.ts';
@@ -37,7 +37,7 @@ export const capacityGauges = {
   }),
   clusterPeakRequests: cluster({
     name: 'evictrank_cluster_memory_peak_requests_ratio',
-    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. Pools with the verdict reserved are left out.",
+    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. A request that has been lowered counts with today's amount. Pools with the verdict reserved are left out.",
     samples: ({ peakRequestedRatio }, add) => add(shortened(peakRequestedRatio)),
   }),
   clusterPeak: cluster({
@@ -93,8 +93,12 @@ export const capacityGauges = {
   poolRemovableNodes: ofPools(
     'evictrank_pool_removable_nodes',
     'Nodes that can be removed from the pool before or after the plan, so that it still survives a failure at its busiest time. Absent if the pool scales by itself, or if evidence is missing.',
-    ({ removal, isAutoscaled }) =>
-      removal && !isAutoscaled && !isEvidenceMissing(removal.limit) ? removal.nodes.length : undefined,
+    (pool) => knownRemoval(pool)?.nodes.length,
+  ),
+  poolRemovableNodesAfterPlan: ofPools(
+    'evictrank_pool_removable_nodes_after_plan',
+    'Nodes that can be removed from the pool once the plan is rolled out, including those that can be removed now. Absent if the pool scales by itself, or if evidence is missing.',
+    (pool) => knownRemoval(pool)?.afterPlan.length,
   ),
   poolPeakRequests: ofPools(
     'evictrank_pool_memory_peak_requests_ratio',

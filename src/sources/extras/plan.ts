@@ -12,7 +12,7 @@ import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';
-import { poolNames, poolWeek } from './pool-facts.ts';
+import { poolNames, poolWeek, volumes } from './pool-facts.ts';
 import { sizing } from './sizing.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 
@@ -30,7 +30,7 @@ export const plan: SnapshotExtra<MadePlan> = {
   what: 'the plan of changes',
   cost: 'Workloads have no status, and no cut is advised.',
   keptMinutes: 30,
-  needs: [sizing, policies, cpu, growth, poolNames, poolWeek],
+  needs: [sizing, policies, cpu, growth, poolNames, poolWeek, volumes],
   // Headroom changes all the time, and decides whether a cut is safe.
   interval: every(5, 'The plan', 'a workload, a policy or the state of a node changes'),
   // On a large cluster something changes at every refresh. Up to 3,300 pods, this is less than a minute.
@@ -72,11 +72,11 @@ export const plan: SnapshotExtra<MadePlan> = {
   },
 };
 
-function circumstancesOf({ nodes, poolTraits, poolWeek: week }: Snapshot): string {
+function circumstancesOf({ nodes, poolTraits, poolWeek: week, ties }: Snapshot): string {
   const states = nodes.map(
     ({ requestsBytes, signals }) => `${requestsBytes} ${signals['memory.available'].state}`,
   );
-  return [states, poolTraits?.size, week?.endMs].join();
+  return [states, poolTraits?.size, week?.endMs, ties?.size].join();
 }
 
 function premiseOf({

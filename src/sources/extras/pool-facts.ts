@@ -1,4 +1,7 @@
 /** The extras that read the facts about pools. */
+import { type TiesByCluster, tiesInSeries } from '../../cluster/ties.ts';
+import { tiesQuery } from '../../inputs/pools/volume-queries.ts';
+import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { createNodeWeek } from '../../ledger/node-week.ts';
 import type { PoolWeek } from '../../ledger/pool-week.ts';
@@ -28,6 +31,17 @@ export const poolNames: SnapshotExtra<PoolNames, object> = {
     traits: await readTraits(question),
   }),
   apply: (snapshot, { traits }) => ({ ...snapshot, poolTraits: traits }),
+};
+
+export const volumes: SnapshotExtra<TiesByCluster, object> = {
+  name: 'volumes',
+  what: 'volumes and disruption budgets',
+  cost: 'No node is offered for removal, and the room for raises is judged without volumes.',
+  keptMinutes: 60,
+  interval: every(15, 'Volumes and disruption budgets'),
+  run: async (question) =>
+    tiesInSeries(await askSamples('volumes', tiesQuery(question.scope), question), question.scope.labels.ksm),
+  apply: (snapshot, ties) => ({ ...snapshot, ties }),
 };
 
 /** The service reads the history of pods first. */

@@ -58,13 +58,20 @@ interface RehearsedRemovals {
 }
 
 /** Pods come and go all the time, and the busiest time allows for that. So only these changes start a new rehearsal. */
-function circumstancesOf({ nodes, plan: entries, poolWeek: week, waitingPods: waiting }: Snapshot): string {
+function circumstancesOf({
+  nodes,
+  plan: entries,
+  poolWeek: week,
+  waitingPods: waiting,
+  ties,
+}: Snapshot): string {
   const states = nodes.map((ranked) => [ranked.node.name, isCordoned(ranked), ranked.node.notReady]);
   const requests = [...(entries?.values() ?? [])].reduce(
     (sum, { requestBytes = 0 }) => sum + requestBytes,
     0,
   );
-  return [states, entries && requests, week?.endMs, waiting?.length].join();
+  const volumes = ties && [ties.size, ...[...ties.values()].map((own) => own.volumes.size)];
+  return [states, entries && requests, week?.endMs, waiting?.length, volumes].join();
 }
 
 export const removableNodes: SnapshotExtra<RehearsedRemovals, object> = {

@@ -9,7 +9,7 @@ import { nodeDays, waits } from '../extras/node-outlook.ts';
 import { pageCache } from '../extras/page-cache.ts';
 import { plan } from '../extras/plan.ts';
 import { policies } from '../extras/policies.ts';
-import { poolNames, poolWeek } from '../extras/pool-facts.ts';
+import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { roles } from '../extras/sizing.ts';
 import type { CoreFacts, SnapshotExtra } from '../extras/snapshot-extra.ts';
 import { timeOver } from '../extras/time-over.ts';
@@ -36,7 +36,7 @@ export const ratioAlertExtras: readonly SnapshotExtra[] = [
 export const snapshotExtras: readonly SnapshotExtra[] = [
   ...basicExtras,
   // The week of pools would cost a preview more than all its other queries.
-  ...ratioAlertExtras.toSpliced(ratioAlertExtras.indexOf(plan), 0, poolWeek),
+  ...ratioAlertExtras.toSpliced(ratioAlertExtras.indexOf(plan), 0, poolWeek, volumes),
   waits,
   poolEvictions,
   waitingPods,

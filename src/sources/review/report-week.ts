@@ -7,7 +7,7 @@ import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
-import { poolNames, poolWeek } from '../extras/pool-facts.ts';
+import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';
 import { findEndHistory } from '../history/series-ends.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
@@ -41,10 +41,14 @@ export async function readReportWeek(
       failures.push(`The query for evictions failed: ${describeError(error)}`);
       return undefined;
     }),
-    applyExtrasOnce<Partial<CoreFacts>>(capacity ? [] : [poolNames, poolWeek, waitingPods], backend, {
-      snapshot,
-      ...(ledger && { ledger }),
-    }),
+    applyExtrasOnce<Partial<CoreFacts>>(
+      capacity ? [] : [poolNames, poolWeek, volumes, waitingPods],
+      backend,
+      {
+        snapshot,
+        ...(ledger && { ledger }),
+      },
+    ),
   ]);
   return { evictions, runner, failures };
 }
@@ -59,6 +63,7 @@ export async function withPools(
     ...(await applyExtras<object>([cpu], backend, { snapshot, runner })),
     poolTraits: runner.resultOf(poolNames)?.traits,
     poolWeek: runner.resultOf(poolWeek),
+    ties: runner.resultOf(volumes),
     waitingPods: runner.resultOf(waitingPods),
   };
 }

@@ -22,6 +22,7 @@ import { readPrometheus } from '../prometheus.ts';
 import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
 import { readHighWaterMarks } from './high-water-marks.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
+import { withClusterTies } from './ties.ts';
 
 export interface ReviewReading {
   readonly snapshot: Snapshot;
@@ -67,7 +68,9 @@ export async function readForReview(
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const [read, planned] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copyHistory(history, snapshot) }, backend),
-      week ? withPools(snapshot, week, backend) : snapshot,
+      week
+        ? withPools(snapshot, week, backend).then((own) => withClusterTies(own, source, context))
+        : snapshot,
     ]);
     // A report lists these failures itself.
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];

@@ -6,9 +6,7 @@ import {
   poolTable,
   tableNotes,
 } from '../../answers/pool-table.ts';
-import { checkLead } from '../../answers/pool-wording.ts';
 import type { Clusters } from '../../answers/pools.ts';
-import { Command } from './command.tsx';
 import { PoolChart } from './pool-chart.tsx';
 import { type Column, Table } from './table.tsx';
 
@@ -31,7 +29,7 @@ export function Pools({
       {clusters.map((cluster) => (
         <details key={cluster.cluster}>
           <summary>
-            <strong>{cluster.cluster}</strong>: {cluster.summary.at(-1)}
+            <strong>{cluster.cluster}</strong>: {cluster.summary[1] ?? cluster.summary[0]}
           </summary>
           <ClusterPools cluster={cluster} nodesAddress={nodesAddress} />
         </details>
@@ -56,7 +54,7 @@ function ClusterPools({
       </div>
       <CapacityTable label="Pools" {...poolTable([cluster])} />
       <div class="pools__cards">
-        {shown.map(({ pool, advice, checkCommand, week }) => (
+        {shown.map(({ pool, advice, week }) => (
           <article key={pool} class="card">
             <header>
               <h2>{pool}</h2>
@@ -66,19 +64,12 @@ function ClusterPools({
                 </a>
               )}
             </header>
-            <p>
-              {advice}
-              {checkCommand && (
-                <>
-                  {' '}
-                  {checkLead} <Command text={checkCommand} />
-                </>
-              )}
-            </p>
+            <p>{advice}</p>
             {week && <PoolChart pool={pool} week={week} />}
           </article>
         ))}
       </div>
+      {cluster.removalNote && <p>{cluster.removalNote}</p>}
     </div>
   );
 }

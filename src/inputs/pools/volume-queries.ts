@@ -1,0 +1,44 @@
+/** The query for what ties pods to nodes: their volumes and disruption budgets. kube-state-metrics exports these by default. */
+import { groupBy, labelList, overRange } from '../../prometheus/promql.ts';
+import { type QueryScope, series } from '../queries/scope.ts';
+
+export type TieKind = 'mount' | 'node' | 'claim' | 'volume' | 'storage_class' | 'budget';
+
+/** Each of these labels of `kube_persistentvolume_info` is set for one kind of volume that has no CSI driver. */
+export const volumeSources = {
+  local: ['local_path', 'host_path'],
+  zonal: ['ebs_volume_id', 'gce_persistent_disk_name', 'azure_disk_name'],
+  network: ['nfs_server', 'iscsi_target_portal'],
+} as const;
+
+/** A restart of kube-state-metrics must not hide a volume, and a rollout closes a budget only for a short time. */
+const range = '15m';
+
+/** The label `tie` has the kind of each row. */
+export function tiesQuery(scope: QueryScope): string {
+  const { cluster, namespace, pod, node } = scope.labels.ksm;
+  const seen = (metric: string): string => overRange(series(scope, metric), range);
+  const part = (kind: TieKind, by: readonly string[], rows: string): string =>
+    `label_replace(${groupBy([cluster, ...by], rows)}, "tie", "${kind}", "", "")`;
+  const mounts = seen('kube_pod_spec_volumes_persistentvolumeclaims_info');
+  const mountingPods = `${series(scope, 'kube_pod_info')} and on (${labelList([cluster, namespace, pod])}) ${mounts}`;
+  const allowed = series(scope, 'kube_poddisruptionbudget_status_pod_disruptions_allowed');
+  const expected = series(scope, 'kube_poddisruptionbudget_status_expected_pods');
+  const ofVolume = ['persistentvolume', 'csi_driver', ...Object.values(volumeSources).flat()];
+  return [
+    part('mount', [namespace, pod, 'persistentvolumeclaim'], mounts),
+    part('node', [namespace, pod, node], mountingPods),
+    part(
+      'claim',
+      [namespace, 'persistentvolumeclaim', 'volumename'],
+      seen('kube_persistentvolumeclaim_info'),
+    ),
+    part('volume', ofVolume, seen('kube_persistentvolume_info')),
+    part('storage_class', [], seen('kube_storageclass_info')),
+    part(
+      'budget',
+      [namespace, 'poddisruptionbudget'],
+      `max_over_time(${allowed}[${range}]) == 0 unless ${expected} == 0`,
+    ),
+  ].join(' or ');
+}

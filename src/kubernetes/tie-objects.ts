@@ -1,0 +1,128 @@
+/** Lists the objects that say where a pod may start again, and whether it may be evicted. */
+import { z } from 'zod';
+import { EvictrankError } from '../foundation/errors.ts';
+import type { KubernetesApi } from './api.ts';
+import { parseList } from './documents.ts';
+import { pagesOf } from './live-cluster.ts';
+import {
+  type KubernetesNode,
+  type KubernetesPod,
+  kinds,
+  name,
+  type ObjectKind,
+  optional,
+} from './objects.ts';
+import { livingPodsPath } from './pod-specs.ts';
+import { type LabelSelector, labelSelector, type NodeTerm, nodeTerm } from './scheduling-rules.ts';
+
+/** All that is kept of a pod's object. Claims are named `namespace/name`. */
+export interface PodRules extends Pick<KubernetesPod, 'namespace' | 'name' | 'labels' | 'rules'> {
+  readonly claims: readonly string[];
+}
+
+export interface VolumeObject {
+  /** `namespace/name`, or undefined if it has no claim. */
+  readonly claim: string | undefined;
+  readonly isNodePath: boolean;
+  readonly nodeTerms: readonly NodeTerm[] | undefined;
+}
+
+/** A disruption budget that allows no eviction. */
+export interface ClosedBudget {
+  readonly namespace: string;
+  readonly name: string;
+  /** Series don't show it. */
+  readonly selector?: LabelSelector;
+}
+
+/** A list that could not be read is undefined. */
+export interface TieObjects {
+  readonly nodes: readonly KubernetesNode[] | undefined;
+  readonly pods: readonly PodRules[] | undefined;
+  readonly volumes: readonly VolumeObject[] | undefined;
+  readonly closedBudgets?: readonly ClosedBudget[] | undefined;
+}
+
+export function podRulesOf({ namespace, name, labels, rules, volumes }: KubernetesPod): PodRules {
+  const claims = volumes.flatMap(({ persistentVolumeClaim: claim }) =>
+    claim?.claimName ? `${namespace}/${claim.claimName}` : [],
+  );
+  return { namespace, name, labels, rules, claims };
+}
+
+const volumeKind = {
+  kind: 'PersistentVolume',
+  command: 'kubectl get persistentvolumes -o json',
+  path: '/api/v1/persistentvolumes',
+  schema: z
+    .object({
+      spec: z.object({
+        claimRef: optional(z.object({ namespace: optional(z.string()), name: optional(z.string()) })),
+        local: optional(z.object({})),
+        hostPath: optional(z.object({})),
+        nodeAffinity: optional(
+          z.object({ required: optional(z.object({ nodeSelectorTerms: z.array(nodeTerm) })) }),
+        ),
+      }),
+      status: optional(z.object({ phase: optional(z.string()) })),
+    })
+    .transform(
+      ({ spec: { claimRef, local, hostPath, nodeAffinity }, status }): VolumeObject => ({
+        // A released volume still names its deleted claim, whose name another volume may have now.
+        claim:
+          claimRef && status?.phase !== 'Released' ? `${claimRef.namespace}/${claimRef.name}` : undefined,
+        isNodePath: (local ?? hostPath) !== undefined,
+        nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
+      }),
+    ),
+};
+
+const budgetKind = {
+  kind: 'PodDisruptionBudget',
+  command: 'kubectl get poddisruptionbudgets -A -o json',
+  path: '/apis/policy/v1/poddisruptionbudgets',
+  schema: z
+    .object({
+      metadata: z.object({ namespace: name, name }),
+      spec: optional(z.object({ selector: optional(labelSelector) })),
+      status: optional(z.object({ disruptionsAllowed: optional(z.number()) })),
+    })
+    .transform(({ metadata, spec, status }): ClosedBudget[] =>
+      spec?.selector && !status?.disruptionsAllowed ? [{ ...metadata, selector: spec.selector }] : [],
+    ),
+};
+
+const podKind = { ...kinds.pods, path: livingPodsPath, schema: kinds.pods.schema.transform(podRulesOf) };
+
+export type OnFailure = (error: EvictrankError) => void;
+
+async function listAll<Schema extends z.ZodType>(
+  api: KubernetesApi,
+  kind: ObjectKind<Schema>,
+  onFailure: OnFailure,
+): Promise<readonly z.output<Schema>[] | undefined> {
+  const found: z.output<Schema>[] = [];
+  try {
+    for await (const page of pagesOf(api, kind.path))
+      for (const object of parseList(page, kind)) found.push(object);
+    return found;
+  } catch (error) {
+    if (!(error instanceof EvictrankError)) throw error;
+    onFailure(error);
+    return undefined;
+  }
+}
+
+export function listVolumes(api: KubernetesApi, onFailure: OnFailure): Promise<TieObjects['volumes']> {
+  return listAll(api, volumeKind, onFailure);
+}
+
+export async function listTieObjects(api: KubernetesApi, onFailure: OnFailure): Promise<TieObjects> {
+  const [nodes, pods, volumes, budgets] = await Promise.all([
+    listAll(api, kinds.nodes, onFailure),
+    listAll(api, podKind, onFailure),
+    listVolumes(api, onFailure),
+    listAll(api, budgetKind, onFailure),
+  ]);
+  return { nodes, pods, volumes, closedBudgets: budgets?.flat() };
+}

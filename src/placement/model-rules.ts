@@ -1,0 +1,141 @@
+/** Reduces the placement rules of pods to what a trial can check quickly: the nodes that each may use, and whom it avoids. */
+import type { Pod } from '../cluster/pod.ts';
+import { poolTaints } from '../cluster/pools.ts';
+import type { SchedulingFacts } from '../cluster/scheduling.ts';
+import { ownerTextLookup } from '../cluster/workload.ts';
+import { groupBy, valueAt } from '../foundation/maps.ts';
+import { arePortsInConflict } from '../kubernetes/host-ports.ts';
+import type { RankedNode } from '../ranking/snapshot.ts';
+import type { ModelWorkload, Tie } from '../rehearsal/model.ts';
+import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';
+import type { Pool } from './cluster-pools.ts';
+import { nodeObstacle } from './node-filters.ts';
+import { isOfNode } from './node-pools.ts';
+import { isReachUnknown, podNameOf } from './volumes.ts';
+
+export interface ModelRules {
+  workloadOf(pod: Pod): ModelWorkload;
+  /** The lookup returns undefined for a pod that may start on all of these nodes. */
+  tiesAmong(nodes: readonly RankedNode[]): (pod: Pod) => Tie | undefined;
+}
+
+interface Replicas extends Member {
+  readonly key: string;
+  readonly nodes: string[];
+  runsInScalingPool: boolean;
+  /** The keys of the workloads with which it can't share a node. */
+  rivals?: Set<string>;
+  /** The labels by which it must keep apart from other pods, if they name more than one node, as a zone does. */
+  domains?: Set<string>;
+}
+
+const spreadKinds = new Set([
+  'Deployment',
+  'DeploymentConfig',
+  'ReplicaSet',
+  'ReplicationController',
+  'Rollout',
+  'StatefulSet',
+]);
+/** By default, a quarter of a Deployment's pods may be unavailable, rounded down. With fewer replicas than this, no pod may be. */
+const fewestWithoutSurge = 4;
+
+/** @param pools all of one cluster. */
+export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): ModelRules {
+  const keyOf = ownerTextLookup();
+  const all = new Map<string, Replicas>();
+  const replicasOf = (pod: Pod): Replicas =>
+    valueAt(all, keyOf(pod), () => ({
+      key: keyOf(pod),
+      namespace: pod.namespace,
+      scheduling: facts.ofPod(pod),
+      nodes: [],
+      runsInScalingPool: false,
+    }));
+  for (const { nodes, isAutoscaled } of pools)
+    for (const { pods } of nodes)
+      for (const { pod } of pods) {
+        const replicas = replicasOf(pod);
+        replicas.nodes.push(pod.node);
+        replicas.runsInScalingPool ||= isAutoscaled;
+      }
+  markRivals([...all.values()]);
+
+  function describe(pod: Pod): ModelWorkload {
+    const { key, nodes, scheduling, rivals, runsInScalingPool } = replicasOf(pod);
+    const { kind } = pod.workload;
+    // No series shows anti-affinity, but replicated databases usually require it.
+    const seemsExclusive =
+      !scheduling.rules && kind === 'StatefulSet' && nodes.length > 1 && new Set(nodes).size === nodes.length;
+    const keys = seemsExclusive ? new Set([key]) : rivals;
+    return {
+      key,
+      isBound: isOfNode(pod),
+      rivals: keys && { keys, of: `${pod.namespace}/${pod.workload.name}`, isGuessed: seemsExclusive },
+      isSpread: spreadKinds.has(kind),
+      needsSurge: kind === 'Deployment' && nodes.length < fewestWithoutSurge,
+      canLeave:
+        runsInScalingPool && !isOfNode(pod) && !scheduling.volumes?.some((one) => one.kind === 'local'),
+    };
+  }
+
+  function tiesAmong(ranked: readonly RankedNode[]): (pod: Pod) => Tie | undefined {
+    const hosts = new Map(ranked.map(({ node }) => [node.name, facts.ofNode(node)]));
+    const known = new Map<string, ReadonlySet<string>>();
+    return (pod) => {
+      const { rules, volumes } = facts.ofPod(pod);
+      if (isOfNode(pod) || (rules ?? volumes) === undefined) return undefined;
+      // Pods that keep apart by zone do so today, and continue to if each stays in its zone.
+      const domains = [...(replicasOf(pod).domains ?? [])].map(
+        (label) => [label, hosts.get(pod.node)?.labels?.[label]] as const,
+      );
+      const needs = JSON.stringify([
+        rules?.nodeSelector,
+        rules?.nodeTerms,
+        rules?.tolerations,
+        volumes,
+        domains,
+      ]);
+      const allowed = valueAt(known, needs, () => {
+        if (volumes?.some(isReachUnknown)) return new Set<string>();
+        const open = [...hosts].filter(
+          ([name, { labels, zone, taints }]) =>
+            domains.every(([label, value]) => labels?.[label] === value) &&
+            nodeObstacle(name, { labels, zone, taints: rules && poolTaints(taints) }, { rules, volumes }) ===
+              undefined,
+        );
+        return new Set(open.map(([name]) => name));
+      });
+      const nodes = allowed.has(pod.node) ? allowed : new Set([...allowed, pod.node]);
+      return nodes.size < hosts.size ? { pod: podNameOf(pod), nodes } : undefined;
+    };
+  }
+
+  const workloads = new Map<string, ModelWorkload>();
+  return { workloadOf: (pod) => valueAt(workloads, keyOf(pod), () => describe(pod)), tiesAmong };
+}
+
+/** Required anti-affinity and host ports work both ways. One pod stands for all replicas. */
+function markRivals(all: readonly Replicas[]): void {
+  function keepApart(own: Replicas, other: Replicas, label: string): void {
+    if (label === hostLabel) own.rivals = (own.rivals ?? new Set()).add(other.key);
+    else own.domains = (own.domains ?? new Set()).add(label);
+  }
+  const withRules = all.filter(({ scheduling }) => scheduling.rules);
+  const byNamespace = groupBy(withRules, ({ namespace }) => namespace);
+  const withPorts = withRules.filter(({ scheduling }) => scheduling.rules?.hostPorts?.length);
+  for (const own of withRules) {
+    const { antiAffinity = [], hostPorts = [] } = own.scheduling.rules ?? {};
+    for (const port of hostPorts)
+      for (const other of withPorts)
+        if (other.scheduling.rules?.hostPorts?.some((taken) => arePortsInConflict(port, taken)))
+          keepApart(own, other, hostLabel);
+    if (antiAffinity.length === 0) continue;
+    const isLocal = antiAffinity.every((term) => !term.namespaces?.length && !term.namespaceSelector);
+    for (const other of isLocal ? (byNamespace.get(own.namespace) ?? []) : withRules)
+      for (const { topologyKey } of termsAgainst(own, other)) {
+        keepApart(own, other, topologyKey);
+        keepApart(other, own, topologyKey);
+      }
+  }
+}

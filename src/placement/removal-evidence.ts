@@ -1,0 +1,59 @@
+/** Whether a pool's data shows its busiest time well enough to remove nodes. */
+import type { RemovalLimit } from '../cluster/pool-figures.ts';
+import { hourAt, hourMs } from '../inputs/queries/hours.ts';
+import type { PoolWeek } from '../ledger/pool-week.ts';
+import { enoughRatio } from '../ranking/snapshot.ts';
+import type { Pool } from './cluster-pools.ts';
+import type { PoolSnapshot } from './pool-model.ts';
+import { isUnbroken, type Moment } from './pool-moments.ts';
+import { areRestrictionsRead } from './spare-nodes.ts';
+
+const dayMs = 24 * hourMs;
+/** A longer gap could hide the busiest hours. */
+const longGapMs = 3 * hourMs;
+
+const isMeasured = ({ requests, measuredBytes, allocatableBytes }: Moment): boolean =>
+  requests !== undefined && measuredBytes >= enoughRatio * allocatableBytes;
+
+export function missingEvidence(
+  { nodes, past, tookOver }: Pool,
+  { poolWeek: week, plan, inputs, waitingPods, ties }: PoolSnapshot,
+): RemovalLimit | undefined {
+  const hasCpu = past.some(({ requests }) => requests?.cpu);
+  const isKnown = nodes.every(
+    (ranked) =>
+      (ranked.node.notReady !== undefined ||
+        (ranked.node.hasUsageData && ranked.node.allocatableBytes !== undefined)) &&
+      (!hasCpu || ranked.scheduling?.allocatable?.cpu !== undefined),
+  );
+  if (!isKnown || !week || !plan || !waitingPods || !ties || !areRestrictionsRead(inputs))
+    return { kind: 'missing_data' };
+  if (tookOver) return { kind: 'took_over' };
+  const sinceMs = past[0]?.atMs ?? week.endMs;
+  if (sinceMs > week.startMs + hourMs || week.endMs - week.startMs < dayMs)
+    return { kind: 'short_history', days: Math.floor((week.endMs - sinceMs) / dayMs) };
+  if (!showsEveryHour(past.filter(isMeasured), week)) return { kind: 'gaps' };
+  const hasLimits = nodes.every(({ node }) => node.restrictions?.maxPods !== undefined);
+  const counted = past.filter(({ requests }) => requests?.pods);
+  return hasLimits && showsEveryHour(counted, week) ? undefined : { kind: 'pod_limit' };
+}
+
+/** Undefined if no gap is long. */
+export function longestGapHours({ past }: Pool, { poolWeek: week }: PoolSnapshot): number | undefined {
+  const gapMs = week ? longestGapMs(past.filter(isMeasured), week) : 0;
+  return gapMs > longGapMs ? Math.round(gapMs / hourMs) : undefined;
+}
+
+function longestGapMs(read: readonly Moment[], { startMs, endMs }: PoolWeek): number {
+  const times = [startMs, ...read.map(({ atMs }) => atMs), endMs];
+  return times.reduce((most, atMs, i) => Math.max(most, (times[i + 1] ?? atMs) - atMs), 0);
+}
+
+/** A long gap is tolerated if other days show its hours. */
+function showsEveryHour(read: readonly Moment[], week: PoolWeek): boolean {
+  if (!isUnbroken(read, week.endMs)) return false;
+  if (longestGapMs(read, week) <= longGapMs) return true;
+  const hours = new Set(read.map(({ atMs }) => hourAt(atMs)));
+  const hoursOfDay = new Set([...hours].map((hour) => hour % 24));
+  return hoursOfDay.size === 24 && hours.size * hourMs >= enoughRatio * (week.endMs - week.startMs);
+}

@@ -1,0 +1,164 @@
+/**
+ * Judges one list of nodes to remove.
+ *
+ * A trial starts at the pool's busiest time, and drains the listed nodes. It then loses one node at a time: the fullest by memory,
+ * the fullest by CPU, and each that has a pod with a placement rule. It fails if a pod stays Pending, or if a node that got pods
+ * can't hold their peaks. A pod that has no other node today may wait in a failure, because the removal is not the cause.
+ */
+import type { RemovalLimit } from '../cluster/pool-figures.ts';
+import { groupBy } from '../foundation/maps.ts';
+import { sortBy } from '../foundation/sort.ts';
+import type { Steps } from '../foundation/steps.ts';
+import { type Luck, luckOf, trialsFor, unluckyOrder } from './luck.ts';
+import {
+  type Changes,
+  cpuIn,
+  isRestricted,
+  type ModelNode,
+  type ModelPod,
+  memoryIn,
+  type PoolModel,
+  type Tie,
+} from './model.ts';
+import { rollOut } from './rollout.ts';
+import {
+  atBusiestTime,
+  type BoundPod,
+  fitsNowhere,
+  type Host,
+  hostOf,
+  lackingResource,
+  schedule,
+  unbind,
+} from './scheduler.ts';
+
+export interface Failure {
+  readonly limit: RemovalLimit;
+  /** Set if the Pending pod may use only some nodes. */
+  readonly tie?: Tie | undefined;
+}
+
+/** Undefined if all is well. */
+type Outcome = Steps<Failure | undefined>;
+
+export type DrainJudge = (drained: ReadonlySet<ModelNode>) => Outcome;
+
+/** When a trial rolls out the plan. */
+export type PlanTime = 'never' | 'before_drain' | 'after_drain';
+
+const podsAtOnce = 2_000;
+
+/** A node's pods are hard to move if they request much, or if they use much, so both count. */
+export const memoryLoad = ({ node, free, peakBytes }: Host): number =>
+  memoryIn(node.allocatable) - memoryIn(free) + peakBytes;
+const cpuLoad = ({ pods }: Host): number => pods.reduce((sum, { requests }) => sum + cpuIn(requests), 0);
+
+export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonly PlanTime[]): DrainJudge {
+  const stuck = stuckToday(pool);
+  return function* (drained) {
+    for (let number = 0; number < trialsFor(pool); number++) {
+      for (const planTime of planTimes) {
+        yield;
+        const failure = yield* play({ pool, changes, drained, stuck, planTime, luck: luckOf(number) });
+        if (failure !== undefined)
+          return { ...failure, limit: { ...failure.limit, isAfterPlan: planTime !== 'never' } };
+      }
+    }
+    return undefined;
+  };
+}
+
+function stuckToday({ nodes }: PoolModel): ReadonlySet<Tie | undefined> {
+  const hosts = nodes.map((node) => hostOf(node));
+  const stuck = hosts.flatMap((host, i) =>
+    host.pods.filter((pod) => pod.tie && fitsNowhere(pod, hosts.toSpliced(i, 1))),
+  );
+  return new Set(stuck.map(({ tie }) => tie));
+}
+
+interface Trial {
+  readonly pool: PoolModel;
+  readonly changes: Changes;
+  readonly drained: ReadonlySet<ModelNode>;
+  /** The ties of the pods that would wait today if their node failed. */
+  readonly stuck: ReadonlySet<Tie | undefined>;
+  readonly planTime: PlanTime;
+  readonly luck: Luck;
+}
+
+const movingOn = ({ pods }: Host): ModelPod[] => pods.filter(({ workload }) => !workload.isBound);
+
+function* play(trial: Trial): Outcome {
+  const { pool, changes, drained, planTime, luck } = trial;
+  const { hosts, pending } = atBusiestTime(pool, luck);
+  if (pending[0] !== undefined) return failureOf(pending[0], hosts, pool);
+  const left = hosts.filter(({ node }) => !drained.has(node));
+  function* planAt(time: PlanTime, among: readonly Host[]): Outcome {
+    if (time !== planTime) return undefined;
+    const limits = left.map(({ node, peakBytes }) => Math.max(node.usableBytes, peakBytes));
+    const result = yield* rollOut(among, changes, 'cuts_first', luck, pool.idlePods);
+    const [[stranded] = []] = result.pending.values();
+    // The plan changes only memory, so that is what a restarted pod lacks.
+    if (stranded !== undefined)
+      return { limit: { kind: 'requests', resource: 'memory' }, tie: stranded.pod.tie };
+    const overloaded = left.find(({ peakBytes }, i) => peakBytes > (limits[i] ?? 0) + 1);
+    return overloaded && { limit: { kind: 'overload', node: overloaded.node.name } };
+  }
+  return (
+    (yield* planAt('before_drain', hosts)) ??
+    (yield* move(hosts.filter(({ node }) => drained.has(node)).flatMap(movingOn), left, trial)) ??
+    (yield* planAt('after_drain', left)) ??
+    (yield* loseEach(left, trial))
+  );
+}
+
+function* loseEach(hosts: readonly Host[], trial: Trial): Outcome {
+  const fullest = [memoryLoad, cpuLoad].map((loadOf) =>
+    hosts.reduce((a, b) => (loadOf(b) > loadOf(a) ? b : a)),
+  );
+  for (const lost of new Set([...fullest, ...hosts.filter(({ pods }) => pods.some(isRestricted))])) {
+    yield;
+    const moved: BoundPod[] = [];
+    const pods = movingOn(lost).filter(({ tie }) => !trial.stuck.has(tie));
+    const failure = yield* move(
+      pods,
+      hosts.filter((host) => host !== lost),
+      trial,
+      moved,
+    );
+    if (failure !== undefined) return failure;
+    for (const { pod, host } of moved) unbind(pod, host);
+  }
+  return undefined;
+}
+
+/** @param moved collects the placements, so that they can be undone. */
+function* move(
+  pods: readonly ModelPod[],
+  hosts: readonly Host[],
+  { pool, luck }: Trial,
+  moved?: BoundPod[],
+): Outcome {
+  for (const [i, pod] of unluckyOrder(pods, (same) => same, luck).entries()) {
+    if (i % podsAtOnce === podsAtOnce - 1) yield;
+    const host = schedule(pod, hosts, luck);
+    if (host === undefined) return failureOf(pod, hosts, pool);
+    if (host.peakBytes > host.node.usableBytes) return { limit: { kind: 'overload', node: host.node.name } };
+    moved?.push({ pod, host });
+  }
+  return undefined;
+}
+
+/** If a node has room for a Pending pod, a rule keeps it out. Otherwise this names the resource that most nodes lack. */
+function failureOf(pod: ModelPod, hosts: readonly Host[], { resources }: PoolModel): Failure {
+  const { tie, workload } = pod;
+  const open = hosts.filter(({ node }) => node.accepts === 'all');
+  const byResource = groupBy(open, (host) => resources[lackingResource(pod, host)] ?? '');
+  const [[resource] = []] = sortBy([...byResource], ([, { length }]) => -length);
+  if (resource === undefined) return { limit: { kind: 'last_nodes' } };
+  if (!byResource.has('')) return { limit: { kind: 'requests', resource }, tie };
+  if (tie !== undefined) return { limit: { kind: 'placement', holder: tie.pod }, tie };
+  return {
+    limit: { kind: workload.rivals?.isGuessed ? 'stateful_set' : 'placement', holder: workload.rivals?.of },
+  };
+}

@@ -1,0 +1,64 @@
+/** Reads what ties pods to nodes, for a command. The service has only the series. */
+
+import type { SchedulingFacts } from '../../cluster/scheduling.ts';
+import { unknownTies } from '../../cluster/ties.ts';
+import { listTieObjects, listVolumes, podRulesOf } from '../../kubernetes/tie-objects.ts';
+import { withTieObjects, withTies } from '../../placement/volumes.ts';
+import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
+import { withPrometheus } from '../backend.ts';
+import { poolNames, volumes } from '../extras/pool-facts.ts';
+import { applyExtrasOnce } from '../extras/snapshot-extra.ts';
+import { withLiveApi } from '../kubernetes.ts';
+import { withClusterApi } from '../pod-specs.ts';
+import type { Loaded, PrometheusSource, Source, SourceContext } from '../source.ts';
+
+/**
+ * Adds the objects of the cluster that a Prometheus was found in. A URL may belong to any cluster, so it needs
+ * `--kubernetes.pod-specs`.
+ * @throws KubernetesApiError
+ */
+export async function withClusterTies(
+  snapshot: Snapshot,
+  source: PrometheusSource,
+  context: SourceContext,
+): Promise<Snapshot> {
+  const [cluster = '', ...others] = clustersIn(snapshot.nodes);
+  const hasAccess = source.service !== undefined || source.config.kubernetesPodSpecs;
+  if (!hasAccess || context.presentMs !== undefined || others.length > 0 || !snapshot.ties) return snapshot;
+  const failures = new Set<string>();
+  const objects = await withClusterApi(source, context, (api) =>
+    listTieObjects(api, ({ message }) => failures.add(message)),
+  );
+  const names = new Set(objects.nodes?.map(({ name }) => name));
+  const isOtherCluster = objects.nodes && !snapshot.nodes.some(({ node }) => names.has(node.name));
+  if (isOtherCluster) failures.add('the Kubernetes API has none of the nodes in Prometheus');
+  for (const failure of failures) context.note(`${failure}; the review uses only the series for that`);
+  if (isOtherCluster) return snapshot;
+  const ties = withTieObjects(snapshot.ties.get(cluster) ?? unknownTies, objects);
+  return { ...snapshot, ties: new Map([[cluster, ties]]) };
+}
+
+/** Adds the volumes of pods to the facts of one cluster, as far as its source shows them. @throws KubernetesApiError */
+export async function withVolumes(
+  { snapshot, kubernetes, scheduling }: Loaded & { readonly scheduling: SchedulingFacts },
+  source: Source,
+  context: SourceContext,
+): Promise<SchedulingFacts> {
+  if (kubernetes !== undefined) {
+    const pods = [...kubernetes.resources.values()].flat().map(({ object }) => podRulesOf(object));
+    const listed =
+      source.kind === 'live' && pods.some(({ claims }) => claims.length > 0)
+        ? await withLiveApi(source.flags, context, (api) =>
+            listVolumes(api, ({ message }) => context.note(message)),
+          )
+        : undefined;
+    const nodes = [...kubernetes.nodeObjects.values()];
+    return withTies(scheduling, withTieObjects(unknownTies, { nodes, pods, volumes: listed }));
+  }
+  if (source.kind !== 'prometheus') return scheduling;
+  const { snapshot: read } = await withPrometheus(source, context, (backend) =>
+    applyExtrasOnce<object>([poolNames, volumes], backend, { snapshot }),
+  );
+  const [cluster = ''] = clustersIn(snapshot.nodes);
+  return withTies(scheduling, read.ties?.get(cluster) ?? unknownTies, read.poolTraits);
+}

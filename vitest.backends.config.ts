@@ -1,14 +1,19 @@
 import { defineConfig } from 'vitest/config';
+import { programsOf, testFilesOf } from './test/support/test-sets.ts';
 import { commonSettings } from './vitest.config.ts';
 
-/** `npm run test:backends`: runs the tests that use real servers on newer versions than Debian's. */
+/** Slow tests are chosen by folder, because some start Prometheus through a script, which no import shows. */
+const slowSubjects = /^test\/(ledger|prometheus|service|demo|dashboards|alerts)\//;
+
+/** `npm run test:backends`: runs the tests that use real servers on newer versions than Debian 12 has. */
 export default defineConfig({
   test: {
     ...commonSettings,
     maxWorkers: 2,
-    include: ['ledger', 'prometheus', 'service', 'demo', 'dashboards', 'alerts'].map(
-      (folder) => `test/${folder}/**/*.test.ts`,
-    ),
+    include: [
+      ...testFilesOf('fast').filter((file) => programsOf([file]).length > 0),
+      ...testFilesOf('slow').filter((file) => slowSubjects.test(file)),
+    ],
     globalSetup: ['test/support/newer-servers.ts'],
     reporters: ['default', './scripts/skipped-reporter.mjs'],
   },

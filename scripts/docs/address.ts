@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { projectFiles } from '../project-files.ts';
 
 const { repository } = JSON.parse(readFileSync('package.json', 'utf8')) as { repository: string };
 const owner = repository.replace(/^github:|\/.*/g, '');
 const isOwned = owner !== 'OWNER';
 
-/** Matches the project's pages, image and chart with any owner; also for grep. */
-export const addressPattern = '(github\\.com/|ghcr\\.io/|--repo )[A-Za-z0-9-]+/(charts/)?evictrank';
+/** Matches the project's pages, image and chart with any owner. */
+const addressPattern = '(github\\.com/|ghcr\\.io/|--repo )[A-Za-z0-9-]+/(charts/)?evictrank';
 
 /** Puts the owner in `repository` of package.json into every address of the project. */
 export function fillAddresses(text: string): string {
@@ -20,4 +21,12 @@ export function fillAddresses(text: string): string {
 export function unpublishedNote(): string {
   if (isOwned) return '';
   return 'No image, chart or package is published yet. The [install guide](docs/install.md) builds them from the clone.';
+}
+
+/** The recordings of earlier releases are left out, because they are never edited. */
+export function filesWithAddresses(): string[] {
+  const address = new RegExp(addressPattern);
+  return projectFiles(/^(?!test\/released\/recorded\/|.*\.log$)/).filter((file) =>
+    address.test(readFileSync(file, 'utf8')),
+  );
 }

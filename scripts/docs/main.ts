@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { collectors } from '../../src/check/collectors.ts';
-import { addressPattern, fillAddresses } from './address.ts';
+import { filesWithAddresses, fillAddresses } from './address.ts';
 import { chartSettings, chartSettingsFile } from './chart-settings.ts';
 import { fillTables } from './tables.ts';
 
@@ -24,9 +23,7 @@ update('deploy/collectors/kube-prometheus-stack.values.yaml', () =>
   collectors.kubePrometheusStack.settings(),
 );
 update(chartSettingsFile, chartSettings);
-for (const file of execFileSync('git', ['grep', '-lE', addressPattern], { encoding: 'utf8' })
-  .trim()
-  .split('\n')) {
+for (const file of filesWithAddresses()) {
   update(file, fillAddresses);
 }
 

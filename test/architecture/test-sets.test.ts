@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { projectFiles } from '../../scripts/project-files.ts';
 import { loadedBy, programsOf, testFilesOf, textOf } from '../support/test-sets.ts';
 
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
@@ -24,11 +25,7 @@ describe('npm test and npm run test:slow', () => {
   });
 
   it('run every test file, and none twice', () => {
-    const present = ['ls-files', '--cached', '--others', '--exclude-standard', '--deduplicate'];
-    const deleted = linesOf('git', ['ls-files', '--deleted']);
-    const files = linesOf('git', present).filter(
-      (file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file) && !deleted.includes(file),
-    );
+    const files = projectFiles(/\.(test|spec)\.[cm]?[jt]sx?$/);
     expect(new Set(run)).toEqual(new Set(files));
     expect(run).toHaveLength(files.length);
   });

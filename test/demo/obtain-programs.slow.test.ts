@@ -19,7 +19,6 @@ import { prometheusRelease, releaseName } from '../../demo/prometheus-release.ts
 import { findInPath, findTool } from '../../demo/tools.ts';
 
 const archivePath = `/v${prometheusRelease}/${releaseName}.tar.gz`;
-const listPath = `/v${prometheusRelease}/sha256sums.txt`;
 
 /** A copy of the project without unpacked programs. Its folder `bin` is the whole PATH. */
 let project: string;
@@ -57,10 +56,12 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(project, { recursive: true }));
 
+/** Offers an archive on the mirror, and pins its checksum in the copy of the project. */
 function publish(archive: Buffer | string): void {
   const checksum = createHash('sha256').update(archive).digest('hex');
   published.set(archivePath, archive);
-  published.set(listPath, `${'0'.repeat(64)}  other.tar.gz\n${checksum}  ${releaseName}.tar.gz\n`);
+  const source = join(project, 'demo/prometheus-release.ts');
+  writeFileSync(source, readFileSync(source, 'utf8').replaceAll(/\b[\da-f]{64}\b/g, checksum));
 }
 
 function provide(path: string, script: string): void {
@@ -126,7 +127,7 @@ it("downloads the release once if apt's package is too old", async () => {
   provideApt('2.31.2');
   await expectToObtain(prometheusRelease);
   await expectToObtain(prometheusRelease);
-  expect(requests).toEqual([listPath, archivePath]);
+  expect(requests).toEqual([archivePath]);
 });
 
 it('replaces an unpacked program that does not run', async () => {
@@ -135,13 +136,8 @@ it('replaces an unpacked program that does not run', async () => {
 });
 
 it.each<[string, () => unknown, RegExp]>([
-  [
-    'the archive was changed',
-    () => published.set(archivePath, 'changed'),
-    /The SHA-256 of .* but sha256sums/,
-  ],
-  ['the list is a login page', () => published.set(listPath, '<html>'), /sha256sums.txt does not list/],
-  ['the list is missing', () => published.delete(listPath), /sha256sums.txt from .* failed: .*404/],
+  ['the archive was changed', () => published.set(archivePath, 'changed'), /The SHA-256 of .* but must be/],
+  ['the archive is missing', () => published.clear(), /tar.gz from .* failed: .*404/],
   ['the file is no archive', () => publish('text'), /Unpacking .* failed/],
   ['curl is missing', () => rmSync(join(project, 'bin/curl')), /needs the program curl/],
 ])('fails in CI, and keeps nothing, if %s', async (_name, arrange, cause) => {

@@ -1,11 +1,12 @@
 /** Blocks of the manual that are marked `demo` show real output for the cluster of `npm run demo`. */
-import { execFileSync } from 'node:child_process';
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { writeHistory } from '../../demo/history.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
+import { projectFiles } from '../../scripts/project-files.ts';
 import { startSession } from '../cli/session.ts';
 import { repositoryWith } from '../repository/sample-repository.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
@@ -18,7 +19,7 @@ interface Example {
   readonly shown: string;
 }
 
-const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n');
+const pages = projectFiles(/\.md$/);
 
 function examplesOf(program: string): Example[] {
   const block = new RegExp(`\`\`\`console demo\\n\\$ ${program} ?(.*)\\n([^\`]*)\`\`\``, 'g');

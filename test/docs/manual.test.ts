@@ -1,12 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { projectFiles } from '../../scripts/project-files.ts';
 import { allInputs } from '../../src/inputs/catalogue/catalogue.ts';
 import { startSession } from '../cli/session.ts';
 
-const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n');
+const pages = projectFiles(/\.md$/);
 const session = startSession();
 afterAll(() => session.end());
 

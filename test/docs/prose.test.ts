@@ -1,14 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { projectFiles } from '../../scripts/project-files.ts';
 
 /** Stilted phrases, and synonyms for terms in docs/how-evictions-work.md. Single words are in cspell.json. */
 const banned =
   /\b(goes? on|going on|(is|are) told|told otherwise|mind that|the one that|of which|stands? (where|behind|there)|is there\b(?! a)|takes? back|asks? for|where there (is|are)|before it goes?|memory figures|free headroom|eviction ladder)\b/gi;
 
-const files = execFileSync('git', ['ls-files', '*.md', 'src/**/*.ts', 'src/**/*.tsx'], { encoding: 'utf8' })
-  .trim()
-  .split('\n');
+const files = projectFiles(/\.md$|^src\/.*\.tsx?$/);
 
 /** Strings of a source file, without comments. */
 function stringsIn(source: string): string {

@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { addressPattern, fillAddresses } from '../../scripts/docs/address.ts';
+import { filesWithAddresses, fillAddresses } from '../../scripts/docs/address.ts';
 import { docTables, fillTables } from '../../scripts/docs/tables.ts';
 import { collectors } from '../../src/check/collectors.ts';
 
@@ -40,9 +39,7 @@ describe('the docs', () => {
   });
 
   it('use the owner from package.json in every address (npm run build:docs)', () => {
-    const files = execFileSync('git', ['grep', '-lE', addressPattern], { encoding: 'utf8' })
-      .trim()
-      .split('\n');
+    const files = filesWithAddresses();
     expect(files).toEqual(expect.arrayContaining(['CONTRIBUTING.md', 'deploy/helm/evictrank/values.yaml']));
     for (const file of files) {
       const text = readFileSync(file, 'utf8');

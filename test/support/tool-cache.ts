@@ -28,34 +28,27 @@ export interface GoProgram {
   /** Path of the main package in the module. */
   readonly path: string;
   readonly version: string;
-  readonly tags?: string;
   readonly linkerFlags?: string;
-  /** Go version that the program needs, if the installed one may be too old: `go1.27.3`. */
-  readonly toolchain?: string;
-  /** True for programs whose speed matters more than their build time. */
-  readonly isOptimized?: boolean;
 }
 
 /** Path of the program. Runs `go install` if it is not in the cache, and rejects with Go's output if that fails. */
 export async function obtainGoProgram(program: GoProgram): Promise<string> {
-  const { name, module, path, version, toolchain } = program;
+  const { name, module, path, version } = program;
   const folder = await obtain(`${name}-${version}`, async (into) => {
     const target = `${posix.join(module, path)}@${version}`;
     await run(goCommand ?? 'go', ['install', ...buildFlags(program), target], {
       GOBIN: into,
       CGO_ENABLED: '0',
       GOFLAGS: '',
-      ...(toolchain !== undefined && { GOTOOLCHAIN: toolchain }),
     });
   });
   // Go names the file after its package.
   return join(folder, path === '.' ? name : basename(path));
 }
 
-function buildFlags({ tags = '', linkerFlags = '', isOptimized = false }: GoProgram): string[] {
-  const flags = ['-trimpath', `-tags=${tags}`, `-ldflags=-s -w ${linkerFlags}`];
+function buildFlags({ linkerFlags = '' }: GoProgram): string[] {
   // Without optimization, the build takes a third less time.
-  return isOptimized ? flags : [...flags, '-gcflags=all=-N -l'];
+  return ['-trimpath', `-ldflags=-s -w ${linkerFlags}`, '-gcflags=all=-N -l'];
 }
 
 /** Path of a program in a package of conda-forge, given as `NAME=VERSION`. Installs it if it is not in the cache. */

@@ -12,20 +12,18 @@ import type { CommandContext } from './command-context.ts';
 import { type LoadedSource, load, sourceContext } from './load-source.ts';
 import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod-choice.ts';
 import { sortPods } from './pod-order.ts';
-import { nearestRows } from './views/ratio-table.ts';
+import { type RunChoice, shownRuns } from './views/pod-runs.ts';
 
-export interface ScreenRows {
+export interface ScreenRows extends RunChoice {
   readonly choice: PodChoice;
   readonly team: ChosenTeam | undefined;
-  /** True if the table keeps only the chosen pods that are nearest to an eviction. */
-  readonly isShortened: boolean;
   /** The rank at the peaks depends on all pods of a node. */
   readonly hasPeakRanks: boolean;
 }
 
 /** @throws CommandError, NotFoundError, PrometheusError */
 export async function podsWithPeaks(
-  { choice, team, isShortened, hasPeakRanks }: ScreenRows,
+  { choice, team, hasPeakRanks, ...runChoice }: ScreenRows,
   present: Snapshot,
   backend: Backend,
 ): Promise<readonly Pod[]> {
@@ -36,8 +34,8 @@ export async function podsWithPeaks(
       .filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod) && (isInTeam?.(pod) ?? true))
       .map((ranked) => ({ node, ranked })),
   );
-  const sorted = sortPods(chosen, undefined).map(({ ranked }) => ranked);
-  const rows = new Set(isShortened ? nearestRows(sorted) : sorted);
+  const runs = shownRuns(sortPods(chosen, undefined), runChoice);
+  const rows = new Set(runs.flat().map(({ ranked }) => ranked));
   const needed = hasPeakRanks
     ? present.nodes.flatMap(({ pods }) => (pods.some((ranked) => rows.has(ranked)) ? pods : []))
     : [...rows];

@@ -1,4 +1,4 @@
-import { Command, CommanderError, type HelpConfiguration } from 'commander';
+import { Command, CommanderError, Help, type HelpConfiguration } from 'commander';
 import packageFile from '../../package.json' with { type: 'json' };
 import { readWorkloadName } from '../cluster/workload-name.ts';
 import { describeError, UsageError } from '../foundation/errors.ts';
@@ -128,6 +128,10 @@ function checkHelpTopic(program: Command, [first, topic]: readonly string[]): vo
 
 const helpLayout: HelpConfiguration = {
   minWidthToWrap: 20,
+  // Commander wraps only the cells of its lists. Paragraphs, which get the whole width, are wrapped when they are written.
+  boxWrap(this: Help, text, width) {
+    return width === this.helpWidth ? text : Help.prototype.boxWrap.call(this, text, width);
+  },
   optionDescription: ({ description, argChoices = [], defaultValue }) =>
     [description, argChoices.map((one) => (one === defaultValue ? `${one} (default)` : one)).join(', ')]
       .filter(Boolean)

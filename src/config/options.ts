@@ -196,9 +196,9 @@ export const options = {
   logFormat: option({
     flag: 'log.format',
     value: 'FORMAT',
-    default: 'json',
-    schema: z.enum(['json', 'logfmt'], 'must be json or logfmt'),
-    help: 'Format of log lines: json, or logfmt (key=value).',
+    default: 'auto',
+    schema: z.enum(['auto', 'json', 'logfmt', 'text'], 'must be auto, json, logfmt or text'),
+    help: 'Format of log lines: json, logfmt (key=value), or text (sentences). auto is text on a terminal, and json in a pipe, in the image and in Kubernetes.',
   }),
 } as const satisfies OptionTable;
 

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { percentText } from '../../src/foundation/percent-text.ts';
 import { clusterFiles, seedFiles, using } from './kubectl-output.ts';
-import { startSession } from './session.ts';
+import { type SessionResult, startSession } from './session.ts';
 
 const session = startSession();
 afterAll(session.end);
@@ -135,4 +135,43 @@ test('selects by the labels in a snapshot, unless it is redacted', async () => {
   expect((await session.run('protect', ...choice)).stdout).toMatch(/\b1\s+chosen\s+pod\b/);
   await session.run('snapshot', file, '--redact', ...files);
   expect((await session.run('pods', ...choice)).stderr).toContain('this snapshot has no labels');
+});
+
+async function onTerminal(columns: number, ...args: string[]): Promise<SessionResult> {
+  const terminal = startSession({
+    isTerminal: true,
+    columns,
+    environment: { NO_COLOR: '1', LANG: 'C.UTF-8' },
+  });
+  return terminal.run(...args).finally(terminal.end);
+}
+const demo = ['--snapshot', 'test/released/recorded/6548ed1/snapshot-peaks.json.gz'];
+
+test('folds the replicas of a node into one line with their first rank and highest ratio, above one note', async () => {
+  const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
+  const [rows = '', note = ''] = stdout.split('\nRank 1');
+  expect(rows.split('\n')).toHaveLength(21);
+  expect(rows).not.toMatch(/^ |^.{81}/m);
+  expect(rows).toMatch(/^media\/captions ×8 +80% +Burstable +within +1\b/m);
+  expect(note.replaceAll('\n', ' ')).toMatch(/16 pods .* for disk, and 2 pods are close to a memory limit/);
+  expect(note).not.toContain('\n\n');
+  expect(stderr).toBe('');
+});
+
+test.each(['deploy/captions', '--sort-by=ratio', '--peaks'])('names each replica with %s', async (word) => {
+  const { stdout } = await onTerminal(80, 'pods', '-n', 'media', word, ...demo);
+  expect(stdout.match(/^media\/captions-/gm)).toHaveLength(8);
+});
+
+test('tells a pipe on standard error how to get the ratio, class and group', async () => {
+  const hint = '-o wide adds the ratio, QoS class and group';
+  expect((await session.run('pods', ...files)).stderr).toContain(hint);
+  for (const flag of ['--output=wide', '--output=json', '--no-headers'])
+    expect((await session.run('pods', flag, ...files)).stderr).not.toContain(hint);
+});
+
+test.each([60, 80, 110, 140])('wraps the description in --help once at %i columns', async (columns) => {
+  const lines = (await onTerminal(columns, '--help')).stdout.split('\n\n')[1]?.split('\n') ?? [];
+  expect(lines.length).toBeGreaterThan(1);
+  for (const line of lines.slice(0, -1)) expect(line.length).toBeGreaterThan(Math.min(columns, 100) - 15);
 });

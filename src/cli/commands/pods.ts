@@ -2,7 +2,6 @@ import type { Command } from 'commander';
 import { namesWorkload, requireWorkload } from '../../advice/names/named-workload.ts';
 import { nearestLimitDanger, soonestFirst } from '../../advice/threats/near-limit.ts';
 import { type LimitUse, nearLimits } from '../../advice/threats/own-limits.ts';
-import { shortHistoryHours } from '../../advice/words/ratio-wording.ts';
 import { enumerate } from '../../advice/words/wording.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
@@ -35,7 +34,7 @@ import { type Answer, addTableOptions, dataFormats, print, type TableOptions } f
 import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
-import { type RatioScreenOptions, ratioScreen } from '../views/ratio-table.ts';
+import { otherShortage, type RatioScreenOptions, ratioScreen } from '../views/ratio-screen.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
 import { placeFormats } from '../views/signal-pods.ts';
 import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
@@ -103,7 +102,8 @@ async function listPods(
     choice: { ...given, workload },
     team: chosenTeam(given, source),
     // Labels are read later, so any chosen pod may get a row.
-    isShortened: given.sortBy === undefined && labels.length === 0,
+    isNearestFirst: given.sortBy === undefined && labels.length === 0,
+    listsEachPod: listsEachPod(given, workload),
     hasPeakRanks: given.peaks === true || given.sortBy?.column === 'peakRank',
   };
   const needs: Needs = {
@@ -120,6 +120,10 @@ async function listPods(
       return explainPod(named, given, context);
     await printPods(loaded, { given, source: read, workload, labels, peaks, isScreen }, context);
   }
+}
+
+function listsEachPod({ peaks }: PodsOptions, workload: string | undefined): boolean {
+  return peaks === true || workload !== undefined;
 }
 
 /** The screen prefers the cluster's Prometheus, but not with `--selector`: a Prometheus rarely has the labels of pods. */
@@ -192,6 +196,7 @@ async function printPods(
     required: [...(given.peaks ? (['peak'] as const) : []), ...(sorted ? [sorted] : [])],
     optional: [...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []), 'node', 'distance'],
     isNearestFirst: order === undefined,
+    listsEachPod: listsEachPod(given, workload),
     neverEvicted: selected.length - evictable.length,
   };
   const options = { withHistory, showsDanger, screen, isPast: snapshot.isPast };
@@ -201,8 +206,17 @@ async function printPods(
       : placeFormats(sortPlaceRows(placeRows, order), limits);
   print(context.terminal, output, formats, !given.headers);
   if (evictable.length === 0) noteEmptyList(selected, given, context);
+  else if (!isScreen && output === 'table' && given.headers && signalName === undefined)
+    context.note('-o wide adds the ratio, QoS class and group');
   const ownNodes = [...new Set(selected.map(({ node }) => node))];
-  if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
+  // The screen's own note covers these nodes.
+  const noted = new Set(isScreen ? evictable.filter(otherShortage).map(({ node }) => node) : []);
+  if (given.signal === undefined)
+    noteWorseSignals(
+      ownNodes.filter((node) => !noted.has(node)),
+      showsDanger,
+      context,
+    );
   noteNamespace(snapshot, given, context);
   noteProblems({ snapshot, source, nodes: ownNodes }, context);
 }
@@ -240,9 +254,6 @@ function noteEmptyList(
   else if ((node ?? qos ?? team) !== undefined) note('no pods match these options');
 }
 
-/** Lines for each kind of limit below a folded table. */
-const mostLimits = 3;
-
 function listFormats(
   found: readonly FoundPod[],
   limits: readonly LimitUse[],
@@ -263,17 +274,13 @@ function listFormats(
   return {
     ...formats,
     table(layout) {
-      const most = layout.isFolded ? mostLimits : undefined;
-      const lines = [...limitDangerLines(dangers, layout, most), ...nearLimitLines(limits, layout, most), ''];
-      if (!layout.isFolded) return `${formats.table?.(layout)}${lines.join('\n')}`;
-      const rows = pods.map((row, i) => ({
-        ...row,
-        shortHistoryHours: shortHistoryHours(
-          found[i]?.ranked.observedHours,
-          options.screen.windowSeconds ?? 0,
-        ),
-      }));
-      return [...ratioScreen(rows, options.screen, layout), ...lines].join('\n');
+      const near = {
+        memory: dangers.length,
+        storage: new Set(limits.map(({ namespace, pod }) => `${namespace}/${pod}`)).size,
+      };
+      if (layout.isFolded) return [...ratioScreen(found, near, options.screen, layout), ''].join('\n');
+      const lines = [...limitDangerLines(dangers, layout), ...nearLimitLines(limits, layout), ''];
+      return `${formats.table?.(layout)}${lines.join('\n')}`;
     },
     ...dataFormats({ pods, nearLimits: limits, nearMemoryLimits: dangers }),
   };

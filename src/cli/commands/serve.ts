@@ -3,7 +3,7 @@ import packageFile from '../../../package.json' with { type: 'json' };
 import { unnamedClusterWarnings } from '../../config/cluster-selector.ts';
 import { type Config, loadConfig, options } from '../../config/options.ts';
 import { unknownVariableWarnings } from '../../config/unknown-variables.ts';
-import { createLogger } from '../../foundation/logger.ts';
+import { chosenLogFormat, createLogger } from '../../foundation/logger.ts';
 import { startApp } from '../../service/app.ts';
 import { disabledMetricWarnings } from '../../service/metrics/disabled.ts';
 import { addExamples } from '../command-context.ts';
@@ -25,7 +25,8 @@ export function define(command: Command): void {
   command.action((given: SettingOptions) => serve(loadConfig(settingSources(given, process.env))));
 }
 
-async function serve(config: Config): Promise<void> {
+async function serve(given: Config): Promise<void> {
+  const config: Config = { ...given, logFormat: chosenLogFormat(given.logFormat, process) };
   const logger = createLogger(config.logLevel, config.logFormat);
   for (const warning of unknownVariableWarnings(process.env)) logger.warn(warning);
   for (const warning of disabledMetricWarnings(config.metricsDisable)) logger.warn(warning);

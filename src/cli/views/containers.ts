@@ -43,19 +43,14 @@ export function containerLines(containers: readonly Row[], layout: Layout): stri
   return [...table(columns, containers, layout), limitNote(containers)].map((line) => `  ${line}`);
 }
 
-export function limitDangerLines(
-  dangers: readonly LimitDanger[],
-  layout: Layout,
-  most = dangers.length,
-): string[] {
+export function limitDangerLines(dangers: readonly LimitDanger[], layout: Layout): string[] {
   if (dangers.length === 0 || layout.isBare) return [];
   return [
     '',
     ...wrap(`${count(dangers.length, 'pod')} close to a memory limit:`, layout).map(layout.colors.bold),
     ...bullets(
-      dangers.slice(0, most).map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`),
+      dangers.map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`),
       layout,
     ),
-    ...(dangers.length > most ? ['To see all: kubectl evictrank pods -o wide'] : []),
   ];
 }

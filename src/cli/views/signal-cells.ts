@@ -16,15 +16,12 @@ export function distanceCell(distance: number | null, signal: Signal): string {
 }
 
 /** The pods that are close to a storage limit of their own, to print below a table. */
-export function nearLimitLines(limits: readonly LimitUse[], layout: Layout, most = limits.length): string[] {
+export function nearLimitLines(limits: readonly LimitUse[], layout: Layout): string[] {
   if (limits.length === 0 || layout.isBare) return [];
-  const shown = limits
-    .slice(0, most)
-    .map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`);
+  const shown = limits.map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`);
   return [
     '',
     ...wrap(`${count(limits.length, 'pod')} close to a storage limit:`, layout).map(layout.colors.bold),
     ...bullets(shown, layout),
-    ...(limits.length > most ? ['To see all: kubectl evictrank pods --signal disk'] : []),
   ];
 }

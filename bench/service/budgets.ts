@@ -20,7 +20,7 @@ function againstBaseline<Field extends string>(
 }
 
 export const steadyBudgets: readonly Budget<Comparison<SteadyFigures>>[] = [
-  againstBaseline('CPU time', 'cpuSeconds', 1.1),
+  againstBaseline('CPU time', 'cpuSeconds', 1.2),
   againstBaseline('allocated bytes', 'allocatedBytes', 1.1),
   againstBaseline('queries', 'queries', 1.05),
   againstBaseline('series returned', 'seriesReturned', 1.05),

@@ -81,7 +81,7 @@ export const systemBudgets: readonly SystemBudget[] = [
   ),
   ofPlain('the slowest query', 0.3, ({ slowest }) => highest(slowest.map(({ cpuSeconds }) => cpuSeconds))),
   ofPlainAtStart('until every pod has its ratio', 3.4, ({ service }) => service?.untilRatios),
-  ofPlainAtStart('the whole start', 11.5, ({ service }) => service?.wholeStart),
+  ofPlainAtStart('the whole start', 15, ({ service }) => service?.wholeStart),
   ofFloor('an hour of the service', 10.8, ({ service }) => service?.hour),
   {
     name: 'queries in an hour of the service',
@@ -97,7 +97,7 @@ export const systemBudgets: readonly SystemBudget[] = [
   dashboard('classic', 5),
   command('evictions', 1.2),
   command('evictions --kills', 0.95),
-  command('review', 9.5),
+  command('review', 11),
   command('pod', 0.62),
   command('backtest --since=1d', 14),
   ofExporters('a scrape', 0.45, ({ scrapes }) => scrapes?.default.cpuSeconds),

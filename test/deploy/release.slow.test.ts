@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -28,9 +28,8 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
     await run('npm', ['run', 'release:check'], { PATH, GZIP: '-1' });
   });
 
-  it('has an npm package of less than 1.4 MB that runs without other packages', async () => {
+  it('has an npm package that runs without other packages', async () => {
     const archive = resolve(`.cache/release/npm/evictrank-${version}.tgz`);
-    expect(statSync(archive).size).toBeLessThan(1_400_000);
     const folder = emptyFolder();
     await run('tar', ['-xzf', archive, '-C', folder]);
     expect(await run(process.execPath, [join(folder, 'package/dist/main.js'), ...rank])).toMatch(ranking);

@@ -152,7 +152,12 @@ function problemsOf(nodes: readonly RankedNode[], snapshot: Snapshot): Snapshot[
 export function requireHistory(snapshot: Snapshot, of: 'pods' | 'workloads' = 'pods'): void {
   if (of === 'pods' ? arePeaksKnown(snapshot) : isHistoryKnown(snapshot)) return;
   const read = `${Math.floor(100 * snapshot.windowCoverageRatio)}% of the history could be read`;
-  throw new CommandError(`peaks are unknown: ${read}`, { remedy: 'use --prometheus.url' });
+  const failure = snapshot.problems.find(({ kind }) => kind === 'window_query_failed');
+  if (failure === undefined)
+    throw new CommandError(`peaks are unknown: ${read}`, { remedy: 'use --prometheus.url' });
+  throw new CommandError(`peaks are unknown: ${read}, because ${failure.message}`, {
+    remedy: failure.remedy,
+  });
 }
 
 /** Reads a KubeletConfiguration as this kubelet would; `-` is standard input. @throws FileError, KubeletConfigError */

@@ -120,8 +120,8 @@ export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRu
   const own = [...hard.values(), ...soft.values()]
     .filter((threshold) => threshold !== undefined)
     .map((threshold) => ({ ...threshold, minimumReclaim: reclaims.get(threshold.signal) }));
-  const isEnforced = (setting('enforceNodeAllocatable') ?? ['pods']).includes('pods');
-  const thresholds = isEnforced ? [...own, ...own.flatMap(copyToAllocatable)] : own;
+  const enforced = setting('enforceNodeAllocatable') ?? ['pods'];
+  const thresholds = enforced.includes('pods') ? [...own, ...own.flatMap(copyToAllocatable)] : own;
   const config = {
     thresholds,
     maxPodGracePeriodSeconds: setting('evictionMaxPodGracePeriod') ?? 0,
@@ -136,10 +136,29 @@ export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRu
       ...Object.keys(configuration).flatMap(misspelled),
       ...warnOfDropped(droppedDefaults, rules),
       ...own.flatMap(warnOfByteUnit),
+      ...enforced.flatMap(warnOfEnforcement),
     ],
   };
   if (problems.length > 0) throw new KubeletConfigError(problems);
   return config;
+}
+
+/** The values that pkg/kubelet/apis/config/validation/validation.go accepts. */
+const ENFORCEMENTS: readonly string[] = [
+  'pods',
+  'system-reserved',
+  'system-reserved-compressible',
+  'kube-reserved',
+  'kube-reserved-compressible',
+  'none',
+];
+
+function warnOfEnforcement(value: string): string[] {
+  // An empty flag turns enforcement off.
+  if (value === '' || ENFORCEMENTS.includes(value)) return [];
+  return [
+    `enforceNodeAllocatable (--enforce-node-allocatable) has the unknown value ${JSON.stringify(value)}, with which the kubelet does not start. Valid values are ${ENFORCEMENTS.join(', ')}.`,
+  ];
 }
 
 const configurationFile = z.object({ kind: z.literal('KubeletConfiguration') });

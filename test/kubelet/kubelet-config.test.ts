@@ -64,6 +64,11 @@ describe('a KubeletConfiguration', () => {
     });
   });
 
+  test('with an unknown value of enforceNodeAllocatable causes a warning', () => {
+    const { warnings } = read(`${KIND}enforceNodeAllocatable: [pod, kube-reserved-compressible]\n`);
+    expect(warnings).toEqual([expect.stringContaining('unknown value "pod"')]);
+  });
+
   test('has a default for imagefs.inodesFree since 1.30', () => {
     expect(signals(KIND, 'v1.29.4')).not.toContain('imagefs.inodesFree');
     expect(signals(KIND, 'v1.30.0')).toContain('imagefs.inodesFree');

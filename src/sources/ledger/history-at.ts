@@ -157,7 +157,7 @@ function failureProblem({ name, task, error }: TaskFailure): InputProblem {
   const { what, cost = 'Until it succeeds, no request or limit is lowered.' } = task;
   const remedy =
     (error instanceof PrometheusError && error.remedy) ||
-    'see the error of the backend; the query is retried within ten minutes';
+    'see the error of the backend; the service retries the query within ten minutes';
   if (name === 'usage' || name === 'usageDetails' || name in coreTasks) {
     return problem('window_query_failed', {
       subject: 'pod_peak',

@@ -77,6 +77,8 @@ export function withAlertState(
   const { killsKnownUntilMs = sampledUntilMs } = ends;
   const sampled = snapshot.hasClusterLabel ? clustersIn(snapshot.nodes) : [undefined];
   const refresh = { nowMs, clusters: new Set(sampled.map((cluster) => cluster ?? '')) };
+  // A cluster can lag so far that only its nodes are left. The progress of the others says nothing about it.
+  for (const cluster of snapshot.clustersOfUnknownLag ?? []) refresh.clusters.delete(cluster);
   // The reporting time starts when an end becomes known, so an outage, a lagging store or a restart doesn't shorten it.
   const known = {
     kills: advanceProgress(before.known.kills, refresh, kills && killsKnownUntilMs),

@@ -19,9 +19,10 @@ export interface WatchedNode {
 /** Nodes that are gone are forgotten. */
 export function watchNodes(
   before: readonly WatchedNode[],
-  { nodes, evaluatedAtMs }: Snapshot,
+  { nodes, evaluatedAtMs, extras = [] }: Snapshot,
 ): readonly WatchedNode[] {
   const known = new Map(before.map((one) => [joinKey(one.cluster, one.node), one]));
+  const isPastUnread = extras.some(({ name, error }) => name === 'waits' && error !== undefined);
   return nodes.map((ranked) => {
     const { cluster, name } = ranked.node;
     const earlier = known.get(joinKey(cluster, name));
@@ -32,7 +33,7 @@ export function watchNodes(
       // Replay the stored past after a restart, and keep the state during a failed scrape, so that neither restarts the wait.
       const past = ranked.pastTrends?.[signal];
       const wait = past?.length ? waitAfter(past) : (earlier?.waits[signal] ?? noWait);
-      waits[signal] = trend === undefined ? wait : advanceWait(wait, trend, evaluatedAtMs);
+      waits[signal] = trend === undefined ? wait : advanceWait(wait, trend, evaluatedAtMs, isPastUnread);
     }
     const sinceMs = earlier?.pressure?.sinceMs ?? evaluatedAtMs;
     const pressure = isCritical(ranked) ? { sinceMs, untilMs: evaluatedAtMs } : undefined;

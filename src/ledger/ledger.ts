@@ -67,6 +67,8 @@ export interface Life {
   /** Oldest first. */
   specs: readonly { readonly fromHour: number; readonly template: Template }[];
   lastHour: number;
+  /** Its last hour with usage. A pod that has finished can be listed for longer. Never stored. */
+  lastMeasuredHour?: number;
   /** True once its containers have added up to the pod's request. If they no longer do, a resize is unread. Never stored. */
   hasAddedUp?: true | undefined;
 }
@@ -235,11 +237,14 @@ export function findLife(named: NamedPods | undefined, uid: string | undefined):
 export function lifeOf(named: NamedPods, uid: string | undefined): Life {
   const known = findLife(named, uid);
   if (known !== undefined) return known;
-  const life = { uid, node: undefined, specs: [], lastHour: 0, hasAddedUp: undefined };
+  const life = { uid, node: undefined, specs: [], lastHour: 0, lastMeasuredHour: 0, hasAddedUp: undefined };
   // Unlike a spread, `concat` allocates no spare capacity, which saves memory.
   named.lives = named.lives.concat(life);
   return life;
 }
+
+/** A pod in its third hour has run for at least one. The column `age` is exact up to this value. */
+export const leastAgeHours = 2;
 
 export function firstHourOf({ specs }: Life): number {
   return specs[0]?.fromHour ?? Infinity;

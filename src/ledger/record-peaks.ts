@@ -14,6 +14,7 @@ import {
   type Ledger,
   type Life,
   lastCompleteHour,
+  leastAgeHours,
   type NamedPods,
   podsNamed,
   type Template,
@@ -186,7 +187,19 @@ function raiseTemplate(
   }
   template.podPeaks ??= rows.take();
   raise(template.podPeaks, hour, bytes);
-  raise(valueAt(template.columns, 'age' satisfies ColumnName, rows.take), hour, hour - firstHourOf(life));
+  raiseAges(rows, life, hour);
+}
+
+/** Newer hours are read first, when the pod seemed to start with them. So each hour also corrects the ages of the next ones. */
+function raiseAges(rows: Ledger['rows'], life: Life, measuredHour: number): void {
+  life.lastMeasuredHour = Math.max(life.lastMeasuredHour ?? 0, measuredHour);
+  const lastHour = Math.min(measuredHour + leastAgeHours, life.lastMeasuredHour);
+  for (let hour = measuredHour; hour <= lastHour; hour++) {
+    const template = templateAt(life, hour);
+    if (template === undefined) return;
+    template.writes++;
+    raise(valueAt(template.columns, 'age' satisfies ColumnName, rows.take), hour, hour - firstHourOf(life));
+  }
 }
 
 export interface ColumnAnswer {

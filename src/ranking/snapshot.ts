@@ -193,6 +193,8 @@ export interface Snapshot extends OwnerLabels {
   readonly advisedLimitBytes?: number | undefined;
   /** The age of the store's newest samples at the refresh; undefined = unknown, or another source. */
   readonly storeLagSeconds?: number | undefined;
+  /** The clusters with nodes that `storeLagSeconds` doesn't cover. The name is '' without a cluster label. Never stored. */
+  readonly clustersOfUnknownLag?: readonly string[] | undefined;
   /** Margin of the recommended requests above the peak. */
   readonly requestMargin: Margin;
   /** From the settings. Never stored: each workload has its own. */

@@ -40,15 +40,19 @@ export function waitAfter(trends: readonly TimedTrend[]): Wait {
   return trends.reduce((wait, trend) => advanceWait(wait, trend, trend.atMs), noWait);
 }
 
-/** The wait after one more measurement. */
-export function advanceWait(before: Wait, trend: Trend, atMs: number): Wait {
+/**
+ * The wait after one more measurement.
+ * @param isPastUnread the query for earlier readings has failed. A few minutes alone can't tell a drop from a leak.
+ */
+export function advanceWait(before: Wait, trend: Trend, atMs: number, isPastUnread = false): Wait {
   const readings = withReading(before.readings, trend, atMs);
   const { nearSinceMs = atMs, lastDueMs } = before;
   if (!isNearEviction(trend)) return { readings, lastDueMs, isDue: false };
+  const lacksReadings = isPastUnread && atMs - (readings[0]?.atMs ?? atMs) < readingsMs;
   const isDue =
     atMs - nearSinceMs >= waitMinutes * minuteMs ||
     (lastDueMs !== undefined && atMs - lastDueMs <= holdMinutes * minuteMs) ||
-    outrunsWait(readings, trend, atMs);
+    (!lacksReadings && outrunsWait(readings, trend, atMs));
   // A spike past the threshold doesn't start the hold time, so the next warning still has to wait.
   return { readings, nearSinceMs, lastDueMs: isDue && trend.headroom >= 0 ? atMs : lastDueMs, isDue };
 }

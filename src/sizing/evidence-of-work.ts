@@ -3,12 +3,10 @@
 import { type ColumnName, crashesPerHour } from '../inputs/ledger/ledger-columns.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import { listHours } from '../ledger/hour-rows.ts';
-import { isService, type Template } from '../ledger/ledger.ts';
+import { isService, leastAgeHours, type Template } from '../ledger/ledger.ts';
 import type { MissingEvidence } from './gate.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
-/** A pod in its third hour has run for at least one. */
-const leastAgeHours = 2;
 /** The last of three samples is from the last third of a run. */
 const leastSamples = 3;
 /** One hour may be the odd one out, such as the first of a crash loop. */
@@ -26,8 +24,10 @@ export function missingEvidence(
     const [ages, samples, restarts] = [column('age'), column('samples'), column('restarts')];
     for (let i = 0; i < neededHours.length && atWork.size < leastHoursAtWork; i++) {
       if (Number.isNaN(neededHours[i])) continue;
+      // Only the hours within the window count, because a new reader has not seen earlier ones.
+      const ageHours = Math.min(ages[i] ?? 0, i);
       if ((restarts[i] ?? 0) >= crashesPerHour) crashing.add(i);
-      else if ((ages[i] ?? 0) >= leastAgeHours || (samples[i] ?? 0) >= leastSamples) atWork.add(i);
+      else if (ageHours >= leastAgeHours || (samples[i] ?? 0) >= leastSamples) atWork.add(i);
     }
   }
   if (atWork.size >= leastHoursAtWork)

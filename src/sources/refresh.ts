@@ -157,19 +157,15 @@ export async function refreshCore(parts: RefreshParts, nowMs: number): Promise<C
   const ranked = await stages.measure('rank', () =>
     finishInTurns(rankCluster({ cluster, history, inputs, kubelets }, settings)),
   );
+  const clusters = [...new Set(cluster.nodes.map((node) => node.cluster ?? ''))];
   const snapshot =
     lag === undefined
       ? ranked
       : {
           ...ranked,
           storeLagSeconds: lagSeconds(lag),
-          problems: [
-            ...lagProblems(
-              lag,
-              cluster.nodes.map((node) => node.cluster),
-            ),
-            ...ranked.problems,
-          ],
+          clustersOfUnknownLag: clusters.filter((name) => !lag.newestMs.has(name)),
+          problems: [...lagProblems(lag, clusters), ...ranked.problems],
         };
   return {
     snapshot,

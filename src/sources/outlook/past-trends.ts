@@ -10,6 +10,7 @@ import { extend } from '../../foundation/objects.ts';
 import { availableField } from '../../inputs/catalogue/disk-inputs.ts';
 import { subtract } from '../../kubelet/headroom.ts';
 import type { Answer, PrometheusClient, Series } from '../../prometheus/client.ts';
+import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { isNearEviction, projectGrowth, spanMinutes, trendOf } from '../../ranking/near-eviction.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
@@ -33,7 +34,7 @@ interface Falls {
   readonly amounts: (number | undefined)[];
 }
 
-/** @throws PrometheusError */
+/** Omits the nodes without any earlier sample. @throws PrometheusError */
 export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyMap<RankedNode, PastTrends>> {
   const tight = question.nodes.filter((ranked) => tightSignals(ranked).length > 0);
   if (tight.length === 0) return new Map();
@@ -55,6 +56,11 @@ export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyM
     for (const [ranked, own] of falls)
       for (const { signal, amounts } of own) amounts.push(fallOf(ranked, signal));
   }
+  // An empty past must not count as read, or a single drop would later look like steady growth.
+  for (const [ranked, own] of falls)
+    if (own.every(({ amounts }) => amounts.every((one) => one === undefined))) falls.delete(ranked);
+  if (falls.size === 0 && tight.some(({ node }) => node.workingSetBytes !== undefined))
+    throw incompleteAnswer('node_waits');
   const timesMs = stepsMs.filter((timeMs) => timeMs >= firstMs);
 
   function trendsOf(ranked: RankedNode, { signal, amounts }: Falls): TimedTrend[] {

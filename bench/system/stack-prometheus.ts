@@ -6,7 +6,8 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
-import { obtain, run } from '../../test/support/tool-cache.ts';
+import { obtainDebianServers } from '../../test/support/debian-servers.ts';
+import { obtain } from '../../test/support/tool-cache.ts';
 import { makeSystemCluster } from './cluster.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { type Written, writeDataFolder } from './store/data-folder.ts';
@@ -21,27 +22,9 @@ export interface StackPrometheus extends ChildServer {
   readonly url: string;
 }
 
-const debian = { suite: 'forky', version: '3.5.3' } as const;
-
-/** With package lists of its own, so it needs no root and changes nothing on the machine. */
-const unpackScript = `
-set -e; cd "$1"; mkdir -p apt/partial
-echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian ${debian.suite} main' >sources.list
-get() { apt-get -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$PWD/apt" -o "Dir::Cache=$PWD/apt" -o APT::Sandbox::User= "$@"; }
-get update; get download 'prometheus=${debian.version}*'
-dpkg-deb --extract prometheus_*.deb .; rm -r apt prometheus_*.deb
-`;
-
 /** The path of Prometheus 3. */
 export async function obtainPrometheus3(): Promise<string> {
-  if (process.env.PROMETHEUS_BIN) return process.env.PROMETHEUS_BIN;
-  const folder = await obtain(`debian-prometheus-${debian.version}`, async (into) => {
-    await run('sh', ['-c', unpackScript, 'unpack', into]).catch((cause: unknown) => {
-      const what = `Prometheus ${debian.version} could not be unpacked from Debian ${debian.suite}`;
-      throw new Error(`${what}. Set PROMETHEUS_BIN to the path of a Prometheus 3.`, { cause });
-    });
-  });
-  return join(folder, 'usr/bin/prometheus');
+  return process.env.PROMETHEUS_BIN || join(await obtainDebianServers(), 'prometheus');
 }
 
 const filesIn = (path: string): string[] =>

@@ -8,8 +8,9 @@ import { type MeteredStore, startMeteredStore } from './metered-store.ts';
 const peaking = (peakMi: number) => (ms: number) => mi(ms < ago(30) ? peakMi : 150);
 const restarts = [{ atMs: ago(12), reason: 'OOMKilled' as const }];
 const pods = [
+  // The replicas of a node differ in their requests, so each has a row.
   ...range(45).map((i) => ({
-    ...on(`web-${i % 3}`, `bulk-a1-p${i}`, [48], { request: mi(200), usage: peaking(300 + 10 * i) }),
+    ...on(`web-${i % 3}`, `bulk-a1-p${i}`, [48], { request: mi(200 + i), usage: peaking(300 + 10 * i) }),
     namespace: 'bulk',
   })),
   on('web-0', 'reviews-b1-x', [48], { request: mi(100), usage: peaking(400) }),
@@ -48,6 +49,15 @@ it.each([
   expect(rowsOf(stdout)).toHaveLength(count);
   expect(rowsOf(whole.stdout)).toEqual(expect.arrayContaining(rowsOf(stdout)));
   expect(samples).toBeLessThan(0.6 * whole.samples);
+});
+
+it('reads the peaks of all replicas that share a row', async () => {
+  const replicas = range(3).map((i) =>
+    on('web-0', `api-a1-p${i}`, [48], { request: mi(200), usage: peaking(i === 1 ? 600 : 300) }),
+  );
+  const own = await startMeteredStore(seriesFor(nodes, replicas), nowMs);
+  onTestFinished(own.stop);
+  expect(rowsOf((await own.run('pods')).stdout)).toEqual([expect.stringMatching(/^shop\/api ×3 300%/)]);
 });
 
 it("reports the store's gap, although the only row is a pod of a minute", async () => {

@@ -29,6 +29,8 @@ export interface GoProgram {
   readonly path: string;
   readonly version: string;
   readonly linkerFlags?: string;
+  /** True for programs whose speed matters more than their build time. */
+  readonly isOptimized?: boolean;
 }
 
 /** Path of the program. Runs `go install` if it is not in the cache, and rejects with Go's output if that fails. */
@@ -46,9 +48,10 @@ export async function obtainGoProgram(program: GoProgram): Promise<string> {
   return join(folder, path === '.' ? name : basename(path));
 }
 
-function buildFlags({ linkerFlags = '' }: GoProgram): string[] {
+function buildFlags({ linkerFlags = '', isOptimized = false }: GoProgram): string[] {
+  const flags = ['-trimpath', `-ldflags=-s -w ${linkerFlags}`];
   // Without optimization, the build takes a third less time.
-  return ['-trimpath', `-ldflags=-s -w ${linkerFlags}`, '-gcflags=all=-N -l'];
+  return isOptimized ? flags : [...flags, '-gcflags=all=-N -l'];
 }
 
 /** Path of a program in a package of conda-forge, given as `NAME=VERSION`. Installs it if it is not in the cache. */

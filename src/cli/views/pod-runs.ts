@@ -50,5 +50,5 @@ function replicaRuns(sorted: readonly FoundPod[]): PodRun[] {
 export function shownRuns(sorted: readonly FoundPod[], choice: RunChoice): PodRun[] {
   const runs = foldsReplicas(choice) ? replicaRuns(sorted) : sorted.map((found): PodRun => [found]);
   const most = Math.max(mostRows, runs.filter(([{ ranked }]) => ranked.distanceBytes === 0).length);
-  return choice.isNearestFirst && runs.length > 2 * most ? runs.slice(0, most) : runs;
+  return choice.isNearestFirst && sorted.length > 2 * most ? runs.slice(0, most) : runs;
 }

@@ -97,6 +97,15 @@ services:
       seeder:
         condition: service_completed_successfully
 
+  # Ends once Prometheus has scraped evictrank's ratios, plan and pools.
+  first-data:
+    <<: *demo
+    image: evictrank-first-data:0.8.0
+    command: ["--url=http://prometheus:9090", --wait]
+    depends_on:
+      evictrank:
+        condition: service_started
+
   # The same two services for the Prometheus at PROMETHEUS_URL, with the same names on the network.
   prometheus-real:
     <<: *prometheus
@@ -169,6 +178,14 @@ services:
       - ./deploy/compose/grafana/provisioning:/etc/grafana/provisioning:ro,z
       - ./dashboards:/etc/evictrank/dashboards:ro,z
       - grafana:/var/lib/grafana
+    # A dashboard that opens without data stays empty until its next refresh. Each profile has only one of these services.
+    depends_on:
+      first-data:
+        condition: service_completed_successfully
+        required: false
+      evictrank-real:
+        condition: service_healthy
+        required: false
     healthcheck:
       test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:3000/api/health"]
       interval: 10s

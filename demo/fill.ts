@@ -4,10 +4,12 @@ import { describeError, EvictrankError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
 import type { ClusterSize } from './cluster/demo-cluster.ts';
 import type { DemoCluster } from './cluster/description.ts';
+import { waitForFirstData } from './first-data.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';
 import { addClusterSize } from './options.ts';
 import { remoteWrite } from './remote-write.ts';
+import { writeServiceHistory } from './service-history.ts';
 import { buildShownCluster } from './shown-cluster.ts';
 
 /** Prometheus could not be queried. */
@@ -20,18 +22,20 @@ const record = 'evictrank_demo_filled_timestamp_seconds';
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-const { url, nodes, pods, days, follow } = addClusterSize(new Command('fill'))
+const { url, nodes, pods, days, follow, wait } = addClusterSize(new Command('fill'))
   .description(
     'Fills a running Prometheus with the history of the demo cluster, unless it is filled already.',
   )
   .requiredOption('--url <URL>', 'base URL of a Prometheus with the remote write receiver')
   .option('--follow', 'then write current samples until a signal arrives', false)
+  .option('--wait', 'then wait until Prometheus has scraped what the dashboards show', false)
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .parse()
-  .opts<ClusterSize & { url: string; days: number; follow: boolean }>();
+  .opts<ClusterSize & { url: string; days: number; follow: boolean; wait: boolean }>();
 
 try {
   const cluster = await fillOnce();
+  if (wait) await waitForFirstData(query, say);
   if (follow) await writeOn(cluster);
   process.exit(0);
 } catch (error) {
@@ -49,6 +53,7 @@ async function fillOnce(): Promise<DemoCluster> {
   }
   const cluster = buildShownCluster({ nowMs: systemClock(), nodes, pods });
   await writeHistory(url, cluster, say, days);
+  await writeServiceHistory(url, cluster, say, days);
   const labels = {
     __name__: record,
     ...(nodes && { nodes: String(nodes) }),

@@ -69,10 +69,13 @@ function alertsText(teams: Summary['teams']): string {
   return `${count(total, 'alert')} would fire, for ${count(alerted.length, 'team')}.`;
 }
 
-function dangersText([first, ...others]: Summary['dangers']): string {
+/** Like the command line, it doesn't count steady entries, for which there is nothing to do. */
+function dangersText(entries: Summary['dangers']): string {
+  const dangers = entries.filter(({ when }) => when !== 'steady');
+  const [first] = dangers;
   return first === undefined
     ? 'None.'
-    : `${first.subject} ${first.predicate}. The web UI lists ${others.length} more.`;
+    : `${count(dangers.length, 'danger')}. The first: ${first.subject} ${first.predicate}.`;
 }
 
 export function tableLines({ pods, windowSeconds }: Table, layout: Layout): string[] {

@@ -1,15 +1,8 @@
 import type { DemoCluster } from '../../demo/cluster/description.ts';
+import { labelsOf, samplesIn } from '../../demo/exposition.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import packageFile from '../../package.json' with { type: 'json' };
-import { loadConfig } from '../../src/config/options.ts';
-import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { createReplay } from '../../demo/replay.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
 
 interface ExportedHistory {
   readonly series: readonly WrittenSeries[];
@@ -29,52 +22,22 @@ interface Refreshes {
  */
 export async function exportedHistory(
   url: string,
-  { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
+  cluster: Pick<DemoCluster, 'priorityClasses'>,
   { timesMs, windowMs, settings }: Refreshes,
 ): Promise<ExportedHistory> {
-  const classes = Object.entries(priorityClasses).map((pair) => pair.join('='));
-  const flags = {
-    'prometheus.url': url,
-    'priority-classes': classes.join(),
-    'window.duration': `${windowMs / 1000}s`,
-    ...settings,
-  };
-  const config = loadConfig({ flags, environment: {} });
-  const service = createServiceMetrics({ version: packageFile.version });
-  const compactService = createServiceMetrics({ version: packageFile.version, isCompact: true });
-  const services = [service, compactService];
-  const client = createPrometheusClient(config, {
-    observer: {
-      queryDone(event) {
-        for (const one of services) one.queryDone(event);
-      },
-    },
-  });
-  const loop = createRefreshLoop({
-    config,
-    logger: silentLogger,
-    createClient: () => client,
-    deadline: () => new Promise(() => undefined),
-  });
+  const replay = createReplay(url, cluster, { 'window.duration': `${windowMs / 1000}s`, ...settings });
   const scrapes: Scrape[] = [];
   const compactScrapes: Scrape[] = [];
-  const choosePods = createPodChooser();
-  let before: ServedSnapshot | undefined;
+  let last: Snapshot | undefined;
   for (const timeMs of timesMs) {
-    const startedAt = performance.now();
-    const snapshot = await loop.refresh(timeMs);
-    const lastDurationSeconds = (performance.now() - startedAt) / 1000;
-    for (const rank of loop.takeEvictedRanks()) for (const one of services) one.podEvicted(rank);
-    before = snapshot;
-    for (const one of services) one.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
-    scrapes.push({ timeMs, texts: [...renderSnapshot(snapshot), await service.text()].map(String) });
-    const compact = [...renderSnapshot(snapshot, 0, [], choosePods), await compactService.text()];
-    compactScrapes.push({ timeMs, texts: compact.map(String) });
+    last = await replay.refresh(timeMs);
+    scrapes.push({ timeMs, texts: [await replay.metricsOf(last, 'default')] });
+    compactScrapes.push({ timeMs, texts: [await replay.metricsOf(last, 'compact')] });
   }
   return {
     series: scrapedSeries(scrapes),
     compactSeries: scrapedSeries(compactScrapes),
-    last: before as Snapshot,
+    last: last as Snapshot,
   };
 }
 
@@ -87,14 +50,11 @@ export function scrapedSeries(scrapes: readonly Scrape[]): readonly WrittenSerie
   const found = new Map<string, WrittenSeries & { timesMs: number[]; values: number[] }>();
   for (const { timeMs, texts } of scrapes) {
     for (const text of texts) {
-      for (const line of text.toString().split('\n')) {
-        if (line === '' || line.startsWith('#')) continue;
-        const end = line.lastIndexOf(' ');
-        const id = line.slice(0, end);
-        const series = found.get(id) ?? { labels: labelsOf(id), timesMs: [], values: [] };
+      for (const [id, value] of samplesIn(text.toString())) {
+        const series = found.get(id) ?? { labels: labelsOf(id, origin), timesMs: [], values: [] };
         found.set(id, series);
         series.timesMs.push(timeMs);
-        series.values.push(Number(line.slice(end + 1)));
+        series.values.push(value);
       }
     }
   }
@@ -114,9 +74,3 @@ const origin = {
   endpoint: 'http',
   service: 'evictrank',
 };
-
-/** Labels of the demo cluster contain no quotes. */
-function labelsOf(id: string): Record<string, string> {
-  const labels = [...id.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [name, value]);
-  return { __name__: id.replace(/\{.*/, ''), ...origin, ...Object.fromEntries(labels) };
-}

@@ -18,7 +18,9 @@ describe('docker-compose.yml', () => {
     expect(readFileSync('.env', 'utf8')).toMatch(/^COMPOSE_PROFILES=demo$/m);
     const names = (profile: string) => new Set(servicesOf(file, profile).map(([name]) => name));
     const common = ['alertmanager', 'grafana'];
-    expect(names('demo')).toEqual(new Set(['prometheus', 'seeder', 'live-writer', 'evictrank', ...common]));
+    expect(names('demo')).toEqual(
+      new Set(['prometheus', 'seeder', 'live-writer', 'evictrank', 'first-data', ...common]),
+    );
     expect(names('real')).toEqual(new Set(['prometheus-real', 'evictrank-real', ...common]));
   });
 
@@ -40,6 +42,10 @@ describe('docker-compose.yml', () => {
   it.each(['demo', 'real'])('builds each tag only once in the profile %s', (profile) => {
     const tags = servicesOf(file, profile).flatMap(([, { build, image }]) => (build ? [image] : []));
     expect(tags).toEqual([...new Set(tags)]);
+  });
+
+  it.each(['demo', 'real'])('starts Grafana last in the profile %s', (profile) => {
+    expect(servicesOf(file, profile).at(-1)?.[0]).toBe('grafana');
   });
 
   it('lets variables move every published port', () => {

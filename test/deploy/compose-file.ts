@@ -11,7 +11,7 @@ export interface ComposeService {
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
   readonly configs?: readonly { readonly source: string; readonly target: string }[];
-  readonly depends_on?: Readonly<Record<string, { readonly condition: string }>>;
+  readonly depends_on?: Readonly<Record<string, { readonly condition: string; readonly required?: boolean }>>;
   readonly healthcheck?: { readonly test: readonly string[] };
   readonly networks?: { readonly default: { readonly aliases: readonly string[] } };
   readonly read_only?: boolean;
@@ -45,7 +45,9 @@ export function servicesOf(
     const startable = wanted.filter(
       ([name, { depends_on = {} }]) =>
         ordered.every(([done]) => done !== name) &&
-        Object.keys(depends_on).every((other) => ordered.some(([done]) => done === other)),
+        Object.entries(depends_on)
+          .filter(([other, { required = true }]) => required || wanted.some(([started]) => started === other))
+          .every(([other]) => ordered.some(([done]) => done === other)),
     );
     if (startable.length === 0)
       throw new Error(`services of ${profile} depend on each other, or on a missing one`);

@@ -52,6 +52,17 @@ describe.skipIf(needsBuild !== '')(
       expect(project('demo').output('live-writer')).toMatch(/was filled at \d{4}-/);
     });
 
+    it('demo: Grafana would start with current data, and with a past behind its graphs', async () => {
+      expect(project('demo').output('first-data')).toContain('The dashboards have data');
+      for (const metric of ['evictrank_node_pods', 'evictrank_pool_nodes']) {
+        const [hours] = await valuesOf(
+          project('demo').url('prometheus'),
+          `count_over_time(count(${metric})[1d:1h])`,
+        );
+        expect(hours, metric).toBeGreaterThan(20);
+      }
+    });
+
     it('demo: the live writer writes current samples', async () => {
       await expect
         .poll(() => valuesOf(project('demo').url('prometheus'), 'time() - min(timestamp(kube_node_info))'), {

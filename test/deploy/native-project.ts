@@ -114,8 +114,8 @@ export async function startProject(options: ProjectOptions): Promise<NativeProje
       for (const stream of [child.stdout, child.stderr]) {
         stream.on('data', (text) => outputs.set(name, `${outputs.get(name) ?? ''}${text}`));
       }
-      const isWaitedFor = services.some(
-        ([, { depends_on = {} }]) => depends_on[name]?.condition === 'service_completed_successfully',
+      const isWaitedFor = Object.values(file.services).some(
+        ({ depends_on = {} }) => depends_on[name]?.condition === 'service_completed_successfully',
       );
       if (isWaitedFor && (await once(child, 'exit'))[0] !== 0) {
         throw new Error(`${name} failed: ${outputs.get(name)}`);

@@ -1,0 +1,63 @@
+/** Runs the service's own refreshes at past times, to learn what it would have exported then. */
+import packageFile from '../package.json' with { type: 'json' };
+import { loadConfig } from '../src/config/options.ts';
+import { silentLogger } from '../src/foundation/logger.ts';
+import { createPrometheusClient } from '../src/prometheus/http-client.ts';
+import type { Snapshot } from '../src/ranking/snapshot.ts';
+import { createPodChooser } from '../src/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../src/service/metrics/render.ts';
+import { createServiceMetrics } from '../src/service/metrics/service-metrics.ts';
+import { createRefreshLoop } from '../src/service/refresh-loop.ts';
+import type { DemoCluster } from './cluster/description.ts';
+
+export interface Replay {
+  /** The times must ascend. */
+  refresh(timeMs: number): Promise<Snapshot>;
+  /** The text of `/metrics` after the refresh that returned this snapshot. */
+  metricsOf(snapshot: Snapshot, setting: 'default' | 'compact'): Promise<string>;
+}
+
+/** @param settings further settings of the service, by flag. */
+export function createReplay(
+  url: string,
+  { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
+  settings: Readonly<Record<string, string>>,
+): Replay {
+  const classes = Object.entries(priorityClasses).map((pair) => pair.join('='));
+  const flags = { 'prometheus.url': url, 'priority-classes': classes.join(), ...settings };
+  const config = loadConfig({ flags, environment: {} });
+  const bySetting = {
+    default: createServiceMetrics({ version: packageFile.version }),
+    compact: createServiceMetrics({ version: packageFile.version, isCompact: true }),
+  };
+  const services = Object.values(bySetting);
+  const client = createPrometheusClient(config, {
+    observer: {
+      queryDone(event) {
+        for (const service of services) service.queryDone(event);
+      },
+    },
+  });
+  const loop = createRefreshLoop({
+    config,
+    logger: silentLogger,
+    createClient: () => client,
+    deadline: () => new Promise(() => undefined),
+  });
+  const choosePods = createPodChooser();
+  return {
+    async refresh(timeMs) {
+      const startedAt = performance.now();
+      const snapshot = await loop.refresh(timeMs);
+      const lastDurationSeconds = (performance.now() - startedAt) / 1000;
+      for (const rank of loop.takeEvictedRanks()) for (const service of services) service.podEvicted(rank);
+      for (const service of services)
+        service.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
+      return snapshot;
+    },
+    async metricsOf(snapshot, setting) {
+      const parts = renderSnapshot(snapshot, 0, [], setting === 'compact' ? choosePods : undefined);
+      return [...parts, await bySetting[setting].text()].join('');
+    },
+  };
+}

@@ -282,8 +282,9 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     const boards = readdirSync('dashboards')
       .filter((name) => name.endsWith('.json'))
       .map((name) => linked(join('dashboards', name)));
-    expect(Object.assign({}, ...found.map(({ data }) => data))).toEqual(
-      Object.fromEntries(boards.map((text) => [`${JSON.parse(text).uid}.json`, text])),
+    const files = found.flatMap(({ data }) => Object.entries<string>(data));
+    expect(Object.fromEntries(files.map(([name, text]) => [name, JSON.parse(text)]))).toEqual(
+      Object.fromEntries(boards.map((text) => [`${JSON.parse(text).uid}.json`, JSON.parse(text)])),
     );
   });
 
@@ -302,7 +303,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     });
     expect(JSON.stringify(only(objects, 'PrometheusRule'))).toContain(`"${url}/runbook/EvictrankAbsent"`);
     const board = objects.find(({ metadata }) => metadata.name === 'evictrank-node');
-    expect(board?.data['evictrank-node.json']).toContain(`"value": "${url}"`);
+    expect(board?.data['evictrank-node.json']).toContain(`"value":"${url}"`);
     expect(JSON.stringify(objects)).not.toContain('127.0.0.1:9896');
   });
 

@@ -33,7 +33,8 @@ metadata:
 data:
   {{- /* The sidecar writes the keys of all ConfigMaps into one folder, where a cluster.json would replace that of another project. */}}
   {{ (fromJson $board).uid }}.json: |
-    {{- $board | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) | nindent 4 }}
+    {{- /* `kubectl apply` copies the object into an annotation of at most 256 KiB, so the JSON has no indentation. */}}
+    {{- $board | replace "http://127.0.0.1:9896" (include "evictrank.externalUrl" $) | mustFromJson | toRawJson | nindent 4 }}
 {{- end }}
 {{- end }}
 {{- end }}

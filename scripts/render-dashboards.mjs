@@ -1,6 +1,8 @@
-// Draws every dashboard with Grafana's published components in headless Chromium, one picture each, from compact metrics of the demo.
-// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [--cluster=healthy] [output folder] [node or namespace/workload...]
-// --open opens all rows. --new shows them five minutes after the first install, instead of a week.
+// Draws every dashboard with Grafana's published components in headless Chromium, one picture each.
+// It fails if a title, value or table is cut off, unless --width is less than the default.
+// Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [--cluster=healthy] [--url=URL] [output folder] [node or namespace/workload...]
+// By default, it starts the demo with the week that Compose gives it. --url draws a Prometheus that is already running.
+// --open opens all rows. --new shows them an hour after the first install, with compact metrics.
 // --cluster=healthy or --cluster=few-requests draws a day of another cluster, without the dashboards of one node or workload.
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 // Install Grafana's font, Inter, or texts are narrower than in Grafana.
@@ -9,14 +11,18 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build, preview, runnerImport } from 'vite';
+import { findCutOff } from '../test/dashboards/render/cut-off.js';
 import { launchChromium, writeWebp } from './chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = join(root, 'test/dashboards/render');
+const load = (file) => runnerImport(join(root, file), { configFile: false, logLevel: 'warn' });
+const { firstScreenRows, screenPixels } = (await load('dashboards/source/layout.ts')).module;
 const { values: screen, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    width: { type: 'string', default: '1536' },
+    width: { type: 'string', default: String(screenPixels) },
+    url: { type: 'string' },
     cluster: { type: 'string', default: 'demo' },
     theme: { type: 'string', default: 'dark' },
     open: { type: 'boolean' },
@@ -29,7 +35,6 @@ if (!existsSync(join(harness, 'node_modules'))) {
   process.exit(1);
 }
 
-const load = (file) => runnerImport(join(root, file), { configFile: false, logLevel: 'warn' });
 const { module } = await load('test/dashboards/store.ts');
 const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
 const { durationMs } = (await load('bench/system/duration.ts')).module;
@@ -45,17 +50,23 @@ if (!Object.hasOwn(clusters, screen.cluster)) {
   process.exit(1);
 }
 const isDemo = screen.cluster === 'demo';
-const windowMs = durationMs(isDemo ? '7d' : '25h');
-const store = await module.startStore({
-  clusterAt: clusters[screen.cluster],
-  settings: { 'team-label': 'team' },
-  isCompact: true,
-  windowMs,
-  installedMs: screen.new ? durationMs('5m') : windowMs,
-});
-await module.recordRatioAlerts(store);
+
+async function openStore() {
+  if (screen.url) return { prometheus: { url: screen.url }, endSeconds: Math.floor(Date.now() / 1000) };
+  if (isDemo && !screen.new) return (await load('test/dashboards/running-demo.ts')).module.startRunningDemo();
+  const started = await module.startStore({
+    clusterAt: clusters[screen.cluster],
+    settings: { 'team-label': 'team' },
+    isCompact: true,
+    windowMs: durationMs(isDemo ? '7d' : '25h'),
+    installedMs: durationMs(screen.new ? '1h' : '6h'),
+  });
+  await module.recordRatioAlerts(started);
+  return started;
+}
+
+const store = await openStore();
 const boards = module.readBoards();
-const { firstScreenRows } = (await load('dashboards/source/layout.ts')).module;
 
 function cropped(board, isKept) {
   return { ...board, panels: board.panels.filter(isKept) };
@@ -75,7 +86,7 @@ const pictures = [
     .filter(([file]) => isDemo || !(file in subjects))
     .map(([file, board]) => ({
       name: file.replace('.json', ''),
-      // The metrics of the process would be those of this script.
+      // The metrics of the process have no past.
       board: cropped(board, ({ targets = [] }) => !targets.some(({ expr }) => /process_|nodejs_/.test(expr))),
       choice: subjects[file],
     })),
@@ -92,8 +103,6 @@ const steps = [300, 600, 900, 1200, 1800, 3600];
 
 function rangeOf(board, { timeFrom, maxDataPoints = Number(screen.width) }) {
   const rangeSeconds = durationMs(timeFrom ?? board.time.from.replace('now-', '')) / 1000;
-  // For most of the week, evictrank's own series have one sample an hour. A shorter step would break their lines.
-  if (rangeSeconds > 86_400 && !screen.new) return { rangeSeconds, stepSeconds: steps.at(-1) };
   return {
     rangeSeconds,
     stepSeconds: steps.findLast((step) => step <= rangeSeconds / maxDataPoints) ?? steps[0],
@@ -163,6 +172,15 @@ try {
       (message) => message.type() === 'error' && console.error(`console: ${message.text()}`),
     );
     page.on('pageerror', (error) => console.error(`page: ${error.message}`));
+    await page.route('**/public/build/img/**', (route) =>
+      route.fulfill({
+        path: join(
+          harness,
+          'node_modules/@grafana/ui/dist/public',
+          route.request().url().split('/build/')[1],
+        ),
+      }),
+    );
     current = await contentOf(board, choice);
     await page.goto(`${server.resolvedUrls.local[0]}?theme=${screen.theme}`);
     await page.waitForSelector('[data-panel]');
@@ -170,10 +188,14 @@ try {
     // Tables render only visible rows, after a short delay.
     await page.waitForTimeout(1000);
     await writeWebp(browser, await page.locator('#root').screenshot(), join(output, `${name}.webp`));
+    for (const fault of width < screenPixels ? [] : await page.evaluate(findCutOff)) {
+      console.error(`${name}: ${fault}`);
+      process.exitCode = 1;
+    }
     await page.close();
   }
 } finally {
   await browser.close();
   await server.close();
-  await store.prometheus.stop();
+  await store.prometheus.stop?.();
 }

@@ -8,22 +8,21 @@ import { pickedTable } from './pickers.ts';
 import { ofChosenWorkloads, workloadValue } from './queries.ts';
 import { type Columns, inMebibytes } from './table.ts';
 
-const change = metrics.workloadPlanChange.name;
+const change = workloadValue(metrics.workloadPlanChange);
 const peak = workloadValue(metrics.workloadMemoryPeak);
 const request = workloadValue(metrics.workloadMemoryRequest);
 
 /** A workload that is over its request needs more even if its change is held back. */
-const raised = `(${change} > 0 or ${metrics.workloadMemoryPeak.name} > ${metrics.workloadMemoryRequest.name} and ignoring (status, note) ${metrics.workloadPlanStatus.name})`;
+const raised = `(${change} > 0 or ${peak} > ${request} and ${workloadValue(metrics.workloadPlanStatus)})`;
 const lowered = `${change} < 0`;
 
 const among = (rows: string, vector: string): string => `${vector} and on (${workloadKey}) ${rows}`;
 
-function requestColumns(rows: string, reason: Columns): Columns {
+function requestColumns(rows: string): Columns {
   return {
     Workload: { label: 'workload', links: links.workloadInRange, leastPixels: 140 },
-    Namespace: { label: 'namespace', pixels: 120 },
+    Namespace: { label: 'namespace', pixels: 115 },
     Request: { ...inMebibytes(among(rows, request)), shown: noRequest, pixels: 85 },
-    ...reason,
     'New request': {
       ...inMebibytes(among(rows, workloadValue(metrics.workloadAdvisedRequest))),
       pixels: 105,
@@ -33,7 +32,7 @@ function requestColumns(rows: string, reason: Columns): Columns {
 
 const half = { width: 12, height: 8, descending: true, noValue: 'None found' } as const;
 const source =
-  'Requests and peaks are per pod, and peaks include replaced pods. The advice is that of `evictrank review`, and is missing in the minutes after evictrank starts.';
+  'Requests are per pod. The advice is that of `evictrank review`, and is missing in the minutes after evictrank starts.';
 
 export const changeTables = [
   pickedTable({
@@ -48,8 +47,8 @@ export const changeTables = [
       ),
     ],
     columns: {
-      ...requestColumns(raised, { Peak: { ...inMebibytes(among(raised, peak)), pixels: 85 } }),
-      Status: { label: 'status', shown: { ...statuses, ready: statuses.raise }, pixels: 130 },
+      ...requestColumns(raised),
+      Status: { label: 'status', shown: { ...statuses, ready: statuses.raise }, pixels: 135 },
     },
   }),
   pickedTable({
@@ -58,10 +57,9 @@ export const changeTables = [
     description: `Can be freed is the sum over all pods of the workload. ${source}`,
     sortBy: 'Can be freed',
     columns: {
-      ...requestColumns(lowered, {}),
-      Pods: { expr: among(lowered, workloadValue(metrics.workloadReplicas)) },
+      ...requestColumns(lowered),
       'Can be freed': {
-        expr: `-${workloadValue(metrics.workloadPlanChange)} > 0`,
+        expr: `-${change} > 0`,
         unit: 'bytes',
         level: 'anyIsWithin',
         pixels: 130,

@@ -4,7 +4,7 @@ import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { mostHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
-import { causes, headlines, states, urgencies } from './look.ts';
+import { causes, counted, headlines, states, urgencies } from './look.ts';
 import { refIdAt } from './panels.ts';
 import { inClusters, inNamespaces, labeled, stateOf } from './queries.ts';
 import { stat, statRow, textSizes, tile, tileList } from './stats.ts';
@@ -51,6 +51,22 @@ export const dangerTiles = [
     level: 'anyIsWarning',
   }),
 ];
+
+/** In place of 0, if a node that lacks data may be evicting. */
+const noneKnown = -1;
+const nodeCount = counted('node');
+
+export const evictingNodes = stat({
+  title: 'Nodes evicting',
+  description:
+    'Nodes of the chosen clusters that are evicting pods now, for memory or disk. The other pickers do not apply. Click the number to see the nodes and their next pods. "None known" means that some nodes lack data.',
+  noValue: 'Unknown',
+  width: 4,
+  ...nodeCount,
+  shown: { ...nodeCount.shown, [noneKnown]: { text: 'None known' } },
+  expr: `count(${state} == ${stateNumbers.evicting}) or ${noneKnown} * group(${state} == ${stateNumbers.unknown}) or 0 * count(${state})`,
+  level: 'anyIsBad',
+}).overrideByFieldType('number', [{ id: 'links', value: links.cluster }]);
 
 const replicaKey = 'cluster, job, instance';
 const refreshed = `0 * ${maxBy(replicaKey, select(metrics.clusterUp.name, inClusters))} + on (job, instance) group_left () ${maxBy('job, instance', metrics.lastRefreshTimestamp.name)}`;
@@ -111,11 +127,11 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
       ...subject,
       When: { expr: read(metrics.dangerUrgency), shown: urgencies },
       'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's' },
-      Problem: { label: 'kind', shown: causes, pixels: 120 },
+      Problem: { label: 'kind', shown: causes, pixels: 140 },
       Cause: { label: 'cause' },
       ...('Node' in subject && { 'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes' } }),
       'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm' },
-      Step: { label: 'step', pixels: 420 },
+      Step: { label: 'step', leastPixels: 250 },
     },
   });
 }
@@ -135,7 +151,7 @@ const forMemory = labeled(
 );
 const distance = minBy(
   `${podKey}, cause`,
-  `${select(metrics.podDangerDistance.name, inNamespaces)} or on (${podKey}) ${forMemory} unless on (${nodeKey}) ${metrics.nodeMemoryException.name}`,
+  `${select(metrics.podDangerDistance.name, inNamespaces)} or on (${podKey}) ${forMemory} unless on (${nodeKey}) ${select(metrics.nodeMemoryException.name, inClusters)}`,
 );
 
 export const importantPods = table({

@@ -60,7 +60,7 @@ const inTimeLine = (selector: string): string =>
 
 export const timeLineVariables = [
   narrowingList('killed_pods', 'pod', inTimeLine(lastKill(inClusters))),
-  narrowingList('evicting_kubelets', 'instance', inTimeLine('kubelet_evictions')),
+  narrowingList('evicting_kubelets', 'instance', inTimeLine(select('kubelet_evictions', inClusters))),
 ];
 const evictingKubelets = `instance=~"\${${'evicting_kubelets:pipe'}}"`;
 

@@ -2,7 +2,7 @@
 import { nodeKey, podNameKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { atEnd, inStep } from './queries.ts';
+import { atEnd, inClusters, inStep } from './queries.ts';
 
 /**
  * A kubelet exports a signal only after its first eviction, which `increase` would miss. The node is in the label `node` or,
@@ -11,11 +11,11 @@ import { atEnd, inStep } from './queries.ts';
  * @param key `cluster` includes the nodes that were removed before evictrank saw them.
  */
 export function countedEvictions(matchers: string, kubelets: string, key = nodeKey): string {
-  const counter = 'kubelet_evictions';
+  const counter = select('kubelet_evictions', inClusters);
   const after = inStep('last', counter);
   const counted = [
     `${after} - ${counter} >= 0`,
-    `1 * ${after} and on (cluster, job, instance) ${select('up', kubelets)} == 1`,
+    `1 * ${after} and on (cluster, job, instance) ${select('up', inClusters, kubelets)} == 1`,
     `${after} - last_over_time(${counter}[15m]) >= 0`,
   ].join(' or ');
   const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
@@ -33,7 +33,7 @@ export const lastKill = (matchers: string): string =>
  * @param pods a matcher for few pods, which keeps the query from reading the restarts of all.
  */
 export function killsWithRestart(matchers: string, pods: string): string {
-  const restarts = select('kube_pod_container_status_restarts_total', pods);
+  const restarts = select('kube_pod_container_status_restarts_total', matchers, pods);
   const added = `${inStep('max', restarts)} - (${restarts} or ${inStep('min', restarts)})`;
   return `${maxBy(containerKey, added)} > 0 and on (${containerKey}) ${inStep('max', lastKill(matchers))} == 1`;
 }

@@ -25,11 +25,12 @@ export function plannedRequest(matchers: string, at = (selector: string): string
     metrics.workloadPlanRequest,
     metrics.workloadMemoryRecommendedRequest,
   ];
-  const amount = amounts.map(({ name }) => at(name)).join(' or ');
+  const amount = amounts.map((metric) => read(metric)).join(' or ');
   return maxBy(workloadKey, `(${amount}) and ignoring (status, note) (${advised})`);
 }
 
-const frees = `on (${workloadKey}) ${metrics.workloadPlanChange.name} < 0`;
+const frees = (matchers: string): string =>
+  `on (${workloadKey}) ${select(metrics.workloadPlanChange.name, matchers)} < 0`;
 const statusSeries = (...matchers: readonly string[]): string =>
   select(metrics.workloadPlanStatus.name, ...matchers);
 
@@ -41,7 +42,7 @@ const onePerWorkload = (vector: string, labels = 'status, note'): string =>
 export function planStatus(matchers: string): string {
   const renamed = (vector: string, to: string): string =>
     `label_replace(${vector}, "status", "${to}", "status", "ready")`;
-  const direction = `${renamed(`${statusSeries(matchers)} and ${frees}`, 'lower')} or ignoring (status) ${statusSeries(matchers)}`;
+  const direction = `${renamed(`${statusSeries(matchers)} and ${frees(matchers)}`, 'lower')} or ignoring (status) ${statusSeries(matchers)}`;
   return onePerWorkload(renamed(direction, 'raise'), 'status');
 }
 
@@ -53,7 +54,7 @@ export const isReady = (status: string): boolean => status === 'raise' || status
 export function withStatus(status: string, matchers: string): string {
   if (!isReady(status)) return onePerWorkload(statusSeries(matchers, `status="${status}"`));
   return onePerWorkload(
-    `${statusSeries(matchers, 'status="ready"')} ${status === 'lower' ? 'and' : 'unless'} ${frees}`,
+    `${statusSeries(matchers, 'status="ready"')} ${status === 'lower' ? 'and' : 'unless'} ${frees(matchers)}`,
   );
 }
 

@@ -34,21 +34,10 @@ const tag = 'evictrank';
 const pageUrl = 'http://127.0.0.1:9896';
 
 /** Older versions of Grafana read a constant from `current`, which the builder can't set. */
-function constant(name: string, value: string): VariableModel {
-  return {
-    ...new ConstantVariableBuilder(name).value(value).build(),
-    current: { selected: true, text: value, value },
-  };
-}
-
-const page = constant('page', pageUrl);
-
-/** Constants for parts of queries, which links must not carry. */
-export function definitions(byName: Readonly<Record<string, string>>): Builder<VariableModel>[] {
-  return Object.entries(byName).map(([name, expr]) => ({
-    build: () => ({ ...constant(name, expr), skipUrlSync: true }),
-  }));
-}
+const page: VariableModel = {
+  ...new ConstantVariableBuilder('page').value(pageUrl).build(),
+  current: { selected: true, text: pageUrl, value: pageUrl },
+};
 
 /**
  * A variable with the values of a label. `all` allows several values and "All", `one` a single value.
@@ -80,15 +69,26 @@ export function choice(
     .current({ selected: true, text: ['All'], value: ['$__all'] });
 }
 
-/** A variable with "All" and a fixed list, which needs no query. An option is a value, or `text : value`. */
-function fixedChoice(name: string, label: string, options: readonly string[]): CustomVariableBuilder {
-  return new CustomVariableBuilder(name)
-    .label(label)
-    .values(options.join(','))
-    .multi(true)
-    .includeAll(true)
-    .allValue('.*')
-    .current({ selected: true, text: ['All'], value: ['$__all'] });
+/** A variable with "All" and a fixed list, which needs no query. */
+function fixedChoice(
+  name: string,
+  label: string,
+  options: readonly (readonly [text: string, value: string])[],
+): CustomVariableBuilder {
+  return (
+    new CustomVariableBuilder(name)
+      .label(label)
+      .values(options.map(([text, value]) => (text === value ? value : `${text} : ${value}`)).join(','))
+      // Grafana 10 doesn't always derive these from the values.
+      .options([
+        { selected: true, text: 'All', value: '$__all' },
+        ...options.map(([text, value]) => ({ selected: false, text, value })),
+      ])
+      .multi(true)
+      .includeAll(true)
+      .allValue('.*')
+      .current({ selected: true, text: ['All'], value: ['$__all'] })
+  );
 }
 
 /** Each depends only on variables above it. */
@@ -98,13 +98,17 @@ export const variables = {
   namespace: choice('namespace', 'Namespace', select(metrics.workloadReplicas.name, inClusters), 'all'),
   node: choice('node', 'Node', select(metrics.nodeComplete.name, inClusters), 'one', '$__range'),
   workload: choice('workload', 'Workload', select(metrics.workloadReplicas.name, inNamespaces), 'all'),
-  qosClass: fixedChoice('qos', 'QoS class', ['Guaranteed', 'Burstable', 'BestEffort']),
+  qosClass: fixedChoice(
+    'qos',
+    'QoS class',
+    ['Guaranteed', 'Burstable', 'BestEffort'].map((name) => [name, name]),
+  ),
   group: fixedChoice(
     'group',
     'Group',
     Object.entries(groups)
       .filter(([id]) => id !== 'protected')
-      .map(([id, { text }]) => `${text} : ${id}`),
+      .map(([id, { text }]) => [text, id]),
   ),
   priority: new TextBoxVariableBuilder('priority')
     .label('Minimum priority')
@@ -142,6 +146,9 @@ export function marks({ name, expr, text, isOnMarkedPanel }: Marks): AnnotationQ
 /** At 1,536 × 864 pixels, Grafana's header and two lines of pickers leave this many rows of the grid. */
 export const firstScreenRows = 18;
 
+/** Grafana's menu, which is open by default, leaves this width of that screen. */
+export const screenPixels = 1236;
+
 type Rows = Readonly<Record<string, readonly Builder<Panel>[]>>;
 
 interface BoardSpec {
@@ -150,6 +157,8 @@ interface BoardSpec {
   /** Start of the time range, e.g. `now-24h`. */
   readonly from: string;
   readonly refresh?: string;
+  /** The view of the web UI that the link at the top opens. Default: the overview. */
+  readonly pagePath?: string;
   readonly variables: readonly Builder<VariableModel>[];
   readonly annotations?: readonly AnnotationQueryBuilder[];
   /** The answer to the dashboard's question, above all rows. It must fit on one screen. */
@@ -207,7 +216,10 @@ export function layOut(spec: BoardSpec): Dashboard {
         .targetBlank(false)
         .includeVars(true)
         .keepTime(true),
-      new DashboardLinkBuilder('Open in evictrank').type(DashboardLinkType.Link).icon('bolt').url('$page'),
+      new DashboardLinkBuilder('Open in evictrank')
+        .type(DashboardLinkType.Link)
+        .icon('bolt')
+        .url(`$page${spec.pagePath ?? ''}`),
     ]);
   for (const panel of spec.answer) dashboard.withPanel(withId(panel.build()));
   for (const [row, panels] of Object.entries(spec.rows ?? {})) {

@@ -61,8 +61,14 @@ const toPoolNodes: DataLink = {
   url: `\${${'page'}}/#/nodes?pool=${cell('Pool')}&cluster=${cell('Cluster')}`,
 };
 
+const toChosenClusters: DataLink = {
+  title: boards.cluster.title,
+  url: `/d/${boards.cluster.uid}?${['datasource', 'page', 'cluster'].map((name) => `\${${name}:queryparam}`).join('&')}`,
+};
+
 /** Links of names in tables and tiles. */
 export const links = {
+  cluster: [toChosenClusters],
   node: [inRange(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
   pod: [toPage('pods', 'Namespace', 'Pod')],
   nextPod: [toPage('pods', 'Namespace', 'Next pod')],

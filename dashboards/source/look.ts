@@ -175,6 +175,10 @@ const levels = {
     [null, 'text'],
     [1, colors.warning],
   ],
+  anyIsBad: [
+    [null, 'text'],
+    [1, colors.bad],
+  ],
   anyIsOver: [
     [null, 'text'],
     [1e-9, colors.over],

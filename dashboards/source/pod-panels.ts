@@ -1,20 +1,19 @@
-/** The tiles and charts of Workloads that count pods. They leave out the pods that are never evicted. */
-import { VizOrientation } from '@grafana/grafana-foundation-sdk/common';
+/** The tile and charts of Workloads that count pods. They leave out the pods that are never evicted. */
+import { VisibilityMode, VizOrientation } from '@grafana/grafana-foundation-sdk/common';
+import type { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
 import { nodeKey, podNameKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { colors, counted } from './look.ts';
-import { barGauge, sinceInstall } from './panels.ts';
+import { barGauge, type PanelSpec, sinceInstall } from './panels.ts';
 import { describedPods, ofPickedPods, pickedGroups } from './pickers.ts';
-import { peakRatio, podSet, rankNow } from './pod-sets.ts';
-import { dense, groupOf, inClusters } from './queries.ts';
+import { hasPeaks, inGroup, peakRatio, podsWithoutRequest } from './pod-sets.ts';
+import { inClusters } from './queries.ts';
 import { stat, textSizes } from './stats.ts';
 import { table } from './table.ts';
 
-const isOver = 'group="exceeds_request"';
 const isEvictable = 'group!="protected"';
 const hasRanks = select(metrics.nodePods.name, inClusters);
-const hasPeaks = select(metrics.podsByPeak.name, inClusters);
 
 /** No pod counts as 0 only if `evidence` has a series. */
 const countOf = (pods: string, evidence: string): string =>
@@ -23,39 +22,16 @@ const countOf = (pods: string, evidence: string): string =>
 const countByRatio = (comparisons: string): string =>
   countOf(`${maxBy(podNameKey, peakRatio)} ${comparisons}`, hasPeaks);
 
-const podCount = { width: 3, noValue: 'Unknown', ...counted('pod') } as const;
-
-export const podTiles = [
-  stat({
-    ...podCount,
-    title: 'Evictable',
-    description:
-      'The ranked pods that the kubelet can evict. The other counts are parts of this one. Static and system-critical pods are never evicted.',
-    expr: countOf(maxBy(podNameKey, rankNow), hasRanks),
-  }),
-  stat({
-    ...podCount,
-    title: 'Over request now',
-    description:
-      'Pods that use more memory than they request, including those without a request. The kubelet evicts them first.',
-    expr: countOf(maxBy(podNameKey, groupOf(isOver)), hasRanks),
-    level: 'anyIsOver',
-  }),
-  stat({
-    ...podCount,
-    title: 'Over at peak',
-    description: 'Pods that exceeded their memory request in the window, 7 days by default, or have none.',
-    expr: countOf(`(${podSet('pods_with_request')} > 1 or ${podSet('pods_no_request')})`, hasPeaks),
-    level: 'anyIsOver',
-  }),
-  stat({
-    ...podCount,
-    title: 'No request',
-    description: 'Pods without a memory request have no ratio. The row "Pods without a request" lists them.',
-    expr: countOf(podSet('pods_no_request'), hasPeaks),
-    level: 'anyIsOver',
-  }),
-];
+export const podsOverRequest = stat({
+  title: 'Over request now',
+  description:
+    'Pods that use more memory than they request, including those without a request. The kubelet evicts them first.',
+  noValue: 'Unknown',
+  width: 4,
+  ...counted('pod'),
+  expr: countOf(maxBy(podNameKey, inGroup('exceeds_request')), hasRanks),
+  level: 'anyIsOver',
+});
 
 const height = 6;
 
@@ -64,32 +40,30 @@ const distribution = barGauge({
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Pods without a request have no ratio.',
   noValue: 'The peaks are unknown',
-  width: 9,
+  width: 10,
   height,
   bars: {
     '0–25%': { expr: countByRatio('<= 0.25'), color: colors.within },
     '25–50%': { expr: countByRatio('> 0.25 <= 0.5'), color: colors.within },
     '50–75%': { expr: countByRatio('> 0.5 <= 0.75'), color: colors.within },
     '75–100%': { expr: countByRatio('> 0.75 <= 1'), color: colors.within },
-    '100–150%': { expr: countByRatio('> 1 <= 1.5'), color: colors.over },
-    '150–200%': { expr: countByRatio('> 1.5 <= 2'), color: colors.over },
+    '100–200%': { expr: countByRatio('> 1 <= 2'), color: colors.over },
     '> 200%': { expr: countByRatio('> 2'), color: colors.over },
-    'No request': { expr: countOf(podSet('pods_no_request'), hasPeaks), color: colors.over },
+    'No request': { expr: countOf(podsWithoutRequest, hasPeaks), color: colors.over },
   },
 })
   .orientation(VizOrientation.Vertical)
   .showUnfilled(false)
   .text(textSizes(11, 16));
 
-/** Each evictable pod has the value 1 if its group matches, or else 0. The sum is then a count, and the average a share. */
-function byClass(aggregation: 'sum' | 'avg', matcher: string): string {
-  const { name } = metrics.podComparatorGroup;
+/** Each evictable pod has the value 1 if it is in the group, or else 0, so that a class without such pods has a count too. */
+function countByClass(group: string): string {
   const matches = maxBy(
     podNameKey,
-    `(${select(name, matcher)} or 0 * ${name}) and ${pickedGroups(isEvictable)}`,
+    `${pickedGroups(`group="${group}"`)} or 0 * ${pickedGroups(isEvictable)}`,
   );
-  const pods = maxBy(`${podNameKey}, qos_class`, describedPods());
-  return dense(`${aggregation} by (qos_class) (${pods} * on (${podNameKey}) group_left () ${matches})`);
+  const pods = maxBy(`${podNameKey}, qos_class`, describedPods);
+  return `sum by (qos_class) (${pods} * on (${podNameKey}) group_left () ${matches})`;
 }
 
 const classes = table({
@@ -97,43 +71,39 @@ const classes = table({
   description:
     'No stats means that the kubelet has no measurements. BestEffort pods request nothing, so they are always over their request. Guaranteed pods have a limit that keeps them within it. Pods that are never evicted are left out.',
   noValue: 'No ranked pod matches the choices at the top',
-  width: 8,
+  width: 7,
   height,
-  sortBy: 'Share over',
+  sortBy: 'Over',
   descending: true,
   columns: {
     'QoS class': { label: 'qos_class', pixels: 110 },
-    Over: { expr: byClass('sum', isOver), level: 'anyIsOver' },
-    Within: { expr: byClass('sum', 'group="within_request"'), level: 'anyIsWithin' },
-    'No stats': { expr: byClass('sum', 'group="no_stats"') },
-    'Share over': {
-      expr: byClass('avg', isOver),
-      unit: 'percentunit',
-      decimals: 0,
-      level: 'anyIsOver',
-      fullBar: 1,
-      leastPixels: 115,
-    },
+    Over: { expr: countByClass('exceeds_request'), level: 'anyIsOver' },
+    Within: { expr: countByClass('within_request'), level: 'anyIsWithin' },
+    'No stats': { expr: countByClass('no_stats') },
   },
 });
 
-const overOnNodes = select(metrics.nodePods.name, inClusters, isOver);
-/** One series for each cluster shows that evictrank was running. */
-const measured = select(metrics.podsByPeak.name, inClusters, 'up_to="1"');
+const overOnNodes = select(metrics.nodePods.name, inClusters, 'group="exceeds_request"');
 
-const trend = sinceInstall({
-  title: 'Pods over request, whole cluster',
-  description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
-  width: 7,
-  height,
-  lines: {
-    'Over request, since the install': {
-      exprAt: (at) => `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(measured)})`,
-      color: colors.over,
+export function overRequestGraph(spec: Pick<PanelSpec, 'title' | 'width' | 'height'>): TimeSeriesBuilder {
+  return sinceInstall({
+    ...spec,
+    description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
+    lines: {
+      'Pods over their request': {
+        exprAt: (at) =>
+          `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(hasPeaks)})`,
+        color: colors.over,
+      },
     },
-  },
-})
-  .fillOpacity(20)
-  .axisSoftMax(5);
+  })
+    .fillOpacity(20)
+    .axisSoftMax(5);
+}
 
-export const podCharts = [distribution, classes, trend];
+/** On an axis of a week, the hour after an install would be a dot. */
+const recentTrend = overRequestGraph({ title: 'In the whole cluster', width: 7, height })
+  .timeFrom('6h')
+  .showPoints(VisibilityMode.Never);
+
+export const podCharts = [distribution, classes, recentTrend];

@@ -1,34 +1,31 @@
 /** The tables of pods on Workloads. They read only series that every pod has with --metrics.compact. */
-import { nodeKey, podKey, podNameKey } from '../../src/alerts/promql.ts';
+import { everyPod, nodeKey, podKey, podNameKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { colors, groups, type Shown, states } from './look.ts';
 import { describedPods, ofPickedPods } from './pickers.ts';
-import { podSet, rankNow } from './pod-sets.ts';
-import { dense, groupOf, headroomOf, inNamespaces } from './queries.ts';
+import { podsWithoutRank, podsWithoutRequest, podsWithRequest, rankNow } from './pod-sets.ts';
+import { groupOf, headroomOf, inClusters, inNamespaces } from './queries.ts';
 import { type Columns, ratioColumns, table } from './table.ts';
 
 const mostPods = 1000;
 const cutOff = `the first ${mostPods.toLocaleString('en-US')}`;
 
-const among = (rows: string, vector: string): string => dense(`${vector} and on (${podNameKey}) ${rows}`);
+const among = (rows: string, vector: string): string => `${vector} and on (${podNameKey}) ${rows}`;
 
-const classes = maxBy(
-  `${podNameKey}, qos_class`,
-  `${metrics.podInfo.name} or ${select(metrics.podComparatorGroup.name, 'workload!=""')}`,
-);
+const classes = maxBy(`${podNameKey}, qos_class`, everyPod(inNamespaces));
 
 const labelsOf = (rows: string): string[] => [
   among(rows, classes),
-  among(rows, maxBy(`${podKey}, group`, groupOf(''))),
+  among(rows, maxBy(`${podKey}, group`, groupOf(inNamespaces))),
 ];
 
 /** The state is negative if it is about disk, because a plain "Evicting" would contradict the node's free memory. */
 const nodeState = minBy(
   nodeKey,
-  `-${select(metrics.nodeState.name, 'kind=~"disk|inodes"')} or ${metrics.nodeState.name}`,
+  `-${select(metrics.nodeState.name, inClusters, 'kind=~"disk|inodes"')} or ${select(metrics.nodeState.name, inClusters)}`,
 );
 const nodeStates: Shown = {
   ...states,
@@ -39,13 +36,17 @@ const nodeStates: Shown = {
 
 /** These columns say how close a pod is to an eviction. */
 function urgencyColumns(rows: string): Columns {
-  const ofItsNode = (vector: string): string =>
-    dense(`0 * ${rows} + on (${nodeKey}) group_left () ${vector}`);
+  const ofItsNode = (vector: string): string => `0 * ${rows} + on (${nodeKey}) group_left () ${vector}`;
   return {
-    'Eviction rank': { expr: among(rows, minBy(podKey, rankNow)), pixels: 115 },
-    Node: { label: 'node', links: links.node, leastPixels: 130 },
-    'Node memory left': { expr: ofItsNode(headroomOf('')), unit: 'bytes', level: 'headroom', pixels: 145 },
-    'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 120 },
+    'Eviction rank': { expr: among(rows, minBy(podKey, rankNow)), pixels: 105 },
+    Node: { label: 'node', links: links.node, pixels: 130 },
+    'Node memory left': {
+      expr: ofItsNode(headroomOf(inClusters)),
+      unit: 'bytes',
+      level: 'headroom',
+      pixels: 135,
+    },
+    'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 110 },
   };
 }
 
@@ -53,14 +54,14 @@ const urgencyMeaning =
   'Rank 1 is evicted first on its node, once the memory that the node has left is used up. That is urgent if the node is Tight or Evicting. To see further pods, use the pickers at the top.';
 
 const size = { width: 24, height: 9 } as const;
-const pod = { label: 'pod', links: links.pod, leastPixels: 250 } as const;
+const pod = { label: 'pod', links: links.pod, leastPixels: 175 } as const;
 const labelColumns: Columns = {
-  Namespace: { label: 'namespace', pixels: 125 },
-  'QoS class': { label: 'qos_class', pixels: 110 },
-  'Group now': { label: 'group', shown: groups, pixels: 125 },
+  Namespace: { label: 'namespace', pixels: 115 },
+  'QoS class': { label: 'qos_class' },
+  'Group now': { label: 'group', shown: groups },
 };
 
-const highest = `topk(${mostPods}, ${ofPickedPods(podSet('pods_with_request'))})`;
+const highest = `topk(${mostPods}, ${ofPickedPods(podsWithRequest)})`;
 
 export const podTableTitle = `Running pods by their own 7-day memory peak / request (${cutOff})`;
 
@@ -74,13 +75,13 @@ export const podTable = table({
   labels: labelsOf(highest),
   columns: {
     Pod: pod,
-    ...ratioColumns(`${highest} >= 0`, { fullBar: 4, pixels: 210 }),
+    ...ratioColumns(`${highest} >= 0`, { fullBar: 4, pixels: 140 }),
     ...labelColumns,
     ...urgencyColumns(highest),
   },
 });
 
-const firstInLine = `bottomk(${mostPods}, ${ofPickedPods(podSet('pods_no_request'))})`;
+const firstInLine = `bottomk(${mostPods}, ${ofPickedPods(podsWithoutRequest)})`;
 
 export const unrequestedTableTitle = `Evictable pods without a request (${cutOff} by rank)`;
 
@@ -94,7 +95,7 @@ export const unrequestedTable = table({
   columns: { Pod: pod, ...labelColumns, ...urgencyColumns(firstInLine) },
 });
 
-const unranked = `topk(${mostPods}, ${among(`(${describedPods(inNamespaces)})`, podSet('pods_no_rank'))})`;
+const unranked = `topk(${mostPods}, ${among(describedPods, podsWithoutRank)})`;
 
 export const unrankedTableTitle = `Pods without a rank (${cutOff}, whichever group is chosen)`;
 

@@ -5,7 +5,7 @@ import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 
 // "All" is `.*` in every variable: unlike `.+` it matches an absent label too, so one expression serves stores with and
-// without a `cluster` label.
+// without a `cluster` label. Each selector needs its own matchers, because Prometheus reads both sides of a join in full.
 export const inClusters = 'cluster=~"$cluster"';
 export const onNode = `${inClusters},node="$node"`;
 export const inNamespaces = `${inClusters},namespace=~"$namespace"`;
@@ -56,9 +56,9 @@ export function sortableStateOf(matchers: string): string {
 export const memoryRankOf = (matchers: string): string =>
   `(${select(metrics.podKernelRank.name, matchers)} or on (${nodeKey}) ${select(metrics.podEvictionRiskRank.name, 'basis="now"', matchers)})`;
 
-/** The pods that are first in line for the worst signal of their node. */
-export function firstInLine(matchers: string): string {
-  const state = metrics.nodeState.name;
+/** The pods that are first in line for the worst signal of their node. @param matchers may also choose among pods. */
+export function firstInLine(nodes: string, matchers = nodes): string {
+  const state = select(metrics.nodeState.name, nodes);
   const inDanger = `${select(metrics.nodeDangerPod.name, matchers)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
   const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight}`;
   return `${inDanger} or ${calm}`;
@@ -102,6 +102,3 @@ export function everyWorkload(...matchers: readonly string[]): readonly string[]
 export function seenWithin(range: string, selectors: readonly string[]): string {
   return selectors.map((selector) => `last_over_time(${selector}[${range}])`).join(' or ');
 }
-
-/** Drops optional spaces from a query with many joins. */
-export const dense = (expr: string): string => expr.replaceAll(', ', ',').replaceAll(/\b(on|by) \(/g, '$1(');

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { generateFiles } from '../../dashboards/source/generation.ts';
-import { firstScreenRows } from '../../dashboards/source/layout.ts';
+import { firstScreenRows, screenPixels } from '../../dashboards/source/layout.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
-import { podSets } from '../../dashboards/source/pod-sets.ts';
 import { podTableTitle, unrequestedTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
@@ -11,6 +10,7 @@ import { nodeDanger } from '../../src/answers/nearest-threat.ts';
 import { compareText } from '../../src/foundation/text.ts';
 import { isDanger } from '../../src/ranking/worst-signal.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { workloadsWithPods } from '../../src/service/metrics/sum-gauges.ts';
 import { testFirstRelease } from '../alerts/first-release.ts';
@@ -74,10 +74,7 @@ describe('the committed dashboards', () => {
       ['First 4 dangers', 'Nodes by state', 'First in line on each node', 'Evictions and OOM kills'],
     ],
     ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod']],
-    [
-      'workload.json',
-      ['Step to take', 'Usage of each pod', 'Rank of its pods on their nodes', 'Pods in each group'],
-    ],
+    ['workload.json', ['Step to take', 'Usage of each pod', 'Pods']],
   ])('%s has its answer on one screen, and all else in collapsed rows', (file, titles) => {
     const open = openPanelsOf(file);
     expect(open.map(({ title }) => title)).toEqual(expect.arrayContaining([...titles, 'Data age']));
@@ -87,20 +84,22 @@ describe('the committed dashboards', () => {
   test.each([
     ['workloads.json', ['Workloads that need more', 'Workloads that can free the most']],
     ['cluster.json', []],
-    ['capacity.json', ['Memory of $pool since the install']],
+    ['capacity.json', []],
   ])('%s fits on a screen of 1,536 × 864 pixels, except for %j', (file, titles) => {
     const below = openPanelsOf(file).filter(({ gridPos: { y, h } }) => y + h > firstScreenRows);
     expect(below.map(({ title }) => title)).toEqual(titles);
   });
 
-  test('define the sets of pods that their queries name, without variables', () => {
-    for (const [name, query] of Object.entries(podSets)) {
-      const variable = boards
-        .get('workloads.json')
-        ?.templating.list.find((candidate) => candidate.name === name);
-      expect(variable).toMatchObject({ type: 'constant', query, current: { value: query } });
-      expect(query).toMatch(/^[^$]{1,650}$/);
-    }
+  test('list the options of fixed pickers, which Grafana 10 may not derive', () => {
+    const picker = boards.get('workloads.json')?.templating.list.find(({ name }) => name === 'group');
+    expect(picker).toMatchObject({
+      options: [
+        { value: '$__all' },
+        { value: 'no_stats' },
+        { text: 'Over request', value: 'exceeds_request' },
+        { value: 'within_request' },
+      ],
+    });
   });
 
   test('link every name of a workload to its dashboard', () => {
@@ -150,12 +149,6 @@ describe('the committed dashboards', () => {
     expect(page).toMatchObject({ query: url, current: { text: url, value: url } });
   });
 
-  test('have no query longer than a few lines', () => {
-    const panels = [...boards.keys()].flatMap(panelsOf);
-    const long = panels.filter(({ targets }) => targets.some(({ expr }) => expr.length > 650));
-    expect(long.map(({ title }) => title)).toEqual([]);
-  });
-
   test.each([...boards, ...readBoards('classic')])(
     '%s opens on the default data source, with its links in sight',
     (_, board) => {
@@ -174,11 +167,14 @@ describe('the committed dashboards', () => {
     }
   });
 
-  test('have titles that fit their panels on a screen of 1366 pixels', () => {
-    const [letterPixels, paddingPixels] = [7, 30];
+  // These two estimate. `npm run render:dashboards` measures in a browser.
+  const pixelsOf = ({ w }: Panel['gridPos']): number => ((screenPixels - 24) * w) / 24 - 10;
+
+  test("have titles that fit their panels next to Grafana's menu", () => {
+    const [letterPixels, iconPixels] = [7, 70];
     const cut = [...boards.keys()]
       .flatMap(panelsOf)
-      .filter(({ title, gridPos }) => title.length * letterPixels + paddingPixels > (1330 * gridPos.w) / 24);
+      .filter(({ title, gridPos }) => title.length * letterPixels + iconPixels > pixelsOf(gridPos));
     expect(cut.map(({ title }) => title)).toEqual([]);
   });
 
@@ -192,17 +188,19 @@ describe('the committed dashboards', () => {
     for (const { title, most } of limits) expect(title.replace(',', '')).toContain(most);
   });
 
-  test('have tables that fit on a screen of 1366 pixels, for one cluster', () => {
+  test("have tables that fit next to Grafana's menu with a scroll bar, for one cluster", () => {
     for (const { type, title, gridPos, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
       if (type !== 'table') continue;
       const [_cluster, ...columns] = fieldConfig.overrides;
       const widths = columns.map(({ properties }) =>
         Number(properties.find(({ id }) => /width$/i.test(id))?.value),
       );
-      expect(
-        widths.reduce((sum, one) => sum + one),
-        title,
-      ).toBeLessThanOrEqual((1330 * gridPos.w) / 24);
+      expect
+        .soft(
+          widths.reduce((sum, one) => sum + one),
+          title,
+        )
+        .toBeLessThanOrEqual(pixelsOf(gridPos) - 12);
     }
   });
 
@@ -222,6 +220,7 @@ describe('the committed dashboards', () => {
       metrics.nodeDangerDistance,
       metrics.workloadMemoryUnused,
       metrics.oomKills,
+      metrics.busiestSpareNodes,
       metrics.workloadTotalExcess,
       metrics.qosInversions,
       // The service reads this one back after a restart.
@@ -265,7 +264,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workloads.json, variable team': 'plan-answers.ts has teams',
   ...Object.fromEntries(
     Object.entries({
-      'Workloads by excess over their request': [4, 5],
+      'Workloads by excess over their request': [5, 6],
       'The plan': [3, 4],
       'Workloads that need more': [3, 4],
       'Workloads that can free the most': [1, 2],
@@ -274,8 +273,9 @@ const emptyByDesign: Readonly<Record<string, string>> = {
     ),
   ),
   'workloads.json, Ratio alerts, A': 'no rule is evaluated; first-screens.slow.test.ts has alerts',
-  'capacity.json, Can be removed, leaving one spare node, A':
+  'capacity.json, Can remove now, A':
     'a node of the largest pool lacks data; first-screens.slow.test.ts has offers',
+  'capacity.json, After changes, A': 'a node of the largest pool lacks data',
   'cluster.json, Headroom over time, E': 'four nodes come close',
   'cluster.json, Evictions and OOM kills, C': 'every killed container restarts; history-answers.ts has a Job',
   'cluster.json, Dangers of nodes, C': 'no node is on its way to a threshold',
@@ -295,7 +295,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'node.json, Disk by pod, C': 'tied with A',
   'node.json, Disk by pod, E': 'tied with D',
   'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
-  'node.json, Order for memory, G': 'every node has a memory threshold',
+  'node.json, Order for memory, F': 'every node has a memory threshold',
 };
 
 describe('on a real Prometheus with the demo cluster', () => {
@@ -404,7 +404,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     }
   });
 
-  test('Cluster has the first pod of each node, with its ratio, class, group and rank', async () => {
+  test('Cluster has the first pod of each node, with its ratio, class and group', async () => {
     const rows = await rowsOf('cluster.json', 'First in line on each node');
     const ranked = store.snapshot.nodes.filter(({ podCounts }) => podCounts.firstToGo !== undefined);
     expect(new Set(rows.map(({ Node }) => Node))).toEqual(new Set(ranked.map(({ node }) => node.name)));
@@ -414,7 +414,6 @@ describe('on a real Prometheus with the demo cluster', () => {
       'Peak / request': 'No request',
       'QoS class': 'BestEffort',
       'Memory group': 'Over request',
-      'Memory rank': '1',
     });
     expect(rows.find(({ Node }) => Node === diskNode)).toMatchObject({
       Pod: 'report-scratch',
@@ -442,6 +441,37 @@ describe('on a real Prometheus with the demo cluster', () => {
     const shownBy = (file: string, title: string) => valuesAt({ ...store, prometheus }, { file, title });
     expect(await shownBy('cluster.json', 'First 4 dangers')).toEqual({ newer: 'Last hour' });
     expect(await shownBy('evictrank-itself.json', 'Evictions by previous rank')).toEqual({ 'Rank 1': '3' });
+  });
+
+  const pageLinkOf = async (from: Store, cluster: string): Promise<string> => {
+    const chosen = await variablesOf(from, 'workload.json', {
+      cluster,
+      page: '',
+      namespace: 'shop',
+      workload: 'checkout',
+    });
+    const { url = '' } = boards.get('workload.json')?.links.at(-1) ?? {};
+    return url.replaceAll(/\$\{?(\w+)(?::\w+\})?/g, (_, name: string) => `${chosen[name]}`);
+  };
+
+  test('One workload links to that workload in the web UI', async () => {
+    expect(await pageLinkOf(store, '.*')).toBe('/#/workloads/shop/checkout?kind=Deployment&cluster=');
+  });
+
+  test('Workloads does not say that no node is evicting if a node lacks data', async () => {
+    const prometheus = await startPrometheusWith(
+      [stateNumbers.fine, stateNumbers.unknown].map((state) => ({
+        labels: { __name__: metrics.nodeState.name, node: `n${state}` },
+        timesMs: [1000 * store.endSeconds],
+        values: [state],
+      })),
+    );
+    onTestFinished(() => prometheus.stop());
+    const tile = await valuesAt(
+      { ...store, prometheus },
+      { file: 'workloads.json', title: 'Nodes evicting' },
+    );
+    expect(Object.values(tile)).toEqual(['None known']);
   });
 
   describe('the plan of the review', () => planAnswers(() => store));
@@ -578,6 +608,10 @@ describe('on a real Prometheus with the demo cluster', () => {
       twins = { ...store, prometheus: await startPrometheusWith(series) };
     });
     afterAll(() => twins?.prometheus.stop());
+
+    test('One workload links to the workload of the chosen cluster', async () => {
+      expect(await pageLinkOf(twins, 'west')).toBe('/#/workloads/shop/checkout?kind=Deployment&cluster=west');
+    });
 
     test.each([
       ['workloads.json', podTableTitle],

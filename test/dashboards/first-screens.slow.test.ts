@@ -48,7 +48,7 @@ async function tilesOf(board: string): Promise<Record<string, string>> {
 }
 
 const teamTable = 'Memory requests by team, all pools';
-const classTable = ['Pods by QoS class and group, now', 'QoS class', 'Over', 'Within', 'Share over'] as const;
+const classTable = ['Pods by QoS class and group, now', 'QoS class', 'Over', 'Within'] as const;
 
 describe('the demo', () => {
   installOn((timeMs) => buildShownCluster({ nowMs: timeMs }));
@@ -89,7 +89,10 @@ describe('the demo', () => {
       'Can be freed',
     );
     expect(lowered).toBe('report-builder | 21.7 GiB');
-    expect((await tilesOf('workloads'))['Ratio alerts']).toMatch(/^\d+ workloads$/);
+    expect(await tilesOf('workloads')).toMatchObject({
+      'Nodes evicting': '2 nodes',
+      'Ratio alerts': expect.stringMatching(/^\d+ workloads$/),
+    });
   });
 
   test('Cluster starts with the pods that are evicted now', async () => {
@@ -98,11 +101,16 @@ describe('the demo', () => {
   });
 
   test('Capacity names the pool that can shrink, and the team that can free the most', async () => {
-    const offers = await valuesAt(store, {
-      file: 'capacity.json',
-      title: 'Can be removed, leaving one spare node',
-    });
-    expect(offers).toHaveProperty('from  frontend', '3 nodes');
+    const tiles = await tilesOf('capacity');
+    for (const [tile, column] of [
+      ['Can remove now', 'Can remove'],
+      ['After changes', 'After changes'],
+    ] as const) {
+      const counts = (await linesOf('capacity', 'Pools', column)).map(
+        (cell) => Number.parseInt(cell, 10) || 0,
+      );
+      expect(tiles[tile]).toBe(`${counts.reduce((sum, count) => sum + count)} nodes`);
+    }
     expect(await linesOf('capacity', 'Pools', 'Pool', 'Can remove')).toEqual(
       expect.arrayContaining(['frontend | 3 nodes', 'system | None']),
     );
@@ -137,21 +145,20 @@ describe('three healthy nodes', () => {
     });
   });
 
-  test('the graphs of a week draw a single point', () => {
-    const graphs = ['workloads.json', 'capacity.json']
-      .flatMap(openPanelsOf)
-      .filter(({ type }) => type === 'timeseries');
-    expect(graphs).toHaveLength(2);
-    for (const graph of graphs)
-      expect(graph).toHaveProperty('fieldConfig.defaults.custom.showPoints', 'always');
+  test("no open graph of evictrank's own series is so long that an hour would be a dot", () => {
+    const long = [...boards].flatMap(([file, { time }]) =>
+      openPanelsOf(file).filter(
+        ({ type, timeFrom = time.from }) => type === 'timeseries' && !/\b6h$/.test(timeFrom),
+      ),
+    );
+    // These read the cluster's series, which are older than the install.
+    expect(long.map(({ title }) => title)).toEqual(['Evictions and OOM kills', 'Usage of each pod']);
   });
 
   test('the tiles read "None", and the first rows are within their requests', async () => {
     expect(await tilesOf('workloads')).toMatchObject({
-      Evictable: '24 pods',
+      'Nodes evicting': 'None',
       'Over request now': 'None',
-      'Over at peak': 'None',
-      'No request': 'None',
       'Requests to add': 'None',
     });
     expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group now', 'Node state'))[0]).toBe(
@@ -160,9 +167,12 @@ describe('three healthy nodes', () => {
     expect(await linesOf('cluster', 'First in line on each node', 'Memory group')).toEqual(
       Array(3).fill('Within request'),
     );
-    expect(await linesOf('capacity', 'Pools', 'Pool', 'Nodes', 'Survives failure of')).toEqual([
-      'general | 3 | 1 node',
-    ]);
+  });
+
+  test('Capacity mentions no failure, because the pool survives one', async () => {
+    const [pool] = await rowsAt(store, { file: 'capacity.json', title: 'Pools' });
+    expect(pool).toMatchObject({ Pool: 'general', Nodes: '3', 'Can remove': 'None' });
+    expect(pool).not.toHaveProperty('If a node fails');
   });
 
   test('no tile has a count before the install', async () => {
@@ -196,15 +206,12 @@ describe('2,500 pods, half of them without a request', () => {
 
   test('the counts include the pods that the tables cut off', async () => {
     expect(await tilesOf('workloads')).toMatchObject({
-      Evictable: '2500 pods',
       'Over request now': '1300 pods',
-      'Over at peak': '1300 pods',
-      'No request': '1250 pods',
     });
     expect(await linesOf('workloads', ...classTable)).toEqual([
-      'BestEffort | 1250 | 0 | 100%',
-      'Burstable | 50 | 900 | 5%',
-      'Guaranteed | 0 | 300 | 0%',
+      'BestEffort | 1250 | 0',
+      'Burstable | 50 | 900',
+      'Guaranteed | 0 | 300',
     ]);
     expect(
       await valuesAt(store, {
@@ -213,8 +220,8 @@ describe('2,500 pods, half of them without a request', () => {
       }),
     ).toMatchObject({
       '0–25%': '100',
-      '100–150%': '48',
-      '150–200%': '0',
+      '100–200%': '48',
+      'No request': '1250',
       '> 200%': '2',
     });
   });

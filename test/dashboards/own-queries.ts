@@ -41,16 +41,6 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
       ),
   ],
   [
-    'the Burstable pods of one team',
-    (pods) =>
-      byPod(
-        pods
-          .filter(isExposed)
-          .filter(({ pod }) => pod.qosClass === 'Burstable' && ['media', 'search'].includes(pod.namespace)),
-        ratioOf,
-      ),
-  ],
-  [
     'the share of each namespace',
     (pods) =>
       byGroup(
@@ -60,6 +50,16 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
         ),
         (some) => some.filter(({ now }) => now.group === 'exceeds_request').length / some.length,
         (share) => share > 0,
+      ),
+  ],
+  [
+    'the Burstable pods of one team',
+    (pods) =>
+      byPod(
+        pods
+          .filter(isExposed)
+          .filter(({ pod }) => pod.qosClass === 'Burstable' && ['media', 'search'].includes(pod.namespace)),
+        ratioOf,
       ),
   ],
   [
@@ -84,9 +84,9 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
   ],
 ];
 
-/** Runs the queries of docs/own-queries.md with and without `--metrics.compact`, and compares them with the snapshot. */
+/** Runs the queries of the guides with and without `--metrics.compact`, and compares them with the snapshot. */
 export function ownQueries(storeOf: () => Store): void {
-  const queries = queriesIn('docs/own-queries.md');
+  const queries = ['docs/dashboards.md', 'docs/own-queries.md'].flatMap(queriesIn);
   const podsOf = (): RankedPod[] => storeOf().snapshot.nodes.flatMap(({ pods }) => pods);
 
   async function expectAnswer(query: string, values: Values): Promise<void> {

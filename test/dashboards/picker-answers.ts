@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { podTableTitle, unrequestedTableTitle } from '../../dashboards/source/pod-tables.ts';
-import { panelsOf, rowsAt, valuesAt } from './shown.ts';
-import type { Store } from './store.ts';
+import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
+import { type Chosen, choices, interpolate, type Store, type Target } from './store.ts';
 
 const file = 'workloads.json';
 
@@ -28,10 +29,41 @@ export function pickerAnswers(storeOf: () => Store): void {
     expect(new Set(await namesIn('Workloads by excess over their request', 'Workload'))).toEqual(
       new Set([...pods, ...withoutGroup].map(({ namespace, workload }) => `${namespace}/${workload.name}`)),
     );
-    expect(Object.values(await valuesAt(storeOf(), { file, title: 'Evictable', choice }))).toEqual([
-      `${pods.length} pods`,
-    ]);
+    const classes = await rowsAt(storeOf(), { file, title: 'Pods by QoS class and group, now', choice });
+    expect(classes.reduce((sum, row) => sum + Number(row.Over) + Number(row.Within), 0)).toBe(pods.length);
   });
+
+  async function samplesRead(targets: readonly Pick<Target, 'expr'>[], chosen: Chosen): Promise<number> {
+    const { prometheus, endSeconds } = storeOf();
+    let sum = 0;
+    for (const { expr } of targets) {
+      const query = interpolate(expr, { endSeconds, rangeSeconds: 3600, stepSeconds: 300 }, chosen);
+      const body = new URLSearchParams({ query, time: String(endSeconds), stats: 'all' });
+      const response = await fetch(`${prometheus.url}/api/v1/query`, { method: 'POST', body });
+      const { data } = (await response.json()) as {
+        data: { stats: { samples: { totalQueryableSamples: number } } };
+      };
+      sum += data.stats.samples.totalQueryableSamples;
+    }
+    return sum;
+  }
+
+  test('read at most a third of the samples for one namespace', async () => {
+    const targets = openPanelsOf(file).flatMap((panel) => panel.targets);
+    const all = await samplesRead(targets, choices);
+    expect(await samplesRead(targets, { ...choices, namespace: 'shop' })).toBeLessThan(all / 3);
+  });
+
+  test.each([file, 'workload.json', 'cluster.json', 'node.json', 'capacity.json'])(
+    'read nothing of other clusters on %s',
+    async (board) => {
+      const chosen = { ...(await variablesOf(storeOf(), board)), cluster: 'another' };
+      // The time of a refresh belongs to an instance of evictrank, and not to a cluster.
+      const isOfClusters = ({ expr }: Target): boolean => !expr.includes(metrics.lastRefreshTimestamp.name);
+      for (const { title, targets } of panelsOf(board))
+        expect.soft(await samplesRead(targets.filter(isOfClusters), chosen), title).toBe(0);
+    },
+  );
 
   test('apply to every panel about pods or workloads, unless its title says otherwise', () => {
     const pickers = ['$cluster', '$team', '$namespace', '$workload', '$qos', '$group'];
@@ -43,6 +75,6 @@ export function pickerAnswers(storeOf: () => Store): void {
       others
         .map(({ title }) => title)
         .filter((title) => !/whole cluster|all classes and groups|whichever group/.test(title)),
-    ).toEqual(['Data age']);
+    ).toEqual(['Nodes evicting', 'Data age']);
   });
 }

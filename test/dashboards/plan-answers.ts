@@ -64,7 +64,7 @@ export function planAnswers(storeOf: () => Store): void {
   });
 
   test('has its spare nodes and what it frees on Capacity, and the nodes of a chosen pool', async () => {
-    const place = { file: 'capacity.json', title: 'Pools' };
+    const place = { file: 'capacity.json', title: 'Pools now and after the plan' };
     const rows = await rowsAt(storeOf(), place);
     const pools = review.capacity?.[0]?.pools ?? [];
     expect(pools.length).toBeGreaterThan(1);
@@ -176,7 +176,7 @@ export function planAnswers(storeOf: () => Store): void {
       'Workloads by excess over their request',
       'The plan',
       podTableTitle,
-      'Evictable',
+      'Over request now',
       'Workloads that need more',
       'Requests to add',
       'Workloads to change, in all classes and groups',

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ratioAlerts } from '../../dashboards/source/fit-queries.ts';
-import { podSets } from '../../dashboards/source/pod-sets.ts';
 import { placeholder } from '../../dashboards/source/table.ts';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
@@ -69,6 +68,7 @@ export interface Board {
   readonly uid: string;
   readonly title: string;
   readonly refresh?: string;
+  readonly links: readonly { readonly url?: string }[];
   readonly time: { readonly from: string };
   readonly templating: { readonly list: readonly Variable[] };
   readonly annotations: {
@@ -114,13 +114,8 @@ export interface Store {
 const stepMs = 4 * minuteMs;
 const historyHours = 2;
 
-/** Replaces the constants that stand for parts of queries. */
-const withDefinitions = (expr: string): string =>
-  expr.replaceAll(/\$\{(\w+):raw\}/g, (_, name: keyof typeof podSets) => podSets[name]);
-
 /** The store also has the metrics of `--metrics.compact`, under other names. This makes a query read them. */
-export const inCompact = (expr: string): string =>
-  withDefinitions(expr).replaceAll(/\bevictrank_/g, 'compact_evictrank_');
+export const inCompact = (expr: string): string => expr.replaceAll(/\bevictrank_/g, 'compact_evictrank_');
 
 interface StoreOptions extends PrometheusServerOptions {
   readonly nowMs?: number;
@@ -132,7 +127,7 @@ interface StoreOptions extends PrometheusServerOptions {
   readonly windowMs?: number;
   /** If true, the store has only the metrics of `--metrics.compact`, under their real names. */
   readonly isCompact?: boolean;
-  /** For how long evictrank has run. Before the last six hours, it refreshed only once an hour. */
+  /** For how long evictrank has run. */
   readonly installedMs?: number;
 }
 
@@ -157,10 +152,10 @@ export async function startStore({
     }),
     options,
   );
-  const timesMs = Array.from({ length: Math.floor(installedMs / stepMs) + 1 }, (_, step) => step * stepMs)
-    .filter((agoMs) => agoMs <= 6 * hourMs || (nowMs - agoMs + stepMs) % hourMs < stepMs)
-    .map((agoMs) => nowMs - agoMs)
-    .reverse();
+  const timesMs = Array.from(
+    { length: Math.floor(installedMs / stepMs) + 1 },
+    (_, step) => nowMs - step * stepMs,
+  ).reverse();
   const exported = await exportedHistory(prometheus.url, cluster, { timesMs, windowMs, settings });
   const compact = exported.compactSeries
     .filter(({ labels }) => labels.__name__?.startsWith('evictrank_'))
@@ -172,7 +167,7 @@ export async function startStore({
 }
 
 /** Writes the series `ALERTS` for the ratio alerts, as Prometheus does when it first evaluates their rules. */
-export async function recordRatioAlerts(store: Store): Promise<void> {
+export async function recordRatioAlerts(store: Reader): Promise<void> {
   for (const { alert, expr } of tuned(alertsOf(defaultRuleSettings))) {
     if (!new RegExp(ratioAlerts).test(alert)) continue;
     const active = await ask(store, { expr: expr.replaceAll(/#.*/g, ''), instant: true });
@@ -226,7 +221,7 @@ export function interpolate(
     __interval: `${stepSeconds}s`,
     __rate_interval: `${4 * stepSeconds}s`,
   };
-  return withDefinitions(expr).replace(
+  return expr.replace(
     /\$([a-z_]\w*)|\$\{([\w:]+?)(?::pipe)?\}/g,
     (name, plain?: string, inBraces?: string) => {
       const value = values[plain ?? inBraces ?? ''];

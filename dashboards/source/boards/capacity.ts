@@ -1,4 +1,3 @@
-import { VizOrientation } from '@grafana/grafana-foundation-sdk/common';
 import type { PoolVerdict, SpareLimit } from '../../../src/cluster/pool-figures.ts';
 import { maxBy, minBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { type MetricFamily, metrics } from '../../../src/service/metrics/catalogue.ts';
@@ -6,7 +5,7 @@ import { choice, layOut } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
 import { sinceInstall } from '../panels.ts';
-import { inClusters, labeled, type MovableQuery } from '../queries.ts';
+import { inClusters, type MovableQuery } from '../queries.ts';
 import { stat, textSizes } from '../stats.ts';
 import { type Columns, table } from '../table.ts';
 
@@ -24,6 +23,8 @@ const ofNode = ({ name }: MetricFamily): string => maxBy('cluster, node', select
 
 const removalMeaning =
   'After these nodes are removed, the pool still survives the failure of a node at its busiest time. `evictrank review` names the nodes to drain, or says why there are none.';
+const afterMeaning =
+  'All nodes that can be removed once the requests are changed as `evictrank review` advises, including those that can be removed now.';
 const failureMeaning =
   'The fullest nodes are assumed to fail, at the busiest time of the window, 7 days by default. A pool can often give up more nodes than that, because you choose which.';
 const wasteMeaning =
@@ -36,38 +37,38 @@ const countOrScales = ({ name }: MetricFamily): string =>
 const nodeCount = counted('node');
 const removals: Worded = { ...nodeCount.shown, [scales]: { text: 'Autoscaled', color: colors.neutral } };
 const failures: Worded = { ...removals, ...nodeFailures };
-const removable = countOrScales(metrics.poolRemovableNodes);
-const offered = `${minBy(poolKey, select(metrics.poolRemovableNodes.name, inPools))} > 0`;
-const unknownPools = `${select(metrics.poolInfo.name, inPools, 'autoscaled="false"')} unless on (${poolKey}) ${metrics.poolRemovableNodes.name}`;
-const noOffer = labeled(`max(${removable}) unless on () (${unknownPools})`, 'pool', 'the chosen pools');
+const removalLook = { ...nodeCount, shown: removals, level: 'anyIsWithin' } as const;
+
+/** The sum is "None" only if no pool is unknown. */
+function totalOf(metric: MetricFamily): string {
+  const known = minBy(poolKey, select(metric.name, inPools));
+  const unknown = `${select(metrics.poolInfo.name, inPools, 'autoscaled="false"')} unless on (${poolKey}) ${known}`;
+  return `sum(${known}) > 0 or max(${countOrScales(metric)}) unless on () (${unknown})`;
+}
+
+const afterPlan = { ...metrics.poolRemovableNodes };
+const removalTile = { ...removalLook, noValue: 'Unknown', width: 4 } as const;
+const totalMeaning = 'The sum over the chosen pools that have a count.';
 
 const headline = [
   stat({
-    title: 'Can be removed, leaving one spare node',
-    description: `The three pools that can give up the most. ${removalMeaning}`,
-    noValue: 'Unknown: run the review',
-    width: 7,
-    expr: `sort_desc(topk(3, ${offered}) or on () ${noOffer})`,
-    legend: 'from {{cluster}} {{pool}}',
-    ...nodeCount,
-    shown: removals,
-    level: 'anyIsWithin',
-  }).orientation(VizOrientation.Vertical),
+    ...removalTile,
+    title: 'Can remove now',
+    description: `${totalMeaning} ${removalMeaning}`,
+    expr: totalOf(metrics.poolRemovableNodes),
+  }),
   stat({
-    title: "Cluster's tightest pool can lose",
-    description: `Only pools of a fixed size count. Of several clusters, the lowest. ${failureMeaning}`,
-    noValue: 'Not counted',
-    width: 5,
-    expr: `min(${select(metrics.busiestSpareNodes.name, inClusters)})`,
-    ...nodeCount,
-    shown: failures,
+    ...removalTile,
+    title: 'After changes',
+    description: `${totalMeaning} ${afterMeaning}`,
+    expr: totalOf(afterPlan),
   }),
   stat({
     title: 'Peak requested, all pools',
     description:
       "The highest share of the whole cluster's allocatable memory that pods requested in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 4,
+    width: 6,
     expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})`,
     ...share,
   }),
@@ -76,7 +77,7 @@ const headline = [
     description:
       "The highest share of the whole cluster's allocatable memory that pods used in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 4,
+    width: 5,
     expr: `max(${select(metrics.clusterPeak.name, inClusters)})`,
     ...share,
   }),
@@ -86,7 +87,7 @@ const headline = [
     shown: zeroIsNone,
     level: 'anyIsWithin',
     noValue: 'No plan yet',
-    width: 4,
+    width: 5,
     expr: `sum(${ofNamespace(metrics.namespaceFreed)})`,
     ...bytes,
   }),
@@ -101,7 +102,7 @@ const verdicts: Readonly<Record<PoolVerdict, Shown[string]>> = {
   reserved: { text: 'Reserved nodes', color: colors.neutral },
 };
 
-/** Each completes the title "If one more node fails". */
+/** Each completes the title "If a node fails". */
 const limits: Readonly<Record<SpareLimit['kind'], string>> = {
   memory: "Memory requests don't fit",
   cpu: "CPU requests don't fit",
@@ -126,27 +127,25 @@ const labelsOf = ({ name }: MetricFamily, labels: string): string =>
 
 const pools = table({
   title: 'Pools',
-  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} Survives failure of: ${failureMeaning} A pool with room has evictions if single nodes fill up.`,
+  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} After changes: ${afterMeaning} The last column appears only if a pool can't survive the failure of a node.`,
   width: 24,
   height: 6,
   sortBy: 'Memory',
   descending: true,
-  labels: [labelsOf(metrics.poolInfo, 'verdict'), labelsOf(metrics.poolSpareInfo, 'limit')],
+  labels: [
+    labelsOf(metrics.poolInfo, 'verdict'),
+    `${labelsOf(metrics.poolSpareInfo, 'limit')} and on (${poolKey}) ${ofPool(metrics.poolBusiestSpareNodes)} == 0`,
+  ],
   columns: {
     Pool: { label: 'pool', links: links.pool, leastPixels: 110 },
     Nodes: { expr: ofPool(metrics.poolNodes) },
-    'Can remove': { expr: removable, ...nodeCount, shown: removals, level: 'anyIsWithin', pixels: 105 },
-    Verdict: { label: 'verdict', shown: verdicts, pixels: 170 },
     Memory: { expr: ofPool(metrics.poolAllocatable), ...bytes, pixels: 100 },
     'Peak requested': { expr: ofPool(metrics.poolPeakRequests), ...shareBar, leastPixels: 140 },
     'Peak used': { expr: ofPool(metrics.poolPeak), ...shareBar, leastPixels: 140 },
-    'Survives failure of': {
-      expr: countOrScales(metrics.poolBusiestSpareNodes),
-      ...nodeCount,
-      shown: failures,
-    },
-    'If one more node fails': { label: 'limit', shown: plain(limits), pixels: 220 },
-    'Past evictions': { expr: ofPool(metrics.poolEvictions), level: 'anyIsWarning' },
+    'Can remove': { expr: countOrScales(metrics.poolRemovableNodes), ...removalLook, pixels: 100 },
+    'After changes': { expr: countOrScales(afterPlan), ...removalLook },
+    Verdict: { label: 'verdict', shown: verdicts, pixels: 170 },
+    'If a node fails': { label: 'limit', shown: plain(limits), leastPixels: 190 },
   },
 });
 
@@ -155,7 +154,7 @@ function sumOfPools({ name }: MetricFamily): MovableQuery {
 }
 
 const poolWeek = sinceInstall({
-  title: 'Memory of $pool since the install',
+  title: 'Memory of $pool',
   description:
     'The sums over the nodes of the pool. The Capacity tab of the web UI has the whole week from the start.',
   width: 24,
@@ -180,7 +179,7 @@ function wasteColumns(sum: (vector: string) => string): Columns {
       ...amount,
       level: 'anyIsWithin',
       fullBar: 'highest',
-      leastPixels: 230,
+      leastPixels: 190,
     },
     'Unused at peak': { expr: sum(ofNamespace(metrics.namespaceUnused)), ...amount },
     'Over request': { expr: sum(ofNamespace(metrics.namespaceMissing)), ...amount, level: 'anyIsOver' },
@@ -195,7 +194,7 @@ const teams = table({
   title: 'Memory requests by team, all pools',
   description: `Teams need --team-label. ${columnMeanings}`,
   columns: {
-    Team: { label: 'team' },
+    Team: { label: 'team', pixels: 150 },
     ...wasteColumns((vector) => `label_replace(${sumBy('team', vector)}, "team", "(no team)", "team", "")`),
   },
 });
@@ -205,7 +204,7 @@ const namespaces = table({
   title: 'Memory requests by namespace, all pools',
   description: columnMeanings,
   columns: {
-    Namespace: { label: 'namespace', links: links.namespace, pixels: 190 },
+    Namespace: { label: 'namespace', links: links.namespace, pixels: 150 },
     ...wasteColumns((vector) => sumBy('cluster, namespace', vector)),
   },
 });
@@ -236,8 +235,7 @@ const requestedShare = (metric: MetricFamily): string =>
 
 const plan = table({
   title: 'Pools now and after the plan',
-  description:
-    'With the pods that run now, and the requests that `evictrank review` recommends for them. At the busiest time, fewer nodes may be spare. Nodes are grouped by size, role and taints if kube-state-metrics does not export their pool label: run `evictrank check`.',
+  description: `Requested and Spare are about the pods that run now, before and after the changes of \`evictrank review\`. Survives failure of: ${failureMeaning} A pool with room has evictions if single nodes fill up. Nodes are grouped by size, role and taints if kube-state-metrics does not export their pool label: run \`evictrank check\`.`,
   width: 24,
   height: 6,
   labels: [labelsOf(metrics.poolSpareInfo, 'guessed')],
@@ -249,6 +247,12 @@ const plan = table({
     'Requested after': { expr: requestedShare(metrics.poolPlannedRequests), ...share },
     'Spare now': { expr: ofPool(metrics.poolSpareNodes), shown: spare },
     'Spare after': { expr: ofPool(metrics.poolPlannedSpareNodes), shown: spare },
+    'Survives failure of': {
+      expr: countOrScales(metrics.poolBusiestSpareNodes),
+      ...nodeCount,
+      shown: failures,
+    },
+    'Memory evictions': { expr: ofPool(metrics.poolEvictions), level: 'anyIsWarning' },
     'Nodes are grouped by': {
       label: 'guessed',
       shown: plain({ true: 'Their size, role and taints', false: 'Their pool label' }),
@@ -266,6 +270,6 @@ export const capacity = layOut({
     choice('cluster', 'Cluster', metrics.poolNodes.name, 'all'),
     choice('pool', 'Pool', select(metrics.poolNodes.name, inClusters), 'all'),
   ],
-  answer: [...headline, pools, teams, namespaces, poolWeek],
-  details: { 'Nodes, and the effect of the plan': [plan, nodes] },
+  answer: [...headline, pools, teams, namespaces],
+  details: { 'Each pool since the install': [poolWeek], 'Nodes, and the effect of the plan': [plan, nodes] },
 });

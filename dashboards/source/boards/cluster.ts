@@ -16,7 +16,6 @@ import { stat, textSizes } from '../stats.ts';
 import { table } from '../table.ts';
 
 const headroom = headroomOf(inClusters);
-const allocatable = nodeValue(metrics.nodeMemoryAllocatable, inClusters);
 const diskShare = minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, inClusters));
 const overRequest = maxBy(
   `${nodeKey}, qos_class`,
@@ -55,14 +54,14 @@ const trend = timeSeries({
 const allNodes = table({
   title: 'Nodes',
   description:
-    'Memory and disk are what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Uncertain is about that order. Pods over counts those over their request. Requests are a share of allocatable memory. A node reports pressure for some minutes after a shortage has ended.',
+    'Memory and disk are what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Uncertain is about that order. Pods over counts those over their request. A node reports pressure for some minutes after a shortage has ended.',
   width: 24,
   height: 10,
   sortBy: 'State',
   labels: [nextPodOf(inClusters)],
   columns: {
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node },
+    Node: { label: 'node', links: links.node, leastPixels: 130 },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {
@@ -71,12 +70,7 @@ const allNodes = table({
     },
     'Disk left': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
     'Next pod': { label: 'pod', links: links.nextPod },
-    Namespace: { label: 'namespace' },
-    Requests: {
-      expr: `${nodeValue(metrics.nodeMemoryRequests, inClusters)} / ${allocatable}`,
-      unit: 'percentunit',
-      level: 'fullness',
-    },
+    Namespace: { label: 'namespace', pixels: 115 },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',

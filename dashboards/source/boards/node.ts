@@ -39,7 +39,7 @@ function ofWorstSignal(byKind: Readonly<Partial<Record<'memory' | 'disk', string
   return Object.entries(byKind)
     .map(
       ([kind, vector]) =>
-        `${vector} and on (${nodeKey}) ${select(metrics.nodeState.name, 'node="$node"', `kind="${kind}"`)}`,
+        `${vector} and on (${nodeKey}) ${select(metrics.nodeState.name, onNode, `kind="${kind}"`)}`,
     )
     .join(' or ');
 }
@@ -53,7 +53,7 @@ const verdict = [
     title: 'State',
     description:
       'The state of the worst signal of this node. The panels next to it and the two below are about that signal.',
-    width: 5,
+    width: 4,
     expr: stateOf(onNode),
     legend: '{{cluster}} {{node}}',
     shown: states,
@@ -62,7 +62,7 @@ const verdict = [
     title: 'Left until evictions',
     description: 'Negative while the kubelet evicts. For inodes, see "Headroom over time".',
     noValue: 'Not known in bytes',
-    width: 4,
+    width: 5,
     expr: ofWorstSignal({
       memory: labeled(headroomOf(onNode), 'of', 'Memory'),
       disk: labeled(diskHeadroom, 'of', 'Disk'),
@@ -196,7 +196,6 @@ const order = table({
     Group: { label: 'group', shown: groups },
     Priority: { expr: ranked(podValue(metrics.podPriority, onNode)) },
     'Over request': { expr: ranked(`${usage} - ${request}`), ...bytes },
-    Usage: { expr: ranked(usage), ...bytes },
     Request: { expr: ranked(request), ...bytes },
     'Evicted after': {
       expr: ranked(podValue(metrics.podEvictionDistance, onNode)),

@@ -14,6 +14,7 @@ import { colors, groups, killColor, ratioNames, statuses } from '../look.ts';
 import { fixedColor, hoursOfWeek, leastStep, legendLine, timeSeries, week } from '../panels.ts';
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
+  anyOf,
   atEnd,
   everyWorkload,
   groupOf,
@@ -34,12 +35,19 @@ const chosen = `${named},workload_kind=~"$workload_kind"`;
 /** Without a workload the variable is empty, which would match the cgroups of nodes. */
 const itsPods = `${inNamespace},${podsIn('pods')},pod!=""`;
 const workload = workloadValue(metrics.workloadReplicas, chosen);
-const patterns = namePatterns(maxBy(workloadKey, seenWithin('$__range', everyWorkload(chosen))));
+const seen = maxBy(workloadKey, seenWithin('$__range', everyWorkload(chosen)));
+const patterns = namePatterns(seen);
 
 const ownVariables = [
   choice('namespace', 'Namespace', everyWorkload(inClusters, notStatic), 'one'),
   choice('workload', 'Workload', everyWorkload(inNamespace, notStatic), 'one', '$__range'),
   choice('workload_kind', 'Kind', everyWorkload(named), 'all'),
+  // The link to the web UI can't use the pickers, whose "All" is a regular expression.
+  hiddenList(
+    'kind_and_cluster',
+    `label_join(topk(1, ${seen}), "link", "&cluster=", "workload_kind", "cluster")`,
+    'link',
+  ),
   hiddenList('patterns', patterns),
   hiddenList(
     'pods',
@@ -48,7 +56,7 @@ const ownVariables = [
 ];
 
 const ignored = maxBy(workloadKey, select(metrics.workloadException.name, chosen, 'exception="ignore"'));
-const withoutStatus = `${workload} unless on (${workloadKey}) (${metrics.workloadPlanStatus.name} or ${metrics.workloadPlanPending.name} or ${select(metrics.workloadException.name, 'exception="ignore"')})`;
+const withoutStatus = `${workload} unless on (${workloadKey}) (${anyOf([metrics.workloadPlanStatus, metrics.workloadPlanPending], chosen)} or ${ignored})`;
 const recommended = workloadValue(metrics.workloadMemoryRecommendedRequest, chosen);
 
 const statusOf = (id: string): string => withStatus(id, chosen);
@@ -246,7 +254,7 @@ const pods = table({
   description: "Its current pods. Peak / request covers each pod's own life within the window.",
   noValue: 'It has no pods now',
   width: 24,
-  height: 8,
+  height: 6,
   sortBy: 'Rank',
   labels: [
     maxBy(`${podKey}, qos_class`, everyPod(chosen)),
@@ -268,6 +276,7 @@ export const oneWorkload = layOut({
   description: 'How much memory did this workload use this week, and what should change?',
   from: `now-${week}`,
   refresh: '5m',
+  pagePath: `/#/workloads/$namespace/\${${'workload:percentencode'}}?kind=\${${'kind_and_cluster:pipe'}}`,
   variables: [variables.cluster, ...ownVariables],
   annotations: [
     marks({
@@ -289,6 +298,6 @@ export const oneWorkload = layOut({
       isOnMarkedPanel: true,
     }),
   ],
-  answer: [step, amounts, ...facts, usage, ranks, podsByGroup],
-  details: { 'Its pods': [pods] },
+  answer: [step, amounts, ...facts, usage, pods],
+  details: { 'Ranks and groups since the install': [ranks, podsByGroup] },
 });

@@ -5,6 +5,7 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { commandNote, flagNotePattern } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
 import { changeTables } from '../change-tables.ts';
+import { evictingNodes } from '../danger-panels.ts';
 import {
   orZero,
   peakOverRequest,
@@ -16,7 +17,7 @@ import {
   withStatus,
 } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
-import { definitions, layOut, variables } from '../layout.ts';
+import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, groups, noRequest, statuses, zeroIsNone } from '../look.ts';
 import { hoursOfWeek, timeSeries, week } from '../panels.ts';
@@ -31,10 +32,10 @@ import {
   podPeaks,
   podsIn,
 } from '../pod-names.ts';
-import { podCharts, podTiles } from '../pod-panels.ts';
-import { podSets } from '../pod-sets.ts';
+import { overRequestGraph, podCharts, podsOverRequest } from '../pod-panels.ts';
+import { inGroup, rankNow } from '../pod-sets.ts';
 import { podTable, unrankedTable, unrequestedTable } from '../pod-tables.ts';
-import { atEnd, inClusters, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
+import { atEnd, groupOf, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { statusHistory } from '../status-history.ts';
 import { inMebibytes, ratioColumns } from '../table.ts';
@@ -45,16 +46,17 @@ const change = workloadValue(metrics.workloadPlanChange);
 const bytes = { unit: 'bytes' } as const;
 
 const alerts = maxBy(workloadKey, select('ALERTS', `alertname=~"${ratioAlerts}"`, ofChosenWorkloads));
-const planTotal = { noValue: 'No plan yet', width: 3, ...bytes, shown: zeroIsNone } as const;
+const planTotal = { noValue: 'No plan yet', width: 4, ...bytes, shown: zeroIsNone } as const;
 
 const tiles = [
-  ...podTiles,
+  evictingNodes,
+  podsOverRequest,
   stat({
     title: 'Ratio alerts',
     description:
       'Workloads with a pending or firing alert for being over their request, or far below it. Alerts that Grafana evaluates itself are not seen.',
     noValue: 'None seen',
-    width: 3,
+    width: 4,
     expr: `count(${ofPickedAlerts(alerts)})`,
     ...counted('workload'),
     level: 'anyIsWarning',
@@ -74,7 +76,7 @@ const tiles = [
     expr: orZero(`sum(${ofPickedWorkloads(`-${change} > 0`)})`),
     level: 'anyIsWithin',
   }),
-  dataAge(3),
+  dataAge(4),
 ].map((panel) => panel.height(3).text(textSizes(14, 26)));
 
 const statusCounts = statRow({
@@ -89,21 +91,19 @@ const statusCounts = statRow({
   })),
 }).text(textSizes(13, 26));
 
-const pods = everyPod(`workload=~"$workload",${notStatic}`);
+const pods = everyPod(listed);
 const ofPods = (vector: string): string => `${vector} * on (${podNameKey}) group_right () ${pods}`;
-const group = (...matchers: readonly string[]): string =>
-  select(metrics.podComparatorGroup.name, 'basis="now"', ...matchers);
 
-const worseGroups = `(2 * ${group('group="exceeds_request"')} or ${group()}) * on (${podNameKey}) group_left (workload_kind, workload) topk by (${podNameKey}) (1, ${everyPod('')})`;
+const worseGroups = `(2 * ${inGroup('exceeds_request')} or ${groupOf(inNamespaces)}) * on (${podNameKey}) group_left (workload_kind, workload) topk by (${podNameKey}) (1, ${pods})`;
 
 const fit = pickedTable({
   title: 'Workloads by excess over their request',
   description:
-    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. Excess is peak minus request. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
+    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. The workload whose peak is furthest above its request comes first. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 9,
-  sortBy: 'Excess',
+  sortBy: { expr: `${ofListed(metrics.workloadMemoryPeak)} - ${ofListed(metrics.workloadMemoryRequest)}` },
   descending: true,
   labels: [
     planStatus(listed),
@@ -112,22 +112,16 @@ const fit = pickedTable({
   ],
   columns: {
     Workload: { label: 'workload', links: links.workloadInRange },
-    ...ratioColumns(shownRatio(listed)),
-    Namespace: { label: 'namespace', pixels: 108 },
+    ...ratioColumns(shownRatio(listed), { pixels: 115 }),
+    Namespace: { label: 'namespace', pixels: 115 },
     Peak: inMebibytes(ofListed(metrics.workloadMemoryPeak)),
     Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest },
-    Excess: inMebibytes(
-      `${ofListed(metrics.workloadMemoryPeak)} - ${ofListed(metrics.workloadMemoryRequest)}`,
-    ),
     'Planned request': inMebibytes(plannedRequest(listed)),
-    Status: { label: 'status', shown: statuses, pixels: 130 },
+    Status: { label: 'status', shown: statuses, pixels: 135 },
     'QoS class': { label: 'qos_class' },
     'Group now': { label: 'group', shown: groups },
     'Worst rank': {
-      expr: minBy(
-        workloadKey,
-        ofPods(minBy(podNameKey, select(metrics.podEvictionRiskRank.name, 'basis="now"', inNamespaces))),
-      ),
+      expr: minBy(workloadKey, ofPods(minBy(podNameKey, rankNow))),
     },
   },
 });
@@ -142,22 +136,22 @@ const worstVariables = [
   hiddenList('full_patterns', `label_join(${worstPatterns}, "path", "/", "namespace", "pods")`, 'path'),
   hiddenList(
     'leaking_pods',
-    `topk by (${workloadKey}) (1, ${podNames(listed)} and on (${workloadKey}) ${metrics.workloadMemoryLeak.name} and on (${workloadKey}) ${worst})`,
+    `topk by (${workloadKey}) (1, ${podNames(listed)} and on (${workloadKey}) ${select(metrics.workloadMemoryLeak.name, inNamespaces)} and on (${workloadKey}) ${worst})`,
   ),
   hiddenList('other_pods', fewNames(`${otherNames(listed)} and on (${workloadKey}) ${worst}`, 3 * mostNames)),
 ];
 
 const rowKey = 'cluster, namespace, workload';
 const perRequest = (peaks: string): string =>
-  `${maxBy(rowKey, peaks)} / ${maxBy(rowKey, atEnd(select(metrics.workloadMemoryRequest.name, inClusters)))}`;
+  `${maxBy(rowKey, peaks)} / ${maxBy(rowKey, atEnd(select(metrics.workloadMemoryRequest.name, inNamespaces)))}`;
 /** Only the group of the matching pattern has a text. */
 const matchedGroup = Array.from({ length: mostRows }, (_, i) => `$${i + 1}`).join('');
 const owners = [metrics.podInfo, metrics.podComparatorGroup]
-  .map(({ name }) => maxBy(`${podNameKey}, workload`, atEnd(select(name, 'workload!=""'))))
+  .map(({ name }) => maxBy(`${podNameKey}, workload`, atEnd(select(name, inNamespaces, 'workload!=""'))))
   .join(' or ');
 const ofCurrentPods = (variable: string): string =>
   perRequest(
-    `${cgroupPeaks(`namespace=~"$namespace",${podsIn(variable)}`)} * on (${podNameKey}) group_right () (${owners})`,
+    `${cgroupPeaks(`${inNamespaces},${podsIn(variable)}`)} * on (${podNameKey}) group_right () (${owners})`,
   );
 const rowName = '{{cluster}} {{namespace}}/{{workload}}';
 
@@ -176,7 +170,7 @@ const history = statusHistory({
     {
       legend: rowName,
       expr: perRequest(
-        `label_replace(label_join(${podPeaks(podsIn('patterns'))}, "id", "/", "namespace", "pod"), "workload", "${matchedGroup}", "id", "\${full_patterns:pipe}")`,
+        `label_replace(label_join(${podPeaks(`${inNamespaces},${podsIn('patterns')}`)}, "id", "/", "namespace", "pod"), "workload", "${matchedGroup}", "id", "\${full_patterns:pipe}")`,
       ),
     },
     { legend: rowName, expr: ofCurrentPods('other_pods') },
@@ -203,7 +197,7 @@ const plan = pickedTable({
     Pods: { expr: ofPlanned(metrics.workloadReplicas) },
     Change: { expr: change, ...bytes },
     Namespace: { label: 'namespace', pixels: 130 },
-    Status: { label: 'status', shown: statuses, pixels: 130 },
+    Status: { label: 'status', shown: statuses, pixels: 135 },
     'Hours over': {
       expr: ofPlanned(metrics.workloadTimeOverRequest),
       unit: 'percentunit',
@@ -211,7 +205,7 @@ const plan = pickedTable({
     },
     'Hours with data': { expr: ofPlanned(metrics.workloadWindowCoverage), unit: 'percentunit' },
     'Limit to raise': { expr: ofPlanned(metrics.workloadMemoryLimitToRaise), ...bytes },
-    Note: { label: 'note', pixels: 360 },
+    Note: { label: 'note', leastPixels: 240 },
   },
 });
 
@@ -244,7 +238,6 @@ export const workloads = layOut({
     variables.qosClass,
     variables.group,
     ...worstVariables,
-    ...definitions(podSets),
   ],
   answer: [...tiles, ...podCharts, podTable],
   rows: { 'Requests to change': changeTables },
@@ -254,6 +247,6 @@ export const workloads = layOut({
     'All workloads': [fit],
     'The week, hour by hour': [history],
     'What each change adds or frees': [statusCounts, plan],
-    Totals: [sums],
+    Totals: [overRequestGraph({ title: 'Pods over request, whole cluster', width: 24, height: 6 }), sums],
   },
 });

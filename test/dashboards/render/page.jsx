@@ -1,5 +1,5 @@
 import * as grafana from '@grafana/data';
-import { PanelChrome, PortalContainer, ThemeContext } from '@grafana/ui';
+import { Icon, PanelChrome, PortalContainer, ThemeContext } from '@grafana/ui';
 import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 import { framesFor } from '../frames.ts';
@@ -30,6 +30,15 @@ function boxOf({ x, y, w, h }) {
   };
 }
 
+/** Grafana names a panel's own time range in its header. */
+function OwnRange({ from }) {
+  return (
+    <PanelChrome.TitleItem style={{ color: theme.colors.text.link, gap: 4, whiteSpace: 'nowrap' }}>
+      <Icon name="clock-nine" size="sm" /> {grafana.rangeUtil.describeTextRange(from).display}
+    </PanelChrome.TitleItem>
+  );
+}
+
 function PanelBox({ panel, answers, range, marks }) {
   const [frames, setFrames] = useState();
   useEffect(() => {
@@ -41,6 +50,9 @@ function PanelBox({ panel, answers, range, marks }) {
     <div style={box} data-panel={panel.title} data-done={frames !== undefined}>
       <PanelChrome
         title={panel.title}
+        description={panel.description}
+        titleItems={panel.timeFrom && <OwnRange from={panel.timeFrom} />}
+        menu={<div />}
         width={box.width}
         height={box.height}
         padding={['stat', 'table'].includes(panel.type) ? 'none' : 'md'}
@@ -92,6 +104,7 @@ function Page({ board, chosen, placed, rows, marks }) {
   );
 }
 
+document.documentElement.style.fontSize = `${theme.typography.htmlFontSize}px`;
 document.body.style.background = theme.colors.background.canvas;
 const { panels, ...content } = await (await fetch('/board.json')).json();
 createRoot(document.getElementById('root')).render(

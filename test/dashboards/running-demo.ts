@@ -1,0 +1,34 @@
+import { waitForFirstData } from '../../demo/first-data.ts';
+import { writeHistory } from '../../demo/history.ts';
+import { startLiveWriter } from '../../demo/live-writer.ts';
+import { findFreePort } from '../../demo/loopback.ts';
+import { startService } from '../../demo/service.ts';
+import { writeServiceHistory } from '../../demo/service-history.ts';
+import { buildShownCluster } from '../../demo/shown-cluster.ts';
+import { startPrometheusWith } from '../support/prometheus.ts';
+import { recordRatioAlerts, type Store } from './store.ts';
+
+export type DemoStore = Pick<Store, 'prometheus' | 'endSeconds'>;
+
+/** Takes the steps of docker-compose.yml with the built service, up to the moment at which Grafana starts. */
+export async function startRunningDemo(): Promise<DemoStore> {
+  const cluster = buildShownCluster({ nowMs: Date.now() });
+  const port = await findFreePort();
+  const prometheus = await startPrometheusWith([], { scrapeTargets: { evictrank: `127.0.0.1:${port}` } });
+  const { url } = prometheus;
+  await writeHistory(url, cluster, console.log);
+  await writeServiceHistory(url, cluster, console.log, 7, `127.0.0.1:${port}`);
+  const writer = startLiveWriter({
+    url,
+    cluster,
+    writtenToMs: cluster.nowMs,
+    clock: Date.now,
+    onError: console.error,
+  });
+  const service = await startService(url, cluster, port);
+  await waitForFirstData((expression) => prometheus.query(expression, Date.now()), console.log);
+  const store = { prometheus, endSeconds: Math.ceil(Date.now() / 1000) };
+  await recordRatioAlerts(store);
+  await Promise.all([service.stop(), writer.stop()]);
+  return store;
+}

@@ -23,17 +23,21 @@ function scheduleOf(nowMs: number, days: number): readonly (readonly number[])[]
   for (let timeMs = Math.ceil((nowMs - days * dayMs) / hourMs + 1) * hourMs; timeMs < nowMs; ) {
     const { length, stepMs } =
       paces.find((pace) => timeMs + pace.length * pace.stepMs <= nowMs - pace.agoMs) ?? lastPace;
-    schedule.push(Array.from({ length }, (_, i) => timeMs + i * stepMs).filter((atMs) => atMs < nowMs));
+    schedule.push(Array.from({ length }, (_, i) => timeMs + i * stepMs));
     timeMs += length * stepMs;
   }
   return schedule;
 }
 
+/** The last refresh also covers the time that the replay took. */
+const minutesSince = (timeMs: number): number[] =>
+  Array.from({ length: Math.ceil((Date.now() - timeMs) / minuteMs) }, (_, i) => timeMs + i * minuteMs);
+
 /** The metrics of this process are not the service's. After `endsKnown`, the service would take recent kills as already reported. */
 const isKept = (id: string): boolean => id.startsWith('evictrank_') && !id.startsWith(metrics.endsKnown.name);
 
 /**
- * Prometheus must already have these days of the cluster. All series end at the cluster's own time.
+ * Prometheus must already have these days of the cluster. All series end when it returns.
  * @param instance the address at which the service is scraped afterwards, so that it continues these series. Default: as in Compose.
  */
 export async function writeServiceHistory(
@@ -52,15 +56,16 @@ export async function writeServiceHistory(
       { url },
     );
   let current: readonly string[] = [];
-  for (const [done, timesMs] of schedule.entries()) {
+  for (const [done, planned] of schedule.entries()) {
     if (done % 20 === 0)
       report(`Replaying evictrank for Grafana's graphs: ${done} of ${schedule.length} refreshes`);
-    const [timeMs = 0] = timesMs;
+    const [timeMs = 0] = planned;
     const samples = samplesIn(await replay.metricsOf(await replay.refresh(timeMs), 'compact'));
     await endSeries(
       current.filter((id) => !samples.has(id)),
       timeMs,
     );
+    const timesMs = done < schedule.length - 1 ? planned : minutesSince(timeMs);
     current = [...samples.keys()].filter(isKept);
     await remoteWrite(
       current.map((id) => ({
@@ -71,5 +76,5 @@ export async function writeServiceHistory(
       { url },
     );
   }
-  await endSeries(current, cluster.nowMs);
+  await endSeries(current, Date.now());
 }

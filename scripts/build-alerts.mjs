@@ -26,7 +26,9 @@ const { set, out, check } = command.parse().opts();
 const files = set === undefined ? await allFiles() : await classicFiles(set);
 for (const { name, text } of files) (check ? compare : write)(join(out, name), text);
 if (set === undefined && out === join(root, 'alerts')) {
-  (check ? compare : write)(join(root, 'deploy/compose/demo.rules.yaml'), printed('--team-label=team'));
+  // The demo's first dashboard counts the ratio alerts, so they can't wait five minutes for an evaluation.
+  const demoRules = printed('--team-label=team').replace('interval: 5m', 'interval: 15s');
+  (check ? compare : write)(join(root, 'deploy/compose/demo.rules.yaml'), demoRules);
 }
 if (!check && out === join(root, 'alerts')) copyToChart('alerts');
 if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);

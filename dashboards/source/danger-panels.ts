@@ -130,16 +130,16 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
       Problem: { label: 'kind', shown: causes, pixels: 140 },
       Cause: { label: 'cause' },
       ...('Node' in subject && { 'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes' } }),
-      'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm' },
+      'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm', pixels: 70 },
       Step: { label: 'step', leastPixels: 250 },
     },
   });
 }
 
 export const allDangers = [
-  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node } }),
+  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node, pixels: 140 } }),
   dangerTable('Dangers of workloads', 'workload!=""', {
-    Workload: { label: 'workload', links: links.workload },
+    Workload: { label: 'workload', links: links.workload, pixels: 140 },
     Namespace: { label: 'namespace', pixels: 120 },
   }),
 ];

@@ -163,6 +163,8 @@ export function timeSeries({
   isHeadroom = false,
   ...spec
 }: TimeSeries): TimeSeriesBuilder {
+  // In a narrow panel, a second figure would cut off the names of pods.
+  const extremes = isHeadroom ? ['min'] : spec.width < 12 ? [] : ['max'];
   const panel = common(new TimeSeriesBuilder(), isHeadroom ? { ...spec, level: 'belowThreshold' } : spec)
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Shades).fixedColor(colors.within))
     .lineWidth(style === 'area' ? 0 : 2)
@@ -173,7 +175,7 @@ export function timeSeries({
         .displayMode(LegendDisplayMode.Table)
         .placement(spec.width > 12 ? LegendPlacement.Right : LegendPlacement.Bottom)
         .showLegend(true)
-        .calcs(style === 'bars' ? ['sum'] : ['lastNotNull', isHeadroom ? 'min' : 'max'])
+        .calcs(style === 'bars' ? ['sum'] : ['lastNotNull', ...extremes])
         .sortBy(style === 'bars' ? 'Total' : 'Last *')
         .sortDesc(!isHeadroom),
     )

@@ -23,9 +23,9 @@ const countByRatio = (comparisons: string): string =>
   countOf(`${maxBy(podNameKey, peakRatio)} ${comparisons}`, hasPeaks);
 
 export const podsOverRequest = stat({
-  title: 'Over request now',
+  title: 'Over request',
   description:
-    'Pods that use more memory than they request, including those without a request. The kubelet evicts them first.',
+    'Pods that now use more memory than they request, including those without a request. The kubelet evicts them first.',
   noValue: 'Unknown',
   width: 4,
   ...counted('pod'),

@@ -44,7 +44,7 @@ function urgencyColumns(rows: string): Columns {
       expr: ofItsNode(headroomOf(inClusters)),
       unit: 'bytes',
       level: 'headroom',
-      pixels: 135,
+      pixels: 150,
     },
     'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 110 },
   };

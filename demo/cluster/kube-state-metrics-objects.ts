@@ -62,7 +62,6 @@ function nodeSeries(cluster: DemoCluster, node: DemoNode): readonly Simple[] {
       metric: 'kube_node_labels',
       labels: { ...identity, label_eks_amazonaws_com_nodegroup: poolOf(node) },
       valueAt: one,
-      history: 'hours',
     },
     ...sizes.flatMap(({ resource, unit, capacity, allocatable }) => [
       {

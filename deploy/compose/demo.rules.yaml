@@ -82,7 +82,7 @@ groups:
       runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodeNearDiskEviction
       dashboard_url: http://127.0.0.1:9896/#/nodes/{{ urlquery $labels.node }}{{ with $labels.cluster }}?cluster={{ urlquery . }}{{ end }}
 - name: evictrank-workloads
-  interval: 5m
+  interval: 15s
   rules:
   - alert: EvictrankWorkloadOverRequest
     expr: |-

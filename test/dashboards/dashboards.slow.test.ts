@@ -171,7 +171,7 @@ describe('the committed dashboards', () => {
   const pixelsOf = ({ w }: Panel['gridPos']): number => ((screenPixels - 24) * w) / 24 - 10;
 
   test("have titles that fit their panels next to Grafana's menu", () => {
-    const [letterPixels, iconPixels] = [7, 70];
+    const [letterPixels, iconPixels] = [6.5, 88];
     const cut = [...boards.keys()]
       .flatMap(panelsOf)
       .filter(({ title, gridPos }) => title.length * letterPixels + iconPixels > pixelsOf(gridPos));
@@ -192,14 +192,15 @@ describe('the committed dashboards', () => {
     for (const { type, title, gridPos, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
       if (type !== 'table') continue;
       const [_cluster, ...columns] = fieldConfig.overrides;
-      const widths = columns.map(({ properties }) =>
-        Number(properties.find(({ id }) => /width$/i.test(id))?.value),
-      );
+      const pixelsBy = (property: string): number[] =>
+        columns.flatMap(({ properties }) =>
+          properties.filter(({ id }) => id === property).map(({ value }) => Number(value)),
+        );
+      const fixed = pixelsBy('custom.width').reduce((sum, pixels) => sum + pixels, 0);
+      // Grafana gives the other columns equal shares, and then widens those that are below their least width.
+      const least = pixelsBy('custom.minWidth');
       expect
-        .soft(
-          widths.reduce((sum, one) => sum + one),
-          title,
-        )
+        .soft(fixed + least.length * Math.max(0, ...least), title)
         .toBeLessThanOrEqual(pixelsOf(gridPos) - 12);
     }
   });
@@ -273,7 +274,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
     ),
   ),
   'workloads.json, Ratio alerts, A': 'no rule is evaluated; first-screens.slow.test.ts has alerts',
-  'capacity.json, Can remove now, A':
+  'capacity.json, Can remove, A':
     'a node of the largest pool lacks data; first-screens.slow.test.ts has offers',
   'capacity.json, After changes, A': 'a node of the largest pool lacks data',
   'cluster.json, Headroom over time, E': 'four nodes come close',
@@ -472,6 +473,21 @@ describe('on a real Prometheus with the demo cluster', () => {
       { file: 'workloads.json', title: 'Nodes evicting' },
     );
     expect(Object.values(tile)).toEqual(['None known']);
+  });
+
+  test("Capacity mentions a failure only for the pool that can't survive one", async () => {
+    const texts = Object.entries({ tight: 0, roomy: 2 }).flatMap(([pool, spare]) => [
+      `${metrics.poolBusiestSpareNodes.name}{pool="${pool}"} ${spare}`,
+      `${metrics.poolSpareInfo.name}{pool="${pool}",limit="cpu"} 1`,
+      `${metrics.poolNodes.name}{pool="${pool}"} 5`,
+    ]);
+    const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: 1000 * store.endSeconds, texts }]));
+    onTestFinished(() => prometheus.stop());
+    const rows = await rowsOf('capacity.json', 'Pools', { ...store, prometheus });
+    expect(Object.fromEntries(rows.map((row) => [row.Pool, row['If a node fails']]))).toEqual({
+      tight: "CPU requests don't fit",
+      roomy: '–',
+    });
   });
 
   describe('the plan of the review', () => planAnswers(() => store));

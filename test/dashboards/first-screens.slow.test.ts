@@ -102,14 +102,11 @@ describe('the demo', () => {
 
   test('Capacity names the pool that can shrink, and the team that can free the most', async () => {
     const tiles = await tilesOf('capacity');
-    for (const [tile, column] of [
-      ['Can remove now', 'Can remove'],
-      ['After changes', 'After changes'],
-    ] as const) {
+    for (const column of ['Can remove', 'After changes']) {
       const counts = (await linesOf('capacity', 'Pools', column)).map(
         (cell) => Number.parseInt(cell, 10) || 0,
       );
-      expect(tiles[tile]).toBe(`${counts.reduce((sum, count) => sum + count)} nodes`);
+      expect(tiles[column]).toBe(`${counts.reduce((sum, count) => sum + count)} nodes`);
     }
     expect(await linesOf('capacity', 'Pools', 'Pool', 'Can remove')).toEqual(
       expect.arrayContaining(['frontend | 3 nodes', 'system | None']),
@@ -158,8 +155,8 @@ describe('three healthy nodes', () => {
   test('the tiles read "None", and the first rows are within their requests', async () => {
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': 'None',
-      'Over request now': 'None',
-      'Requests to add': 'None',
+      'Over request': 'None',
+      'To be added': 'None',
     });
     expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group now', 'Node state'))[0]).toBe(
       '80% | Within request | Fine',
@@ -206,7 +203,7 @@ describe('2,500 pods, half of them without a request', () => {
 
   test('the counts include the pods that the tables cut off', async () => {
     expect(await tilesOf('workloads')).toMatchObject({
-      'Over request now': '1300 pods',
+      'Over request': '1300 pods',
     });
     expect(await linesOf('workloads', ...classTable)).toEqual([
       'BestEffort | 1250 | 0',

@@ -38,7 +38,7 @@ export function planAnswers(storeOf: () => Store): void {
       return answer?.series[0]?.samples[0]?.[1];
     };
     return {
-      addedBytes: await total('Requests to add'),
+      addedBytes: await total('To be added'),
       freedBytes: await total('Can be freed'),
       counts: await valuesAt(store, {
         file,
@@ -176,9 +176,9 @@ export function planAnswers(storeOf: () => Store): void {
       'Workloads by excess over their request',
       'The plan',
       podTableTitle,
-      'Over request now',
+      'Over request',
       'Workloads that need more',
-      'Requests to add',
+      'To be added',
       'Workloads to change, in all classes and groups',
     ]) {
       const read = async (choice: Record<string, string>) =>

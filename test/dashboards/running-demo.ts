@@ -2,11 +2,12 @@ import { waitForFirstData } from '../../demo/first-data.ts';
 import { writeHistory } from '../../demo/history.ts';
 import { startLiveWriter } from '../../demo/live-writer.ts';
 import { findFreePort } from '../../demo/loopback.ts';
+import { writeRuleFiles } from '../../demo/rule-files.ts';
 import { startService } from '../../demo/service.ts';
 import { writeServiceHistory } from '../../demo/service-history.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { recordRatioAlerts, type Store } from './store.ts';
+import type { Store } from './store.ts';
 
 export type DemoStore = Pick<Store, 'prometheus' | 'endSeconds'>;
 
@@ -14,7 +15,10 @@ export type DemoStore = Pick<Store, 'prometheus' | 'endSeconds'>;
 export async function startRunningDemo(): Promise<DemoStore> {
   const cluster = buildShownCluster({ nowMs: Date.now() });
   const port = await findFreePort();
-  const prometheus = await startPrometheusWith([], { scrapeTargets: { evictrank: `127.0.0.1:${port}` } });
+  const prometheus = await startPrometheusWith([], {
+    ruleFiles: writeRuleFiles(`http://127.0.0.1:${port}`),
+    scrapeTargets: { evictrank: `127.0.0.1:${port}` },
+  });
   const { url } = prometheus;
   await writeHistory(url, cluster, console.log);
   await writeServiceHistory(url, cluster, console.log, 7, `127.0.0.1:${port}`);
@@ -28,7 +32,6 @@ export async function startRunningDemo(): Promise<DemoStore> {
   const service = await startService(url, cluster, port);
   await waitForFirstData((expression) => prometheus.query(expression, Date.now()), console.log);
   const store = { prometheus, endSeconds: Math.ceil(Date.now() / 1000) };
-  await recordRatioAlerts(store);
   await Promise.all([service.stop(), writer.stop()]);
   return store;
 }

@@ -167,7 +167,7 @@ export async function startStore({
 }
 
 /** Writes the series `ALERTS` for the ratio alerts, as Prometheus does when it first evaluates their rules. */
-export async function recordRatioAlerts(store: Reader): Promise<void> {
+export async function recordRatioAlerts(store: Store): Promise<void> {
   for (const { alert, expr } of tuned(alertsOf(defaultRuleSettings))) {
     if (!new RegExp(ratioAlerts).test(alert)) continue;
     const active = await ask(store, { expr: expr.replaceAll(/#.*/g, ''), instant: true });

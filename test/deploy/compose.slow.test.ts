@@ -54,7 +54,7 @@ describe.skipIf(needsBuild !== '')(
 
     it('demo: Grafana would start with current data, and with a past behind its graphs', async () => {
       expect(project('demo').output('first-data')).toContain('The dashboards have data');
-      for (const metric of ['evictrank_node_pods', 'evictrank_pool_nodes']) {
+      for (const metric of ['evictrank_node_pods', 'evictrank_pool_nodes{pool="general"}']) {
         const [hours] = await valuesOf(
           project('demo').url('prometheus'),
           `count_over_time(count(${metric})[1d:1h])`,

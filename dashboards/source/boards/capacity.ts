@@ -53,7 +53,7 @@ const totalMeaning = 'The sum over the chosen pools that have a count.';
 const headline = [
   stat({
     ...removalTile,
-    title: 'Can remove now',
+    title: 'Can remove',
     description: `${totalMeaning} ${removalMeaning}`,
     expr: totalOf(metrics.poolRemovableNodes),
   }),
@@ -145,7 +145,7 @@ const pools = table({
     'Can remove': { expr: countOrScales(metrics.poolRemovableNodes), ...removalLook, pixels: 100 },
     'After changes': { expr: countOrScales(afterPlan), ...removalLook },
     Verdict: { label: 'verdict', shown: verdicts, pixels: 170 },
-    'If a node fails': { label: 'limit', shown: plain(limits), leastPixels: 190 },
+    'If a node fails': { label: 'limit', shown: plain(limits), pixels: 200 },
   },
 });
 

@@ -61,7 +61,7 @@ const allNodes = table({
   labels: [nextPodOf(inClusters)],
   columns: {
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node, leastPixels: 130 },
+    Node: { label: 'node', links: links.node, pixels: 140 },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {

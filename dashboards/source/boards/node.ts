@@ -85,11 +85,11 @@ const verdict = [
     description:
       'The first in line, or one of them if several are tied. For disk, it needs ephemeral_storage_pod_usage.',
     noValue: 'None known',
-    width: 6,
+    width: 5,
     expr: `label_join(${nextPodOf(onNode)}, "name", "/", "namespace", "pod")`,
     label: 'name',
   }),
-  dataAge(3),
+  dataAge(4),
 ];
 
 const forDisk = 'cause=~".*fs.available"';

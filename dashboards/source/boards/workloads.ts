@@ -63,7 +63,7 @@ const tiles = [
   }),
   stat({
     ...planTotal,
-    title: 'Requests to add',
+    title: 'To be added',
     description: 'What the patches of `evictrank review` add to requests that are too low.',
     expr: orZero(`sum(${ofPickedWorkloads(`${change} > 0`)})`),
     level: 'anyIsOver',
@@ -205,7 +205,7 @@ const plan = pickedTable({
     },
     'Hours with data': { expr: ofPlanned(metrics.workloadWindowCoverage), unit: 'percentunit' },
     'Limit to raise': { expr: ofPlanned(metrics.workloadMemoryLimitToRaise), ...bytes },
-    Note: { label: 'note', leastPixels: 240 },
+    Note: { label: 'note', pixels: 250 },
   },
 });
 

@@ -46,7 +46,6 @@ function totalOf(metric: MetricFamily): string {
   return `sum(${known}) > 0 or max(${countOrScales(metric)}) unless on () (${unknown})`;
 }
 
-const afterPlan = { ...metrics.poolRemovableNodes };
 const removalTile = { ...removalLook, noValue: 'Unknown', width: 4 } as const;
 const totalMeaning = 'The sum over the chosen pools that have a count.';
 
@@ -61,7 +60,7 @@ const headline = [
     ...removalTile,
     title: 'After changes',
     description: `${totalMeaning} ${afterMeaning}`,
-    expr: totalOf(afterPlan),
+    expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
   stat({
     title: 'Peak requested, all pools',
@@ -143,7 +142,7 @@ const pools = table({
     'Peak requested': { expr: ofPool(metrics.poolPeakRequests), ...shareBar, leastPixels: 140 },
     'Peak used': { expr: ofPool(metrics.poolPeak), ...shareBar, leastPixels: 140 },
     'Can remove': { expr: countOrScales(metrics.poolRemovableNodes), ...removalLook, pixels: 100 },
-    'After changes': { expr: countOrScales(afterPlan), ...removalLook },
+    'After changes': { expr: countOrScales(metrics.poolRemovableNodesAfterPlan), ...removalLook },
     Verdict: { label: 'verdict', shown: verdicts, pixels: 170 },
     'If a node fails': { label: 'limit', shown: plain(limits), pixels: 200 },
   },

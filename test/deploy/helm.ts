@@ -9,6 +9,7 @@ export interface KubernetesObject {
   readonly kind: string;
   readonly metadata: {
     readonly name: string;
+    readonly namespace?: string;
     labels?: Record<string, string>;
     annotations?: Record<string, string>;
   };

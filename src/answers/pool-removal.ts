@@ -66,8 +66,8 @@ function evidenceStep({ kind, days }: RemovalLimit): string | undefined {
     return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
   if (kind === 'unknown_zones')
     return `Run ${reviewWithApi}, or export the node labels that evictrank check lists.`;
-  return kind === 'unknown_volume_node'
-    ? `Run ${reviewWithApi}, which reads it from the cluster.`
+  return kind === 'unknown_volume_node' || kind === 'three_replicas'
+    ? `Run ${reviewWithApi}, which reads that from the cluster.`
     : undefined;
 }
 
@@ -109,6 +109,7 @@ export function keepReason({ kind, resource = '', node, holder, isAfterPlan }: R
     stateful_set: `the StatefulSet ${holder} runs each pod on a node of its own, and needs another node after a failure`,
     placement: `${step} leave ${holder} without a node that its volumes and placement rules allow`,
     last_nodes: 'it needs two nodes to survive a failure',
+    three_replicas: `the three replicas of ${holder} may each require a node of their own`,
     needed_nodes: 'each node is the last of its zone, runs the control plane, or has a pod that must stay',
     control_plane: 'its nodes run the control plane',
     reserved: 'its nodes are reserved',

@@ -115,6 +115,7 @@ export const removalLimitKinds = [
   'placement',
   // No other node may be removed.
   'last_nodes',
+  'three_replicas',
   'needed_nodes',
   'control_plane',
   'reserved',

@@ -64,14 +64,16 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
   function describe(pod: Pod): ModelWorkload {
     const { key, nodes, scheduling, rivals, runsInScalingPool } = replicasOf(pod);
     const { kind } = pod.workload;
+    const name = `${pod.namespace}/${pod.workload.name}`;
     // No series shows anti-affinity, but replicated databases usually require it.
-    const seemsExclusive =
-      !scheduling.rules && kind === 'StatefulSet' && nodes.length > 1 && new Set(nodes).size === nodes.length;
+    const mayKeepApart = !scheduling.rules && nodes.length > 1 && new Set(nodes).size === nodes.length;
+    const seemsExclusive = mayKeepApart && kind === 'StatefulSet';
     const keys = seemsExclusive ? new Set([key]) : rivals;
     return {
       key,
       isBound: isOfNode(pod),
-      rivals: keys && { keys, of: `${pod.namespace}/${pod.workload.name}`, isGuessed: seemsExclusive },
+      rivals: keys && { keys, of: name, isGuessed: seemsExclusive },
+      possibleQuorum: mayKeepApart && nodes.length === 3 && spreadKinds.has(kind) ? name : undefined,
       isSpread: spreadKinds.has(kind),
       needsSurge: kind === 'Deployment' && nodes.length < fewestWithoutSurge,
       canLeave:

@@ -18,6 +18,7 @@ import {
   type ModelPod,
   memoryIn,
   type PoolModel,
+  podsOf,
   type Tie,
 } from './model.ts';
 import { rollOut } from './rollout.ts';
@@ -55,7 +56,10 @@ const cpuLoad = ({ pods }: Host): number => pods.reduce((sum, { requests }) => s
 
 export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonly PlanTime[]): DrainJudge {
   const stuck = stuckToday(pool);
+  const [holder] = podsOf(pool).flatMap(({ workload }) => workload.possibleQuorum ?? []);
   return function* (drained) {
+    if (holder !== undefined && pool.nodes.length - drained.size < 3)
+      return { limit: { kind: 'three_replicas', holder } };
     for (let number = 0; number < trialsFor(pool); number++) {
       for (const planTime of planTimes) {
         yield;

@@ -32,6 +32,8 @@ export interface ModelWorkload {
   /** Its pods belong to their nodes, as those of a DaemonSet do. */
   readonly isBound?: boolean;
   readonly rivals?: Rivals | undefined;
+  /** Its name, if it has three replicas on three nodes and unknown rules. Charts often require that for a quorum. */
+  readonly possibleQuorum?: string | undefined;
   /** The scheduler spreads its pods over the nodes by default. */
   readonly isSpread?: boolean;
   /** Its rollout waits until a new pod runs next to all the old ones. */

@@ -11,6 +11,8 @@ const scoredCpu = (millicores: number): number => millicores || 100;
 const mostScoredNodes = 50;
 /** Stands for the scores that no series shows, such as images that a node already has. */
 const scoreNoise = 0.1;
+/** The scheduler spreads replicas over zones, so a zone can fill up before the others. A trial gives one zone this lead. */
+const zoneLead = 0.2;
 
 /** A node during one trial. */
 export interface Host {
@@ -21,6 +23,7 @@ export interface Host {
   scoredBytes: number;
   scoredCpu: number;
   peakBytes: number;
+  isFavored: boolean;
 }
 
 export interface BoundPod {
@@ -36,6 +39,7 @@ export function hostOf(node: ModelNode, pods: readonly ModelPod[] = node.pods): 
     scoredBytes: 0,
     scoredCpu: 0,
     peakBytes: 0,
+    isFavored: false,
   };
   for (const pod of pods) bind(pod, host);
   return host;
@@ -111,6 +115,7 @@ export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home
       (host.scoredBytes + bytes) / memoryIn(allocatable),
       (host.scoredCpu + cpu) / cpuIn(allocatable),
     );
+    if (host.isFavored) cost -= zoneLead;
     if (cost < bestCost) cost += scoreNoise * luck.draw();
     if (cost >= bestCost) continue;
     if (isSpread) cost += spreadWeight * replicasOn(host, pod);
@@ -134,5 +139,9 @@ export function atBusiestTime({ nodes, busyPods }: PoolModel, luck: Luck): Busie
     pod.isRequestUnknown ? { ...pod, requests: pod.requests.with(0, 0) } : pod;
   // A high request can leave pods Pending, and a low one can overload a node, so trials try both.
   const hosts = nodes.map((node) => hostOf(node, luck.trial % 7 === 0 ? node.pods : node.pods.map(lowest)));
+  // A full zone harms only the pods that can't leave it.
+  const zones = [...new Set(nodes.filter(({ pods }) => pods.some(({ tie }) => tie)).map(({ zone }) => zone))];
+  const favored = zones.length > 0 ? zones[Math.floor(luck.draw() * zones.length)] : undefined;
+  for (const host of hosts) host.isFavored = favored !== undefined && host.node.zone === favored;
   return { hosts, pending: busyPods.filter((pod) => schedule(pod, hosts, luck) === undefined) };
 }

@@ -205,3 +205,8 @@ test.each([
   Object.assign(poolWeek?.pools.get('')?.get('main') ?? {}, { scales: true });
   expect(sample(nodes, undefined, { poolWeek }).summary).toContain(words);
 });
+
+test('three replicas keep three nodes while their rules are unknown', () => {
+  const { pool } = sample([...nodesOf(3, light), ...nodesOf(2, { pods: [] })]);
+  expect(pool).toMatchObject({ removableNodes: ['n3', 'n4'], removalLimit: { kind: 'three_replicas' } });
+});

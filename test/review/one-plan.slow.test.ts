@@ -168,7 +168,7 @@ describe('the pools of the demo cluster', () => {
   test('open the terminal, Markdown, the report and the page with the same figures', async () => {
     const { columns, rows } = poolTable(review.capacity ?? []);
     const bare = (text: string): string => shortUnits(text).replaceAll(/<[^>]*>|[\s|\\]/g, '');
-    const page = await pageWith('#/capacity', 'Spare nodes');
+    const page = await pageWith('#/capacity', 'Can remove');
     const views = [
       await screen('review'),
       await output('--output=markdown'),
@@ -187,7 +187,7 @@ describe('the pools of the demo cluster', () => {
     const { stdout } = await run(['nodes', '--output=csv']);
     const names = stdout.match(/^[^,\n]+(?=,.*,system$)/gm) ?? [];
     expect(names).toHaveLength(3);
-    const page = await pageWith('#/capacity', 'Spare nodes');
+    const page = await pageWith('#/capacity', 'Can remove');
     await page.getByRole('link', { name: 'Nodes of system' }).click();
     await expect
       .poll(async () => new Set(await page.locator('tbody th a').allTextContents()))

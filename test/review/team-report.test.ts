@@ -51,14 +51,14 @@ const reportOf = (more = {}) =>
 describe("a team's report", () => {
   test.each([reviewMarkdown, reviewHtml])('is only about that team: %o', (write) => {
     const text = write(reportOf(), 0);
-    expect(text).toContain('Capacity review: namespace payments');
+    expect(text).toMatch(/Capacity review of a cluster with \d+ nodes?: namespace payments/);
     expect(text).toContain(
       '2 workloads (namespace payments) request 300 MiB too much and 65 MiB too little.',
     );
     expect(text).toContain('Requested now: 465 MiB, by 2 workloads with 2 pods.');
     expect(text).toContain('Not counted: 1 workload without pods now.');
     expect(text).toContain('payments/huge');
-    expect(text).not.toMatch(/shop|Pods use|Spare nodes/);
+    expect(text).not.toMatch(/shop|Pods use|Spare nodes|Can remove/);
   });
 
   test('opens with its totals and its changes as from and to, in HTML', () => {

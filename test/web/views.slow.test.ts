@@ -46,7 +46,7 @@ const views = {
     '#/protect?namespace=ingress&workload=Deployment/ingress',
     'Protect Deployment/ingress',
   ],
-  'the capacity': ['#/capacity', 'Spare nodes'],
+  'the capacity': ['#/capacity', 'Can remove'],
   'the history': ['#/evictions', 'evictions for memory'],
   'a workload': ['#/workloads/shop/checkout', 'Peak with cache'],
   'the kills of a workload': ['#/kills/media/transcoder', 'Raise the limit of app to'],

@@ -2,16 +2,21 @@
  * Finds work that comes in runs with generated names. Each run has an owner of its own, and too little history to be sized or
  * judged, so the runs of a family share their past. Names alone don't show a family, because the databases of two tenants can
  * also differ only in a hash. Most of its members must be short-lived, and one must have ended before another began.
+ * Sizes that alternate are separate families. The larger ones have their request as a role, such as `task:8gi`.
  */
 
 import type { WorkloadKey } from '../cluster/pod.ts';
+import { withRole } from '../cluster/role.ts';
 import { possibleFamilyOf } from '../cluster/run-family.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { formatQuantity, quantityOfBytes } from '../foundation/quantity.ts';
 import { sortBy } from '../foundation/sort.ts';
-import { createRowPool, type HourRow, peakAt, type RowPool, raise } from './hour-rows.ts';
+import { createRowPool, type HourRow, highest, listHours, peakAt, type RowPool, raise } from './hour-rows.ts';
 import type { Template } from './ledger.ts';
 import { noteLastNode } from './ledger.ts';
+import { requestOfSpec } from './pod-peaks.ts';
+import { type SizedRun, sizesOfRuns } from './run-sizes.ts';
 
 export interface OwnerTemplates {
   readonly owner: WorkloadKey;
@@ -38,33 +43,75 @@ const startOf = (templates: readonly Template[]): number =>
 const endOf = (templates: readonly Template[]): number =>
   Math.max(...templates.map(({ podPeaks, firstHour }) => podPeaks?.lastHour ?? firstHour));
 
-/** An owner without templates is too new to have been read, so it counts as a run. */
-export function isRun(templates: readonly Template[]): boolean {
-  return endOf(templates) - startOf(templates) < longestRunHours;
+interface Run extends SizedRun, OwnerTemplates {
+  readonly lastHour: number;
 }
 
-/** The keys of `owners` and of the result come from `workloadText`. */
-export function findFamilies(
-  owners: ReadonlyMap<string, OwnerTemplates>,
-  hoursKept: number,
-): ReadonlyMap<string, Family> {
-  const candidates = new Map<string, { key: WorkloadKey; members: (readonly Template[])[] }>();
-  for (const { owner, templates } of owners.values()) {
-    const key = possibleFamilyOf(owner);
-    if (key) valueAt(candidates, workloadText(key), () => ({ key, members: [] })).members.push(templates);
+function runOf({ owner, templates }: OwnerTemplates): Run {
+  const [first, last] = [startOf(templates), endOf(templates)];
+  const requests = templates.flatMap(({ spec }) => requestOfSpec(spec) ?? []);
+  return {
+    owner,
+    templates,
+    firstHour: first,
+    lastHour: last,
+    requestBytes: requests.length > 0 ? Math.max(...requests) : undefined,
+    peakBytes: highest(templates.flatMap(({ podPeaks }) => listHours(podPeaks, { first, last }))),
+  };
+}
+
+function hasRecurred(runs: readonly Run[]): boolean {
+  const firstEnd = runs.reduce((hour, { lastHour }) => Math.min(hour, lastHour), Infinity);
+  return runs.some(({ firstHour }) => firstHour > firstEnd);
+}
+
+export interface Families {
+  readonly families: readonly Family[];
+  /** Returns the family of a run. For a family, it returns that family. */
+  familyOf(workload: WorkloadKey): Family | undefined;
+}
+
+/** The keys of `owners` come from `workloadText`. */
+export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursKept: number): Families {
+  const candidates = new Map<string, { key: WorkloadKey; members: OwnerTemplates[] }>();
+  for (const member of owners.values()) {
+    const key = possibleFamilyOf(member.owner);
+    if (key) valueAt(candidates, workloadText(key), () => ({ key, members: [] })).members.push(member);
   }
   const rows = createRowPool(hoursKept);
-  const families = new Map<string, Family>();
+  const byMember = new Map<string, Family>();
+  const withOneSize = new Map<string, Family>();
   for (const [text, { key, members }] of candidates) {
-    const runs = members.filter(isRun);
-    const firstEnd = runs.reduce((hour, run) => Math.min(hour, endOf(run)), Infinity);
-    const hasRecurred = runs.some((run) => startOf(run) > firstEnd);
+    const runs = members.filter(({ templates }) => endOf(templates) - startOf(templates) < longestRunHours);
     // A family can't have the name of a real owner, because both would export the same series.
-    if (!hasRecurred || 2 * runs.length <= members.length || owners.has(text)) continue;
-    const alike = [...groupBy(runs.flat(), amountsText).values()];
-    families.set(text, { key, templates: alike.map((parts) => merge(parts, rows)) });
+    if (2 * runs.length <= members.length || owners.has(text)) continue;
+    const sizes = sizesOfRuns(runs.map(runOf));
+    for (const [i, size] of sizes.filter((one) => hasRecurred(one.runs)).entries()) {
+      const name =
+        i === 0 ? key.name : withRole(key.name, formatQuantity(quantityOfBytes(size.requestBytes)));
+      const alike = groupBy(
+        size.runs.flatMap(({ templates }) => templates),
+        amountsText,
+      );
+      const family = {
+        key: { ...key, name },
+        templates: [...alike.values()].map((parts) => merge(parts, rows)),
+      };
+      byMember.set(workloadText(family.key), family);
+      for (const { owner } of size.runs) byMember.set(workloadText(owner), family);
+      if (sizes.length === 1) withOneSize.set(text, family);
+    }
   }
-  return families;
+  return {
+    families: [...new Set(byMember.values())],
+    familyOf(workload) {
+      if (byMember.size === 0) return undefined;
+      const key = workloadText(workload);
+      if (byMember.has(key) || owners.has(key)) return byMember.get(key);
+      // This run is too new to have been read, so its size is unknown.
+      return withOneSize.get(workloadText(possibleFamilyOf(workload) ?? workload));
+    },
+  };
 }
 
 function amountsText({ spec }: Template): string {

@@ -2,11 +2,10 @@
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { rolesOfSiblings } from '../cluster/role.ts';
-import { possibleFamilyOf } from '../cluster/run-family.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { valueAt } from '../foundation/maps.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
-import { type Family, findFamilies, isRun } from './families.ts';
+import { type Families, findFamilies } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';
 import { keyOfPod } from './pod-peaks.ts';
@@ -19,12 +18,9 @@ export interface WorkloadTemplates {
   readonly lives: readonly (Life | undefined)[];
 }
 
-export interface WorkloadIndex {
+export interface WorkloadIndex extends Families {
   /** The top controllers of all templates. */
   owners(): WorkloadKey[];
-  readonly families: readonly Family[];
-  /** Returns the family of a run. For a family, it returns that family. */
-  familyOf(workload: WorkloadKey): Family | undefined;
   templatesOf(workload: WorkloadKey, running: readonly Pod[]): WorkloadTemplates;
 }
 
@@ -45,16 +41,10 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
     valueAt(byOwner, workloadText(owner), () => ({ owner, templates: [] })).templates.push(template);
   }
   const ownedBy = (key: string): Template[] => byOwner.get(key)?.templates ?? [];
-  const families = findFamilies(byOwner, ledger.rows.hoursKept);
-  function familyOf(workload: WorkloadKey): Family | undefined {
-    if (families.size === 0) return undefined;
-    const key = workloadText(workload);
-    const family = families.get(key) ?? families.get(workloadText(possibleFamilyOf(workload) ?? workload));
-    return family && isRun(ownedBy(key)) ? family : undefined;
-  }
+  const { families, familyOf } = findFamilies(byOwner, ledger.rows.hoursKept);
   return {
     owners: () => [...byOwner.values()].map(({ owner }) => owner),
-    families: [...families.values()],
+    families,
     familyOf,
     templatesOf(workload, running) {
       const lives = running.map((pod) => findLife(ledger.pods.get(keyOfPod(pod)), pod.uid));
@@ -62,7 +52,7 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
       // Also look up the owners of the running pods' templates, because a workload's name depends on which sibling roles are
       // running.
       const keys = new Set([workloadText(workload), ...current.map((one) => workloadText(ownerOf(one)))]);
-      const family = families.size > 0 ? familyOf(current[0] ? ownerOf(current[0]) : workload) : undefined;
+      const family = families.length > 0 ? familyOf(current[0] ? ownerOf(current[0]) : workload) : undefined;
       const owned = [...keys].flatMap(ownedBy).concat(family?.templates ?? []);
       const all = withoutOtherRoles(owned, current, window);
       return { all, current: current.length > 0 ? current : lastOf(all), lives };

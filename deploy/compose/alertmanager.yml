@@ -4,7 +4,7 @@ route:
   group_by: [cluster, node, namespace, workload]
 receivers:
   - name: none
-# As docs/alertmanager.md advises.
+# As docs/reference/alerts.md advises.
 inhibit_rules:
   - source_matchers: [alertname="EvictrankNodeUnderMemoryPressure"]
     target_matchers: [alertname="EvictrankNodeNearEviction"]

@@ -9,7 +9,7 @@ import { parseDurationMs } from '../../src/foundation/time.ts';
 import { usageStepMs } from '../../src/inputs/workloads/usage-steps.ts';
 import { overRequestThresholds } from '../../src/review/excess.ts';
 import { sumsOf } from '../../src/sizing/lasting-excess.ts';
-import { excessOfHours, timeOverOf } from '../../src/sizing/time-over.ts';
+import { excessOfHours, largeHours, timeOverOf } from '../../src/sizing/time-over.ts';
 import { parseSamples, TraceError } from './trace.ts';
 
 const stepMs = 5 * 60_000;
@@ -60,6 +60,7 @@ function ownRule(usage: readonly number[], request: number): Timeline {
     const read = own.filter((bytes, i) => bytes >= 0 && ((index * hour + i) * stepMs) % usageStepMs < stepMs);
     return {
       exceeded: request,
+      peak: Math.max(...own.filter((bytes) => bytes >= 0)),
       samples: read.length,
       over: read.filter((bytes) => bytes > request).length,
     };
@@ -71,6 +72,10 @@ function ownRule(usage: readonly number[], request: number): Timeline {
     const time = timeOverOf(requests, {
       samples: ofWeek.map(({ samples }) => samples),
       over: ofWeek.map(({ over }) => over),
+      large: largeHours(
+        ofWeek.map(({ peak = 0 }) => peak),
+        requests,
+      ),
     });
     return time
       ? time.lasting.ratio > share

@@ -3,7 +3,7 @@ import { reportedMinutes } from '../dangers/end-progress.ts';
 import { select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import { nodeKey, type RuleSettings, watchedNamespaces } from './promql.ts';
-import { gibibytes, lookUp, lookUpBy, nameIn, run, runStep, subjectBy } from './wording.ts';
+import { gibibytes, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 const opening = `${subjectBy(nodeKey)}Node {{ $labels.node }}`;
 const askAboutNode = run(`kubectl evictrank node ${nameIn('node')}`);
@@ -44,9 +44,9 @@ const count = `{{ $value }} in ${reportedMinutes} minutes`;
 
 export const evictedText = [
   'Node {{ $labels.node }} evicted pods ',
-  lookUpBy(
-    nodeKey,
-    metrics.nodeRecentEvictions.name,
+  subjectBy(nodeKey),
+  lookUp(
+    `${metrics.nodeRecentEvictions.name}{%s}`,
     `(${count}){{ with .Labels.cause }} for {{ . }}{{ end }}.{{ with .Labels.pods }} Evicted: {{ . }}.{{ end }}`,
     `(at least ${count}).`,
   ),

@@ -46,6 +46,8 @@ export interface PreviewedAlert extends PreviewedWorkload, Firing {
   readonly severity: string;
   /** The share that the rule compares with `share` or `timeOver`. */
   readonly lastingRatio: number | undefined;
+  /** It is true if that share is of the last five hours, because each peaked at twice the request or more. */
+  readonly isLargeExcess: boolean;
   readonly threshold: number;
   readonly excessTimeRatio: number | undefined;
   readonly timeOverRequestRatio: number | undefined;
@@ -120,6 +122,7 @@ function previewed(
     excessTimeRatio: hourly?.excessTimeRatio,
     timeOverRequestRatio: hourly?.timeOverRequestRatio,
     lastingRatio: (firing.reason === 'hours' ? excess?.byHours : excess?.byTime)?.ratio,
+    isLargeExcess: firing.reason === 'time' && excess?.byTime?.isLarge === true,
     priority:
       firing.reason === 'priority'
         ? highestPriority(candidate)

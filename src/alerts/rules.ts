@@ -140,7 +140,6 @@ function hourlyRule({ clusterLabel }: RuleSettings) {
 function toYaml(document: unknown): string {
   const body = stringify(document, {
     lineWidth: 0,
-    indentSeq: false,
     aliasDuplicateObjects: false,
     blockQuote: 'literal',
   });

@@ -20,9 +20,9 @@ export const bytes = '{{ humanize1024 $value }}';
 export const gibibytes = '{{ printf "%.1fGi" .Value }}';
 
 /** The value of the alert, with one decimal from 1 GiB on. */
-export const manyBytes = `{{ range printf "vector(%f)/2^30>1" $value | query }}${gibibytes}{{ else }}${bytes}{{ end }}`;
+export const manyBytes = `{{ range printf "vector(%f) / 2^30 > 1" $value | query }}${gibibytes}{{ else }}${bytes}{{ end }}`;
 
-const matchersOf = (key: string): string => key.replaceAll(/\w+/g, '$&=%q').replaceAll(' ', '');
+const matchersOf = (key: string): string => key.replaceAll(/\w+/g, '$&=%q');
 const valuesOf = (key: string): string => key.replaceAll(/\w+/g, '$$labels.$&').replaceAll(',', '');
 
 /** Sets `$of` to matchers for these labels of the alert, which `lookUp` needs. */
@@ -30,17 +30,12 @@ export function subjectBy(key: string): string {
   return `{{ $of := printf "${matchersOf(key)}" ${valuesOf(key)} }}`;
 }
 
-/** Replaces `subjectBy` and `lookUp` in a text that reads only one metric. */
-export function lookUpBy(key: string, metric: string, text: string, otherwise = ''): string {
-  return lookUp(`${metric}{${matchersOf(key)}}`, text, otherwise).replace('$of', () => valuesOf(key));
-}
-
 /**
  * `text` with one result of the query as the dot, however many replicas export it.
  * @param query has `%s` for the matchers of `subjectBy`, or `%[1]s` if it needs them again.
  */
 export function lookUp(query: string, text: string, otherwise = ''): string {
-  return `{{ range printf \`topk(1,${query})\` $of | query }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
+  return `{{ range printf \`topk(1, ${query})\` $of | query }}${text}${otherwise && `{{ else }}${otherwise}`}{{ end }}`;
 }
 
 /** A label for a command. Labels can hold anything, and `urlquery` leaves nothing that a shell would act on. */

@@ -2,7 +2,7 @@
 import { largeMebibytes } from '../foundation/byte-text.ts';
 import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
 import { workloadKey } from './promql.ts';
-import { bytes, gibibytes, lookUp, lookUpBy, manyBytes, nameIn, run, subjectBy } from './wording.ts';
+import { bytes, gibibytes, lookUp, manyBytes, nameIn, run, subjectBy } from './wording.ts';
 
 const subject = '{{ $labels.namespace }}/{{ $labels.workload }}';
 const own = ({ name }: MetricFamily): string => `${name}{%s}`;
@@ -11,20 +11,23 @@ const explain = run(
   `kubectl evictrank ${nameIn('namespace')}/{{ reReplaceAll "[^\\\\w.:=+-]" "" $labels.workload }}`,
 );
 
-/** Defines a template that writes a result in MiB as `formatAmount` does. A template can't divide by itself. */
-const amountTemplate = `{{ define "size" }}{{ range printf "(vector(%f)>=${largeMebibytes})/1024" .Value | query }}${gibibytes}{{ else }}{{ .Value }}Mi{{ end }}{{ end }}`;
+/** Writes a result in MiB, or in GiB if it is large. A template can't divide by itself. */
+const inGibibytesFrom = (mebibytes: number): string =>
+  `{{ range printf "(vector(%f) >= ${mebibytes}) / 1024" .Value | query }}${gibibytes}{{ else }}{{ .Value }}Mi{{ end }}`;
+/** Defines a template that writes amounts as `formatAmount` does. */
+const amountTemplate = `{{ define "size" }}${inGibibytesFrom(largeMebibytes)}{{ end }}`;
 const amount = '{{ template "size" . }}';
 const inMebibytes = (metric: MetricFamily, text: string): string =>
-  lookUp(`round(${own(metric)}/2^20)`, text);
+  lookUp(`round(${own(metric)} / 2^20)`, text);
 
 const request = `${metrics.workloadMemoryRequest.name}{%[1]s}`;
 const amounts = `${inMebibytes(metrics.workloadMemoryPeak, amount)}${inMebibytes(metrics.workloadMemoryRequest, ` of ${amount}`)}`;
 const duration = lookUp(
-  `round(100*${own(metrics.workloadExcessTime)})`,
+  `round(100 * ${own(metrics.workloadExcessTime)})`,
   ', and was over it {{ or .Value "<1" }}% of the time',
 );
 
-const ratio = `round(100*${own(metrics.workloadMemoryPeak)}/(${request}>0))`;
+const ratio = `round(100 * ${own(metrics.workloadMemoryPeak)} / (${request} > 0))`;
 const peaked = ` peaked at {{ .Value }}% of its request (${amounts})`;
 
 export const overRequestText = [
@@ -32,10 +35,10 @@ export const overRequestText = [
   subjectBy(workloadKey),
   subject,
   lookUp(ratio, `${peaked}${duration}.`, ` was up to ${bytes} over its request.`),
-  lookUp(`${own(metrics.workloadExcessPriority)}>=@priority@`, ' It risks eviction despite its priority.'),
+  lookUp(`${own(metrics.workloadExcessPriority)} >= @priority@`, ' It risks eviction despite its priority.'),
   inMebibytes(
     metrics.workloadNodeHeadroom,
-    ` {{ title .Labels.place }} in line on a node with ${amount} left.`,
+    ` Evicted {{ .Labels.place }} if its node runs out of memory (${inGibibytesFrom(1024)} left).`,
   ),
   // This amount is pasted into a manifest, so it keeps its unit.
   inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to {{ .Value }}Mi.'),
@@ -45,15 +48,16 @@ export const overRequestText = [
 
 export const belowRequestText = [
   `${subject} could free ${manyBytes}.`,
-  lookUpBy(workloadKey, metrics.workloadCutNote.name, ' {{ .Labels.note }}'),
+  subjectBy(workloadKey),
+  lookUp(own(metrics.workloadCutNote), ' {{ .Labels.note }}'),
   explain,
 ].join('');
 
 export const killedText = [
   `${subject} was OOM-killed`,
-  lookUpBy(
-    workloadKey,
-    metrics.workloadRecentKills.name,
+  subjectBy(workloadKey),
+  lookUp(
+    own(metrics.workloadRecentKills),
     `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }}${run('{{ . }}')}{{ end }}`,
     `.${run(`kubectl evictrank evictions --kills -n ${nameIn('namespace')}`)}`,
   ),

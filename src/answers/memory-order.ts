@@ -169,7 +169,7 @@ export const actions = z
       instead: z
         .object({ command: z.string(), effect: z.string() })
         .optional()
-        .describe('A way to the same result that keeps the pod.'),
+        .describe('A safer way to the same result: it keeps the pod, or checks the room first.'),
     }),
   )
   .describe('Commands that help now. Empty if nothing is in danger.');

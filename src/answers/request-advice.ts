@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { peakName } from '../advice/words/peak-name.ts';
+import { sentences } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
 import { percentText } from '../foundation/percent-text.ts';
@@ -25,32 +26,46 @@ export const requestAdvice = z.object({
 export type RequestAdvice = z.infer<typeof requestAdvice>;
 export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
 
-/** Undefined if the workload can stay as it is, or nothing is known to help. */
-export function requestAdviceOf(summary: WorkloadSummary, snapshot: Snapshot): AdviceInWords | undefined {
+/**
+ * Undefined if the workload can stay as it is, or nothing is known to help.
+ * @param name is put into a step with an amount, for a view that has no title.
+ */
+export function requestAdviceOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name?: string,
+): AdviceInWords | undefined {
   const key = workloadText(summary.workload);
   const entry = snapshot.plan?.get(key);
-  // The plan covers only the workloads with pods.
+  // The plan lacks some kinds of workloads while they have no pods.
   const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
-  const note = entry?.note && noteSentence(entry.note);
+  const note = entry && notesOf(entry);
   const bytes = amountOf(summary, entry);
   const { requestBytes: nowBytes } = summary;
   if (bytes === undefined || nowBytes === undefined || bytes === nowBytes)
     return entry && { step: stepWithoutAmount(entry), requestBytes: undefined, why: undefined, note };
   const [from, to] = [formatMebibytes(nowBytes), formatMebibytes(bytes)];
+  const [ofName, forName] = name ? [` of ${name}`, ` for ${name}`] : ['', ''];
   const step =
     nowBytes === 0
-      ? `Set a request of ${to}`
-      : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request from ${from} to ${to}`;
-  const isOpen = entry?.status === 'needs_decision' && advisedChange(entry).requestBytes === undefined;
+      ? `Set a request of ${to}${forName}`
+      : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request${ofName} from ${from} to ${to}`;
+  const isOpen =
+    entry?.status === 'needs_decision' &&
+    (advisedChange(entry).requestBytes ?? entry.raiseByHandBytes) === undefined;
   return {
     step: isOpen
-      ? `Decide whether to request ${to} instead of ${from}`
+      ? `Decide whether to request ${to} instead of ${from}${forName}`
       : `${step}${entry?.killFix ? ', and the limit with it' : ''}`,
     requestBytes: bytes,
     why: whyAmount(bytes, summary, snapshot),
     note,
   };
+}
+
+function notesOf({ note, heldRaiseNote, reachNotes = [] }: PlanEntry): string | undefined {
+  return [...new Set(sentences(note, heldRaiseNote, ...reachNotes))].map(noteSentence).join(' ') || undefined;
 }
 
 function stepWithoutAmount({ status }: PlanEntry): string {
@@ -66,6 +81,8 @@ function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): numbe
   if (entry === undefined) return isRaise && peakBytes > requestBytes ? recommendedRequestBytes : undefined;
   return (
     advisedChange(entry).requestBytes ??
+    entry.raiseByHandBytes ??
+    (entry.status === 'set_elsewhere' ? entry.furtherCut?.requestBytes : undefined) ??
     (isRaise || !entry.isRefused ? summary.recommendedRequestBytes : undefined)
   );
 }

@@ -145,7 +145,7 @@ export function workloadListOf(
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadText(workload));
   const workloads = chosen.map(({ summary, findings, amounts }) => ({
-    ...rowOf(summary, snapshot),
+    ...workloadFigures(summary, snapshot),
     findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
     limitToRaiseBytes: limitToRaise(summary),
     requestedBytes: amounts?.requestedBytes ?? undefined,
@@ -213,7 +213,7 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
   return stringify(texts, { header: true, columns, cast: { string: spreadsheetText, boolean: String } });
 }
 
-function rowOf(
+export function workloadFigures(
   summary: WorkloadSummary,
   snapshot: Snapshot,
 ): Omit<

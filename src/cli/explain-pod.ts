@@ -10,11 +10,9 @@ import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { oomKilledReason } from '../kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../kubelet/kubelet-version.ts';
 import type { FoundPod } from '../ranking/snapshot.ts';
-import { cpu } from '../sources/extras/cpu.ts';
 import { pageCache } from '../sources/extras/page-cache.ts';
-import { plan } from '../sources/extras/plan.ts';
+import { workloadPlan } from '../sources/extras/plan.ts';
 import { policies } from '../sources/extras/policies.ts';
-import { poolNames } from '../sources/extras/pool-facts.ts';
 import { timeOver } from '../sources/extras/time-over.ts';
 import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
 import { readObjectBounds } from '../sources/namespaces/namespace-bounds.ts';
@@ -31,6 +29,7 @@ import { withClusterHead } from './terminal/cluster-head.ts';
 import { asScreen, dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { endingFormats } from './views/endings.ts';
 import { explanationText } from './views/pod.ts';
+import { runningText } from './views/workload-screen.ts';
 
 export interface PodOptions extends SourceOptions, OutputOptions {
   readonly namespace?: string;
@@ -64,7 +63,7 @@ export async function explainPod(
   const read = source.kind === 'prometheus' ? undefined : known?.loaded;
   // The steps follow the plan, as those of the API do.
   const advises = given.at === undefined;
-  const extras = advises ? [timeOver, pageCache, policies, cpu, poolNames, plan] : [timeOver];
+  const extras = advises ? [timeOver, pageCache, policies, workloadPlan] : [timeOver];
   const isAbout = podOrWorkloadMatcher(named);
   // Only the details below the screen have the rank at the peaks, which needs those of the neighbors.
   const isScreenOnly = given.output === 'table' && context.terminal.isOutputTerminal && !given.verbose;
@@ -122,8 +121,13 @@ export async function explainPod(
     target: ownTarget(snapshot, context),
     evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
   };
+  // Without a week and a plan, a workload has no answer of its own, and its pod stands for it.
+  const showsWorkload = known && wanted !== named && context.terminal.isOutputTerminal && snapshot.plan;
   const formats = withClusterHead(pod.cluster, {
-    table: (layout) => explanationText(facts, layout),
+    table: (layout) =>
+      showsWorkload && summary?.hourly
+        ? runningText({ ...facts, summary }, layout)
+        : explanationText(facts, layout),
     ...dataFormats({ ...explained, verdict: podLeadOf(facts) }),
   });
   print(context.terminal, given.output, asScreen(given.verbose, formats));

@@ -1,7 +1,9 @@
 /** `evictrank NAMESPACE/NAME` for a workload without pods, such as a CronJob between runs. Ratio alerts name this command. */
+
 import { ownerNameOf } from '../cluster/role.ts';
 import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
 import { pageCache } from '../sources/extras/page-cache.ts';
+import { restingPlan } from '../sources/extras/plan.ts';
 import { timeOver } from '../sources/extras/time-over.ts';
 import type { Needs, Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
@@ -10,7 +12,7 @@ import { loadOwnPrometheus } from './load-pods.ts';
 import { load } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { asScreen, print } from './terminal/output.ts';
-import { restingText } from './views/resting-screen.ts';
+import { restingText } from './views/workload-screen.ts';
 
 export interface NameInNamespace {
   /** The name is as the user wrote it, and may include the namespace and the kind. */
@@ -28,7 +30,7 @@ export async function explainResting(
     needsWindow: true,
     subject: { namespaces: [namespace], podPrefix: ownerNameOf(readWorkloadName(name).name) },
     isAbout: () => false,
-    extras: [timeOver, pageCache],
+    extras: [timeOver, pageCache, restingPlan],
   };
   const loaded =
     source.kind === 'prometheus'
@@ -44,6 +46,7 @@ export async function explainResting(
     const formats = withClusterHead(summary.workload.cluster, {
       table: (layout) => restingText(facts, layout),
     });
+    if (summary !== found[0]) context.terminal.write('\n');
     print(context.terminal, 'table', asScreen(undefined, formats));
   }
   return found.length > 0;

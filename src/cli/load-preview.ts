@@ -10,7 +10,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import { groupPods } from '../ranking/workload-pods.ts';
 import { mayCutsCompete } from '../review/new-requests.ts';
 import { readNeededNodes } from '../sources/load.ts';
-import { ratioAlertExtras } from '../sources/refresher/extra-list.ts';
+import { previewTableExtras, ratioAlertExtras } from '../sources/refresher/extra-list.ts';
 import type { Needs, PrometheusSource, SourceContext } from '../sources/source.ts';
 
 export interface PreviewQuestion {
@@ -27,9 +27,9 @@ export async function loadPreview(
   context: SourceContext,
 ): Promise<Snapshot> {
   const { namespaces } = question.settings;
+  const extras = question.isTable ? previewTableExtras : ratioAlertExtras;
   const read = async (needs: Needs): Promise<Snapshot> =>
-    (await readNeededNodes(source, context, { needsWindow: true, extras: ratioAlertExtras, ...needs }))
-      .snapshot;
+    (await readNeededNodes(source, context, { needsWindow: true, extras, ...needs })).snapshot;
   if (namespaces.length > 0 && question.isTable && !needsPeakRanks(question.tuning)) {
     const isAbout = ({ namespace }: Pod): boolean => namespaces.includes(namespace);
     const snapshot = await read({ subject: { namespaces }, isAbout });

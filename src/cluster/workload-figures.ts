@@ -31,6 +31,8 @@ export interface LastingShare {
   readonly ratio: number;
   /** Its highest value in the last day, for which an alert may still be held. */
   readonly heldRatio: number;
+  /** It is true if `ratio` is that of the last hours, because their excess is large. */
+  readonly isLarge?: true;
 }
 
 /** How long a workload has been over its request. */
@@ -172,6 +174,8 @@ export interface PlanEntry {
   readonly heldRaiseNote?: string;
   /** Each note says what its rollout needs, so that the new pods start. */
   readonly rolloutNotes?: readonly string[];
+  /** Each note names something that could undo the patch. Only a snapshot's plan has them. */
+  readonly reachNotes?: readonly string[];
   /** The higher request of one pod, if it must be set by hand. */
   readonly raiseByHandBytes?: number;
   /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */

@@ -209,6 +209,8 @@ export interface Snapshot extends OwnerLabels {
   readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
   /** The workloads that are new or have changed since the plan was made, so that it says nothing about them. */
   readonly unplanned?: ReadonlySet<string> | undefined;
+  /** It is true if the plan was made from too little to say whether pools have room for it. */
+  readonly isRoomUnchecked?: true;
   /** Only the service has it, and it is never stored. */
   readonly capacity?: readonly ClusterCapacity[] | undefined;
   /** These four are what the plan and the capacity know about pools. Traits are by cluster and node. Never stored. */

@@ -9,13 +9,18 @@ import { peaksOverRequest } from '../sizing/time-over.ts';
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return 'It grows like a leak.';
-  return sentences(entry && raiseNote(entry), causeNote(summary)).join(' ') || undefined;
+  return sentences(entry && raiseNote(entry, summary), causeNote(summary)).join(' ') || undefined;
 }
 
 /** Says why the plan holds a raise back, or what must come with it. */
-function raiseNote({ status, note, killFix, rolloutNotes = [] }: PlanEntry): string | undefined {
+function raiseNote(
+  { status, note, killFix, rolloutNotes = [] }: PlanEntry,
+  { replicas }: WorkloadSummary,
+): string | undefined {
   if (killFix !== undefined) return 'Raise the limit too.';
-  const notes = status === 'unsafe' ? sentences(note) : rolloutNotes;
+  // In these cases the alert advises no request, so the note has the amount.
+  const isHeld = status === 'unsafe' || (status === 'set_elsewhere' && replicas > 0);
+  const notes = isHeld ? sentences(note) : rolloutNotes;
   return notes.map(noteSentence).join(' ') || undefined;
 }
 
@@ -25,7 +30,8 @@ function causeNote(summary: WorkloadSummary): string | undefined {
   if (hasMemoryAutoscaler)
     return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
   const isRecent = (excess?.byTime?.ratio ?? 0) > wholeDayShare && (hourly?.excessTimeRatio ?? 1) < 0.5;
-  return (
-    cacheNote(summary) ?? (isRecent ? 'In the last day, it was almost always over its request.' : undefined)
-  );
+  const recent = excess?.byTime?.isLarge
+    ? 'In each of the last five hours, it reached twice its request.'
+    : 'In the last day, it was almost always over its request.';
+  return cacheNote(summary) ?? (isRecent ? recent : undefined);
 }

@@ -123,7 +123,9 @@ export function* reviewInSteps(
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
-  const resting = summarizeResting(nodes, facts).map((one) => (isMixed ? { ...one, isDoubted: true } : one));
+  const resting = summarizeResting(snapshot, facts).map((one) =>
+    isMixed ? { ...one, isDoubted: true } : one,
+  );
   const exceptionOf = exceptionLookup(exceptions);
   const reviewed = yield* mapInSteps([...workloads, ...resting], reviewedAtOnce, (known) => {
     // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
@@ -228,11 +230,15 @@ export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }
 
 /** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
 function summarizeResting(
-  nodes: readonly RankedNode[],
+  { nodes, resting = [] }: ReviewedSnapshot,
   { restingWorkloads, historyOf }: ReviewFacts,
 ): SummarizedWorkload[] {
   const boundsOf = nodeBoundsLookup(nodes, { isResting: true });
-  return restingWorkloads.flatMap((workload) => {
+  const sized = new Map(resting.map((summary) => [workloadText(summary.workload), summary]));
+  return restingWorkloads.flatMap((workload): SummarizedWorkload | [] => {
+    const summary = sized.get(workloadText(workload));
+    if (summary?.requestBytes !== undefined) return summary;
+    // A snapshot lacks a job whose runs were never sampled, but its kills still count.
     const { facts, hours = [], requestRatios, lastRequestBytes: requestBytes } = historyOf(workload);
     if (requestBytes === undefined) return [];
     const hourly = summarizeHourlyPeaks(hours, requestBytes, requestRatios);

@@ -16,6 +16,8 @@ const recentWeight = 3;
 const dayHours = 24;
 /** Above this share of the last day, the rest of the window doesn't matter. */
 export const wholeDayShare = 0.9;
+/** If each hour peaks at this multiple of the request, `leastHours` count like a whole day. */
+export const largeRatio = 2;
 
 /** A figure of the hours from the index `from` until before `to`. Hours before the first count as empty. */
 export type OfHours<Figure = number> = (from: number, to: number) => Figure;
@@ -33,6 +35,8 @@ export interface ExcessHours {
   readonly observed: OfHours;
   /** The share of those in which it was over its request. */
   readonly share: OfHours;
+  /** The number of hours that peaked at `largeRatio` or more. Without measured shares, those could be brief spikes. */
+  readonly large?: OfHours;
   /** Work that comes in runs is judged as of its last run, because a pause fixes nothing. */
   readonly isInRuns?: boolean;
   /** From this index on, a finished run has shown the excess, so `leastHours` are not needed. */
@@ -43,6 +47,7 @@ export function lastingShare({
   length,
   observed,
   share,
+  large,
   isInRuns,
   provenFrom = Infinity,
 }: ExcessHours): LastingShare {
@@ -55,7 +60,13 @@ export function lastingShare({
     const ofWindow = Math.min(share(0, end), recentWeight * share(end - recentHours, end));
     return ofDay > wholeDayShare ? Math.max(ofDay, ofWindow) : ofWindow;
   }
+  function largeUntil(end: number): number {
+    const ofHours = large?.(end - leastHours, end) === leastHours ? share(end - leastHours, end) : 0;
+    return ofHours > wholeDayShare ? ofHours : 0;
+  }
   let heldRatio = 0;
-  for (let end = length - holdHours; end <= length; end++) heldRatio = Math.max(heldRatio, ratioUntil(end));
-  return { ratio: ratioUntil(length), heldRatio };
+  for (let end = length - holdHours; end <= length; end++)
+    heldRatio = Math.max(heldRatio, ratioUntil(end), largeUntil(end));
+  const [ratio, ofLarge] = [ratioUntil(length), largeUntil(length)];
+  return ofLarge > ratio ? { ratio: ofLarge, heldRatio, isLarge: true } : { ratio, heldRatio };
 }

@@ -47,7 +47,7 @@ export function keepsRequest({
 
 /** Gives a note its subject, so that it can follow a word such as "because". */
 export function noteClause(note = ''): string {
-  return note.replace(/^needs /, 'it needs ');
+  return note.replace(/^(?:needs|leaks|could) /, 'it $&');
 }
 
 /** Turns a note into a sentence that can stand outside of a review. */

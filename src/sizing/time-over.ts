@@ -7,7 +7,7 @@ import { hourMs } from '../inputs/queries/hours.ts';
 import { usageStepMs } from '../inputs/workloads/usage-steps.ts';
 import type { WorkloadHistory } from './history.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';
-import { type ExcessHours, lastingShare, type OfHours, sumsOf } from './lasting-excess.ts';
+import { type ExcessHours, largeRatio, lastingShare, type OfHours, sumsOf } from './lasting-excess.ts';
 
 export interface Sized {
   readonly requestBytes?: number | undefined;
@@ -71,6 +71,13 @@ export interface HourSamples {
   readonly samples: ArrayLike<number>;
   /** The steps at which the hour's worst pod was over the request. */
   readonly over: ArrayLike<number>;
+  /** From `largeHours`. */
+  readonly large?: ArrayLike<number>;
+}
+
+/** Marks each hour whose peak was far above its entry of `exceededRequests` with 1. */
+export function largeHours(peaks: readonly number[], requests: readonly number[]): Uint8Array {
+  return Uint8Array.from(requests, (bytes, i) => Number((peaks[i] ?? 0) >= largeRatio * bytes));
 }
 
 export interface TimeOver {
@@ -85,7 +92,7 @@ export interface TimeOver {
  */
 export function timeOverOf(
   requests: readonly number[],
-  { samples, over }: HourSamples,
+  { samples, over, large = [] }: HourSamples,
   isInRuns = false,
 ): TimeOver | undefined {
   const isExceeded = requests.map(Number.isFinite);
@@ -113,6 +120,7 @@ export function timeOverOf(
     share,
     lasting: lastingShare({
       ...hours,
+      large: sumsOf(requests.map((_, i) => (samples[i] && large[i]) || 0)),
       provenFrom: isInRuns
         ? endOfExceedingRun(hours, overSteps, (from, to) => measured(from, to) ?? 0)
         : undefined,

@@ -1,4 +1,4 @@
-/** A real Alertmanager with the YAML of docs/alertmanager.md, merged with the defaults of kube-prometheus-stack. */
+/** A real Alertmanager with the YAML of the manual, merged with the defaults of kube-prometheus-stack. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,7 +13,8 @@ export interface Message {
   readonly alerts: readonly { readonly status: string; readonly labels: Record<string, string> }[];
 }
 
-const pageYaml = [...readFileSync('docs/alertmanager.md', 'utf8').matchAll(/```yaml\n([^`]+)```/g)]
+const pageYaml = ['docs/ratio-alerts.md', 'docs/reference/alerts.md']
+  .flatMap((page) => [...readFileSync(page, 'utf8').matchAll(/```yaml\n((?:route|inhibit_rules):[^`]+)```/g)])
   .map(([, text]) => text)
   .join('');
 
@@ -23,12 +24,15 @@ const stackInhibitions = [
   ['alertname = InfoInhibitor', 'severity = info', 'namespace'],
 ].map(([source, target, ...equal]) => ({ source_matchers: [source], target_matchers: [target], equal }));
 
-/** Only the waits of the page are shortened. Alerts that follow the root's `repeatInterval` repeat that often. */
+/** Only the waits of the page are shortened, and Slack is a mock. Alerts that follow the root's `repeatInterval` repeat that often. */
 export async function startDocumentedRoute(userRoutes: readonly object[] = [], repeatInterval = '12h') {
   const messages: Message[] = [];
+  const slackTexts: string[] = [];
   const webhook = createServer(async (request, response) => {
-    messages.push((await json(request)) as Message);
-    response.end();
+    const body = (await json(request)) as Message & { attachments?: { text: string }[] };
+    if (body.attachments) slackTexts.push(...body.attachments.map(({ text }) => text));
+    else messages.push(body);
+    response.end('ok');
   }).listen(0, '127.0.0.1');
   await once(webhook, 'listening');
   const webhookUrl = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
@@ -46,11 +50,14 @@ export async function startDocumentedRoute(userRoutes: readonly object[] = [], r
         ...userRoutes,
       ],
     },
-    receivers: [{ name: 'null' }, { name: 'pager' }, { name: 'chat' }, ...page.receivers].map(({ name }) => ({
-      name,
-      webhook_configs: [{ url: webhookUrl }],
-    })),
+    receivers: [{ name: 'null' }, { name: 'pager' }, { name: 'chat' }, ...page.receivers].map(
+      ({ name, slack_configs = [] }) => ({
+        name,
+        slack_configs: slack_configs.map((config: object) => ({ ...config, api_url: webhookUrl })),
+        webhook_configs: [{ url: webhookUrl }],
+      }),
+    ),
     inhibit_rules: [...stackInhibitions, ...page.inhibit_rules],
   });
-  return { url, address, messages, stop: () => stop().finally(() => webhook.close()) };
+  return { url, address, messages, slackTexts, stop: () => stop().finally(() => webhook.close()) };
 }

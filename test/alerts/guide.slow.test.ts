@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { mi } from '../../demo/cluster/units.ts';
 import { writeHistory } from '../../demo/history.ts';
 import { commandEnvironment } from '../../demo/service.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
@@ -17,7 +18,7 @@ import { scrapesOf } from './timeline.ts';
 
 // The share of time depends a little on where the samples fall, so the time is always the same.
 const nowMs = Date.parse('2026-06-17T10:30:00Z');
-const [over, below, preview] = [
+const [over, below, preview, screen] = [
   ...readFileSync('docs/ratio-alerts.md', 'utf8').matchAll(/```text\n(.+?)```/gs),
 ].map(([, text = '']) => text);
 const cluster = buildShownCluster({ nowMs });
@@ -66,4 +67,32 @@ it('shows the texts of both alerts', async () => {
   const { stdout, stderr } = spawnSync(requireTool('promtool'), ['test', 'rules', file]);
   for (const text of [over, below])
     expect(`${stdout}${stderr}`).toContain(`description="${text?.trim().replaceAll('\n', ' ')}"`);
+});
+
+it('shows the screen of the workload', async () => {
+  expect((await session.run('shop/checkout')).stdout).toBe(screen);
+});
+
+it("opens each alert's command with its workload and amount", async () => {
+  const { teams } = JSON.parse((await session.run('alerts', '--preview', '--output=json')).stdout);
+  expect(teams[0].alerts).toHaveLength(7);
+  for (const { namespace, workload, advisedRequestBytes } of teams[0].alerts)
+    expect((await session.run(`${namespace}/${workload}`)).stdout).toMatch(
+      new RegExp(
+        `^(Raise|Lower) the request of ${namespace}/${workload} from \\w+ to ${advisedRequestBytes / mi(1)}Mi`,
+      ),
+    );
+});
+
+it('previews one team', async () => {
+  const previewOf = (team: string) =>
+    session.run('alerts', '--preview', '--team-label=team', `--team=${team}`);
+  expect((await previewOf('shop')).stdout).toMatch(/^2 ratio alerts would fire/);
+  expect((await previewOf('shops')).stderr).toContain('the teams are data');
+});
+
+it('says what a Pending pod requests', async () => {
+  expect((await session.run('analytics/whole-genome')).stdout).toMatch(
+    /^PENDING: .+ requests 900Gi, and the largest node has/,
+  );
 });

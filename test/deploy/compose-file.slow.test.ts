@@ -74,7 +74,9 @@ describe('docker-compose.yml', () => {
     expect(file.services.evictrank?.command).toContain(`--priority-classes=${classes.join(',')}`);
     expect(file.services.evictrank?.image).toBe(`evictrank:${readYaml('package.json').version}`);
     const { inhibit_rules } = readYaml('deploy/compose/alertmanager.yml');
-    const advised = /^(inhibit_rules:[\s\S]*?)```/m.exec(readFileSync('docs/alertmanager.md', 'utf8'))?.[1];
+    const advised = /^(inhibit_rules:[\s\S]*?)```/m.exec(
+      readFileSync('docs/reference/alerts.md', 'utf8'),
+    )?.[1];
     expect({ inhibit_rules }).toEqual(parse(advised ?? ''));
   });
 

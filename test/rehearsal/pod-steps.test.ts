@@ -39,7 +39,9 @@ test('a higher limit needs room too, because its command also raises the request
     return limitActions(dbIn(snapshot), { ...snapshot, workloads }, { spec: app(1024, 2048) });
   };
   expect(commandsIn(sample(tight).snapshot)).toEqual([]);
-  expect(commandsIn(sample([...tight, { pods: [] }]).snapshot)).toMatchObject([{ kind: 'set_memory' }]);
+  expect(commandsIn(sample([...tight, { pods: [] }]).snapshot)).toMatchObject([
+    { command: expect.stringContaining('--raise-limits') },
+  ]);
 });
 
 test('the command says if lower requests must make room first', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { excessOfHours, timeOverOf } from '../../src/sizing/time-over.ts';
+import { excessOfHours, largeHours, timeOverOf } from '../../src/sizing/time-over.ts';
 
 const week = 168;
 const steps = 60 / 7;
@@ -114,4 +114,17 @@ it('takes no evidence from a run that was over its request for less than half of
 
 it('takes no evidence from a single sample', () => {
   expect(timeOverOf([100, Number.NaN], { samples: [1, 0], over: [1, 0] }, true)?.lasting.ratio).toBe(0);
+});
+
+it.each([
+  ['five hours at twice the request', [200, 200, 300, 200, 200], 1, true],
+  ['four such hours', [200, 200, 200, 200], 1, false],
+  ['five hours of which one is lower', [200, 200, 199, 200, 200], 1, false],
+  ['a spike in each of five hours', [900, 900, 900, 900, 900], 0.2, false],
+])('judges %s', (_, last, share, fires) => {
+  const peaks = [...hoursFrom(0, week).fill(50), ...last];
+  const requests = peaks.map((bytes) => (bytes > 100 ? 100 : Infinity));
+  const counts = { samples: peaks.map(() => steps), over: peaks.map(() => share * steps) };
+  const time = timeOverOf(requests, { ...counts, large: largeHours(peaks, requests) });
+  expect(time && time.lasting.ratio > 0.2).toBe(fires);
 });

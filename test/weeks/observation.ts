@@ -1,6 +1,6 @@
 /** Runs the product through a week, and collects what the invariants judge. */
 import { type Firing, firingsOf } from './firings.ts';
-import { printedRules, type Review, reviewAt, startService } from './product.ts';
+import { printedRules, type Review, reviewAt, startService, type WorkloadAnswers } from './product.ts';
 import { alternativeSelector, openStore } from './store.ts';
 import type { Week } from './week.ts';
 
@@ -12,6 +12,7 @@ export interface Observation {
   /** The metrics at the end, of the service that ran all week and of a new one. */
   readonly oldScrape: string;
   readonly newScrape: string;
+  readonly answers: readonly WorkloadAnswers[];
   readonly firings: readonly Firing[];
 }
 
@@ -29,10 +30,11 @@ export async function observe(week: Week): Promise<Observation> {
     }
     const newScrape = await newService.scrapeAt(week.endMs);
     const reviews = await Promise.all(week.reviewsMs.map((atMs) => reviewAt(store, atMs)));
+    const answers = await oldService.answersAt(week.endMs);
     await store.addAlternative();
     const alternativeReview = await reviewAt(store, week.endMs, alternativeSelector);
     const firings = firingsOf(await printedRules(), scrapes, week);
-    return { week, reviews, alternativeReview, oldScrape: scrapes.at(-1) ?? '', newScrape, firings };
+    return { week, reviews, alternativeReview, oldScrape: scrapes.at(-1) ?? '', newScrape, answers, firings };
   } finally {
     oldService.stop();
     newService.stop();

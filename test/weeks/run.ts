@@ -1,17 +1,20 @@
 import { afterAll, expect, test } from 'vitest';
 import { alertInvariants } from './alert-invariants.ts';
+import { answerInvariants } from './answer-invariants.ts';
 import { capacityInvariants } from './capacity-invariants.ts';
 import { observe } from './observation.ts';
 import { describeWeek, weekOf } from './week.ts';
 
 /** Adds a test for each seed. With `mustExercise`, a last one fails if an invariant never had anything to check. */
 export function testWeeks(seeds: readonly number[], { mustExercise }: { mustExercise: boolean }): void {
-  const tallies = Object.entries({ ...capacityInvariants, ...alertInvariants }).map(([name, check]) => ({
-    name,
-    check,
-    statements: 0,
-    brokenBy: [] as number[],
-  }));
+  const tallies = Object.entries({ ...capacityInvariants, ...alertInvariants, ...answerInvariants }).map(
+    ([name, check]) => ({
+      name,
+      check,
+      statements: 0,
+      brokenBy: [] as number[],
+    }),
+  );
 
   test.for(seeds)('week %i keeps every invariant', async (seed) => {
     const seen = await observe(weekOf(seed));

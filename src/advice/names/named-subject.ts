@@ -1,7 +1,7 @@
 /** What a user means by a name alone. */
 import { fullName } from '../../cluster/names.ts';
 import type { Pod } from '../../cluster/pod.ts';
-import { ownerNameOf } from '../../cluster/role.ts';
+import { hasRole, ownerNameOf } from '../../cluster/role.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
@@ -26,7 +26,7 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
   const isInWorkload = workloadMatcher(name);
   const paths = pods.flatMap((pod) => {
     if (isInWorkload(pod) && !['Pod', 'Node'].includes(pod.workload.kind))
-      return `${pod.namespace}/${pod.workload.kind}/${ownerNameOf(pod.workload.name)}`;
+      return `${pod.namespace}/${pod.workload.kind}/${hasRole(name) ? pod.workload.name : ownerNameOf(pod.workload.name)}`;
     return name === pod.name ? podPath(pod) : [];
   });
   const node =

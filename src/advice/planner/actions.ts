@@ -20,8 +20,8 @@ import { workloadOfPod } from '../remedies/covering-request.ts';
 import { needsAction } from '../threats/need-for-action.ts';
 import { ordinal } from '../words/wording.ts';
 import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
-import { obstacleTexts, planRequest } from './pod-request.ts';
-import { heldRaiseText, rolloutWarnings } from './raise-room.ts';
+import { plannedActions, plannedRaise } from './planned-raise.ts';
+import { type HelpfulRequest, needsRequest, obstacleTexts, planRequest } from './pod-request.ts';
 import { planRemoval } from './removal.ts';
 import { removalActions } from './removal-action.ts';
 import { podNames } from './trial.ts';
@@ -89,7 +89,7 @@ function isDisk({ signal }: SignalRow): boolean {
 
 /**
  * What keeps a pod from being evicted: a request that covers its usage, or deleting a less important pod or the one that fills the disk.
- * @param spec the pod's containers; without them no request can be changed.
+ * @param spec the pod's containers; without them only the plan can change a request.
  */
 export function podActions(
   found: FoundPod,
@@ -109,7 +109,7 @@ export function podActions(
   const removal = mayRemove ? planRemoval(memory) : undefined;
   return [
     ...forDisk,
-    ...(spec === undefined ? [] : raiseRequest(found, snapshot, spec, bounds)),
+    ...(needsRequest(ranked) ? raiseRequest(found, snapshot, spec, bounds) : []),
     ...(removal?.saved.includes(ranked.pod) ? removalActions(removal, 'memory.available', snapshot) : []),
   ];
 }
@@ -122,18 +122,17 @@ function isDoubted({ ranked, node }: FoundPod): boolean {
 function raiseRequest(
   { ranked, node }: FoundPod,
   snapshot: Snapshot,
-  spec: MeasuredSpec,
+  spec: MeasuredSpec | undefined,
   bounds: NamespaceBounds,
 ): readonly Action[] {
-  if (!explainsRequest(spec, ranked.pod) || heldRaiseText({ ranked, node }, snapshot)) return [];
-  const plan = planRequest({ ranked, node }, snapshot, highestRequest(spec));
-  if (plan === undefined || 'obstacle' in plan) return [];
-  const { requestBytes, place, evictedInstead } = plan;
-  const change = raiseRequestTo(spec, requestBytes);
-  if (change === undefined) return [];
-  const instead =
-    evictedInstead.length === 0 ? '' : `; the kubelet evicts ${podNames(evictedInstead)} in its place`;
-  const effect = `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(ranked.now.rank ?? 0)}${instead}`;
+  const isKnown = spec !== undefined && explainsRequest(spec, ranked.pod);
+  const own = isKnown ? planRequest({ ranked, node }, snapshot, highestRequest(spec)) : undefined;
+  const helpful = own === undefined || 'obstacle' in own ? undefined : own;
+  const effect = helpful ? effectOf(helpful, ranked) : 'sets the request that the review advises';
+  const planned = templateActions({ ranked, node }, `${effect}; restarts its pods`, snapshot);
+  const change = spec && helpful && raiseRequestTo(spec, helpful.requestBytes);
+  if (!spec || !helpful || !change) return planned ?? [];
+  const { requestBytes } = helpful;
   const { cluster, namespace, name, workload } = ranked.pod;
   const specs = { before: spec, after: change.spec };
   const exceededBy = (subject: string, pods: readonly RankedPod[]): string[] => {
@@ -153,18 +152,36 @@ function raiseRequest(
       effect,
       hasRoom: fits(ranked, node, requestBytes),
       exceeded,
-      rolloutWarnings: rolloutWarnings({ ranked, node }, snapshot),
+      planned,
     },
     snapshot,
   );
 }
 
+/** Undefined without a plan. The change that ends OOM kills is among the steps for the limit. */
+function templateActions(found: FoundPod, effect: string, snapshot: Snapshot): readonly Action[] | undefined {
+  const planned = plannedRaise(found, snapshot);
+  if (planned === undefined) return undefined;
+  const { entry, refusal } = planned;
+  return entry && !refusal && !entry.killFix ? plannedActions(found, entry, effect, snapshot) : [];
+}
+
+function effectOf({ place, evictedInstead }: HelpfulRequest, { now }: RankedPod): string {
+  if (place === undefined) return 'covers its usage, so that the scheduler reserves that memory';
+  const instead =
+    evictedInstead.length === 0 ? '' : `; the kubelet evicts ${podNames(evictedInstead)} in its place`;
+  return `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(now.rank ?? 0)}${instead}`;
+}
+
 /** Why no higher request is offered for a pod that exceeds its request. */
 export function whyNoRequest(found: FoundPod, snapshot: Snapshot, spec?: MeasuredSpec): string | undefined {
   if (snapshot.isPast || isDoubted(found)) return undefined;
-  const held = heldRaiseText(found, snapshot);
-  if (held !== undefined) return held;
+  const planned = plannedRaise(found, snapshot);
+  if (planned?.refusal && (needsRequest(found.ranked) || planned.entry?.heldRaiseNote))
+    return planned.refusal;
   const isKnown = spec !== undefined && explainsRequest(spec, found.ranked.pod);
   const plan = planRequest(found, snapshot, isKnown ? highestRequest(spec) : undefined);
-  return plan !== undefined && 'obstacle' in plan ? obstacleTexts[plan.obstacle] : undefined;
+  if (plan === undefined || !('obstacle' in plan)) return undefined;
+  // The plan has judged all other obstacles.
+  return planned === undefined || plan.obstacle === 'order' ? obstacleTexts[plan.obstacle] : undefined;
 }

@@ -16,6 +16,7 @@ import { injectorOf } from '../../sizing/injected-containers.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { memoryOf } from '../../sizing/memory-amount.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
+import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import {
   type Action,
   cautions,
@@ -29,7 +30,8 @@ import { summaryOfPod, workloadOfPod } from '../remedies/covering-request.ts';
 import { limitToSet } from '../remedies/kill-fix.ts';
 import { nearestLimitDanger } from '../threats/near-limit.ts';
 import { requestText } from '../words/wording.ts';
-import { heldRaiseText, outgrowsNode } from './raise-room.ts';
+import { plannedActions, plannedRaise, roomWarnings } from './planned-raise.ts';
+import { outgrowsNode } from './raise-room.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */
 export interface KnownSpec {
@@ -74,9 +76,18 @@ interface Raise {
 function higherLimit(found: FoundPod, snapshot: Snapshot, known?: KnownSpec): readonly Action[] {
   const { ranked } = found;
   const { summary, replicas } = workloadOfPod(ranked, snapshot);
-  if (summary === undefined || heldRaiseText(found, snapshot)) return [];
+  const { entry } = plannedRaise(found, snapshot) ?? {};
+  if (summary === undefined || (entry && holdsRaiseBack(entry))) return [];
+  if (entry?.killFix) {
+    const { requestBytes } = entry.killFix;
+    if (known === undefined) return askReview(ranked.pod, requestBytes, snapshot);
+    const effect = `raises its limit, and its request to ${requestText(requestBytes)} per pod; restarts its pods`;
+    return plannedActions(found, entry, effect, snapshot);
+  }
   const raise = known && (ofOnlyContainer(summary, known.spec) ?? afterKill(summary, known.spec, snapshot));
-  if (known === undefined || raise === undefined) {
+  // The plan has not tried a higher limit, unless that ends kills. Only a limit that no patch reaches gets a command here.
+  const isForReview = entry !== undefined && summary.killedByHand === undefined;
+  if (known === undefined || raise === undefined || isForReview) {
     const { recommendedRequestBytes: bytes } = summary;
     // Refer to the review, because splitting the amount needs the peaks of each container, which only the review has.
     const isSplit = bytes !== undefined && limitToRaise(summary) !== undefined && !summary.sparedBytes;
@@ -99,7 +110,17 @@ function higherLimit(found: FoundPod, snapshot: Snapshot, known?: KnownSpec): re
     },
   ]);
   const effect = `raises its limit from ${requestText(fromBytes)} to the recommended ${requestText(bytes)}, and its request too; restarts its pods`;
-  return raiseLimit(ranked.pod, { container, bytes, effect, exceeded }, snapshot);
+  return raiseLimit(
+    ranked.pod,
+    { container, bytes, effect, exceeded: [...exceeded, ...roomWarnings(snapshot)] },
+    snapshot,
+  );
+}
+
+function holdsRaiseBack({ status, heldRaiseNote, isRefused }: PlanEntry): boolean {
+  return (
+    status === 'unsafe' || status === 'set_elsewhere' || heldRaiseNote !== undefined || isRefused === true
+  );
 }
 
 /** If the pod is one container, the pod's amount is that of the container. */

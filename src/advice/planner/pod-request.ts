@@ -1,16 +1,19 @@
 /** Whether a higher request helps one pod. */
 
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import { isDanger } from '../../ranking/worst-signal.ts';
 import type { RankOnNode } from '../nodes/node-order.ts';
 import { placesAfter } from '../remedies/counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../remedies/covering-request.ts';
 import { failedCheck, leaksWithoutLimit } from '../remedies/proposals.ts';
+import { plannedRaise } from './planned-raise.ts';
 import { outgrowsNode } from './raise-room.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
   readonly requestBytes: number;
-  readonly place: RankOnNode;
+  /** Undefined if the request only reserves the memory, and the pod is evicted no later. */
+  readonly place: RankOnNode | undefined;
   /** By the smallest shortage that evicts the pod today; empty if only the order of its node is known. */
   readonly evictedInstead: readonly RankedPod[];
 }
@@ -28,6 +31,10 @@ export const obstacleTexts = {
 
 export type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };
 
+export function needsRequest({ now, peak }: RankedPod): boolean {
+  return now.rank !== undefined && (now.group === 'exceeds_request' || peak.group === 'exceeds_request');
+}
+
 /**
  * Undefined unless the pod exceeds its request, now or at its peak.
  * @param mostBytes the highest request that the limits of its containers allow.
@@ -38,11 +45,11 @@ export function planRequest(
   mostBytes = Number.POSITIVE_INFINITY,
 ): RequestPlan | undefined {
   const { ranked, node } = found;
-  if (ranked.now.rank === undefined) return undefined;
-  if (ranked.now.group !== 'exceeds_request' && ranked.peak.group !== 'exceeds_request') return undefined;
+  if (!needsRequest(ranked)) return undefined;
   const summary = summaryOfPod(ranked, snapshot);
   if (leaksWithoutLimit(summary)) return { obstacle: 'leak' };
-  const requestBytes = Math.min(coveringRequestOfPod(ranked, snapshot), mostBytes);
+  const plannedBytes = plannedRaise(found, snapshot)?.requestBytes;
+  const requestBytes = Math.min(plannedBytes ?? coveringRequestOfPod(ranked, snapshot), mostBytes);
   const failed = failedCheck(summary, requestBytes);
   if (failed === 'impossible_peak') return { obstacle: 'peak' };
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
@@ -55,5 +62,9 @@ export function planRequest(
     return { requestBytes, place, evictedInstead: trial?.evictedInstead ?? [] };
   }
   // For a pod that is within its request now, it may still help at the peak.
-  return ranked.now.group === 'exceeds_request' ? { obstacle: 'order' } : undefined;
+  if (ranked.now.group !== 'exceeds_request') return undefined;
+  // Some pod is always first. On a node with room, it is enough that the scheduler reserves the memory.
+  return isDanger(node.signals['memory.available'].state)
+    ? { obstacle: 'order' }
+    : { requestBytes, place: undefined, evictedInstead: [] };
 }

@@ -10,7 +10,12 @@ import { listContainers } from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import type { RequestChange } from '../../sizing/request-change.ts';
-import { memoryList, workloadPatch } from '../../sizing/workload-patch.ts';
+import {
+  memoryList,
+  type PodSpecPatch,
+  type WorkloadPatch,
+  workloadPatch,
+} from '../../sizing/workload-patch.ts';
 import { enumerate, sentences } from '../words/wording.ts';
 
 export const actionKinds = ['delete_pod', 'set_memory'] as const;
@@ -26,7 +31,7 @@ export interface Action {
   readonly undo?: string;
   /** Set if nothing brings back what it removes. */
   readonly isFinal?: true;
-  /** An alternative with the same result that removes less. */
+  /** An alternative with the same result that removes less, or checks more. */
   readonly instead?: Pick<Action, 'command' | 'effect'>;
 }
 
@@ -169,38 +174,38 @@ export interface RequestOffer {
   readonly hasRoom: boolean | undefined;
   /** Why the API server would refuse it for this pod, and for all pods of its workload. */
   readonly exceeded?: { readonly byPod: readonly string[]; readonly byWorkload: readonly string[] };
-  /** These sentences say what a rollout needs, so that its pods start. */
-  readonly rolloutWarnings?: readonly string[];
+  /** The plan's commands for the template, which replace the offer's own. */
+  readonly planned?: readonly Action[] | undefined;
 }
 
 /** Commands that change a request: permanently in the pod's workload, and in place if the kubelet supports that. */
 export function requestActions(found: FoundPod, offer: RequestOffer, target: Target): readonly Action[] {
   const { pod } = found.ranked;
-  const { change, hasRoom, exceeded, rolloutWarnings = [] } = offer;
+  const { change, hasRoom, exceeded, planned } = offer;
   const effect = change.isSplitByRequests
     ? `${offer.effect}; the usage of each container is unknown, so the largest request is raised`
     : offer.effect;
-  const isRolling = rollingKinds.has(pod.workload.kind);
   const isResized = hasRoom === true && canResize(found, change);
   const restart =
     hasRoom === false
       ? 'restarts its pods, which stay Pending unless another node has room'
       : 'restarts its pods';
   const names = [pod.namespace, ...change.containers.map(({ name }) => name)];
+  const patch = workloadPatch(
+    { cluster: pod.cluster, namespace: pod.namespace, ...pod.workload },
+    change.patch,
+  );
+  const words = { effect: `${effect}; ${restart}`, warnings: exceeded?.byWorkload };
+  const rollout = planned ?? (patch ? applyPatch(patch, words, target) : []);
   const resize = ifValid([...names, pod.name], {
     kind: 'set_memory',
     command: kubectl(resizeWords(pod, change), target),
     effect: withWarnings(
-      `${isRolling ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
+      `${rollout.length > 0 ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
       exceeded?.byPod,
     ),
   });
-  const rollout = ifValid([...names, pod.workload.name], {
-    kind: 'set_memory',
-    command: kubectl(rolloutWords(pod, change), target),
-    effect: withWarnings(`${effect}; ${restart}`, [...rolloutWarnings, ...(exceeded?.byWorkload ?? [])]),
-  });
-  return [...(isRolling ? rollout : []), ...(isResized ? resize : [])];
+  return [...rollout, ...(isResized ? resize : [])];
 }
 
 function withWarnings(effect: string, warnings: readonly string[] = []): string {
@@ -239,14 +244,32 @@ function resizeWords({ namespace, name }: Pod, { patch }: RequestChange): readon
   return ['patch', 'pod', '-n', namespace, name, '--subresource', 'resize', '--patch', text];
 }
 
-/** One command for all containers, so that the pods restart once. */
-function rolloutWords({ cluster, namespace, workload }: Pod, change: RequestChange): readonly string[] {
-  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
-  const [first, ...others] = change.containers;
-  if (first !== undefined && others.length === 0 && !first.isSidecar) {
-    const { memory } = memoryList(first.requestBytes);
-    return ['set', 'resources', ...object, '-c', first.name, `--requests=memory=${memory}`];
-  }
-  const spec = workloadPatch({ cluster, namespace, ...workload }, change.patch)?.spec;
-  return ['patch', ...object, '--patch', JSON.stringify({ spec })];
+export interface PatchEffect {
+  readonly effect: string;
+  readonly warnings: readonly string[] | undefined;
+}
+
+/** One command for all containers, so that the pods restart once. Kinds that don't replace their pods get none. */
+export function applyPatch(
+  { kind, metadata: { namespace, name }, spec }: WorkloadPatch,
+  { effect, warnings }: PatchEffect,
+  target: Target,
+): readonly Action[] {
+  if (!rollingKinds.has(kind)) return [];
+  const { containers = [], initContainers = [] } = (spec as { template: { spec: PodSpecPatch } }).template
+    .spec;
+  const changed = [...containers, ...initContainers];
+  const only = changed.length === 1 ? containers[0] : undefined;
+  const object = ['-n', namespace, kind.toLowerCase(), name];
+  const amounts = Object.entries(only?.resources ?? {}).map(
+    ([list, { memory }]) => `--${list}=memory=${memory}`,
+  );
+  const words = only
+    ? ['set', 'resources', ...object, '-c', only.name, ...amounts]
+    : ['patch', ...object, '--patch', JSON.stringify({ spec })];
+  return ifValid([namespace, name, ...changed.map((container) => container.name)], {
+    kind: 'set_memory',
+    command: kubectl(words, target),
+    effect: withWarnings(effect, warnings),
+  });
 }

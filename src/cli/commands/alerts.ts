@@ -2,10 +2,11 @@ import { type Command, Option } from 'commander';
 import { z } from 'zod';
 import { importantPriority } from '../../advice/nodes/node-state.ts';
 import { asUsage, priorityOf } from '../../advice/simulation/scenario.ts';
+import { enumerate } from '../../advice/words/wording.ts';
 import { parseChartFile } from '../../alerts/chart-file.ts';
 import type { ChartValues } from '../../alerts/chart-schema.ts';
 import { type ChartSettings, chartSettingsOf } from '../../alerts/chart-values.ts';
-import { previewAlerts } from '../../alerts/preview.ts';
+import { previewAlerts, type TeamPreview } from '../../alerts/preview.ts';
 import type { RuleSettings } from '../../alerts/promql.ts';
 import { sizeWarning } from '../../alerts/rule-limits.ts';
 import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats } from '../../alerts/rules.ts';
@@ -14,7 +15,7 @@ import { commonSettings } from '../../alerts/tuning.ts';
 import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';
 import type { Config } from '../../config/options.ts';
 import { httpUrl, labelName } from '../../config/schemas.ts';
-import { UsageError } from '../../foundation/errors.ts';
+import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { fileTitle } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
@@ -62,7 +63,7 @@ export function define(command: Command, context: CommandContext): void {
     .addOption(
       repeatable(
         '--team <NAME=NAMESPACES>',
-        'label team=NAME for these comma-separated namespaces, or patterns such as shop-.*; may be repeated',
+        'label team=NAME for these comma-separated namespaces, or patterns such as shop-.*; with --preview, NAME alone shows only that team; may be repeated',
       ),
     )
     .option(
@@ -96,7 +97,11 @@ export function define(command: Command, context: CommandContext): void {
   command.action(async (flags: AlertsOptions) => {
     const { values = [], preview } = flags;
     const chart = await readChart(values, context);
-    const given = withChart(flags, chart);
+    const shown = (preview && flags.team?.filter((text) => !text.includes('='))) || [];
+    const given = withChart(
+      { ...flags, team: flags.team?.filter((text) => !shown.includes(text)) ?? [] },
+      chart,
+    );
     const terminal = {
       ...context.terminal,
       environment: { ...context.terminal.environment, ...chart.environment },
@@ -107,20 +112,36 @@ export function define(command: Command, context: CommandContext): void {
     const tuning = readTuning({ ...given, teamLabel: config.teamLabel }, settings);
     if (source === undefined) return printRules(settings, tuning, formatOf(given, ruleFormats), context);
     const format = formatOf(given, previewFormats);
+    if (shown.length > 0 && !tuning.teamLabel && tuning.teams.length === 0)
+      throw new UsageError(`--team ${shown[0]} needs the label that names teams`, {
+        remedy: 'add --team-label or --values',
+      });
     const question = { settings, tuning, isTable: format === 'table' };
     const snapshot = await loadPreview(source, question, sourceContext(context));
     if (config.teamLabel && snapshot.teams) requireTeams(config.teamLabel, snapshot.teams);
     requireExtras(snapshot);
     noteProblems({ snapshot, source, isOfWorkloads: true }, context);
     requireHistory(snapshot, 'workloads');
-    const teams = previewAlerts(snapshot, settings, tuning);
+    const all = previewAlerts(snapshot, settings, tuning);
+    const teams = chooseTeams(all, shown);
     for (const { name } of tuning.teams)
-      if (teams.every(({ team }) => team !== name)) context.note(`team ${name} has no workloads`);
+      if (all.every(({ team }) => team !== name)) context.note(`team ${name} has no workloads`);
     print(context.terminal, format, {
       table: (layout) => previewText(teams, layout),
       ...dataFormats({ teams, evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString() }),
     });
   });
+}
+
+/** Without names, it returns all teams. @throws NotFoundError */
+function chooseTeams(all: readonly TeamPreview[], names: readonly string[]): readonly TeamPreview[] {
+  const known = all.flatMap(({ team }) => team ?? []);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new NotFoundError(`team ${unknown} has no workloads`, {
+      remedy: known.length > 0 ? `the teams are ${enumerate(known, 10)}` : 'no workload has a team',
+    });
+  return names.length === 0 ? all : all.filter(({ team = '' }) => names.includes(team));
 }
 
 /** Without teams, opt-outs or the plan, the preview would list other alerts than the rules send. @throws CommandError */

@@ -3,11 +3,11 @@ import { findNamed } from '../../advice/names/named-subject.ts';
 import { asPodName, readWorkloadName, workloadMatcher } from '../../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
-import { isDanger, worstSignal } from '../../ranking/worst-signal.ts';
 import { recordsOfName } from '../../sources/history/stored-name.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainEnd, listEndsOfNode } from '../explain-end.ts';
 import { explainNodes } from '../explain-node.ts';
+import { explainPending } from '../explain-pending.ts';
 import { explainPod } from '../explain-pod.ts';
 import { explainResting } from '../explain-resting.ts';
 import { loadOwnPrometheus } from '../load-pods.ts';
@@ -87,6 +87,9 @@ async function explainName(
     misspelled ??
     new UsageError(`no node, pod or running workload is named ${name}`, { remedy: named.remedy });
   if (reading.source.kind === 'snapshot') throw unknown;
+  const isPending = async (): Promise<boolean> =>
+    advises && !misspelled && explainPending(name, given.namespace, reading, context);
+  if (reading.source.kind === 'prometheus' && (await isPending())) return;
   const search = { ...given, since: '7d' };
   // A running cluster usually still has the pod that ended, and then needs no Prometheus.
   const records =
@@ -102,14 +105,14 @@ async function explainName(
     await explainEnd(name, search, records, context);
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
-    if (isResting) return;
+    if (isResting || (reading.source.kind === 'live' && (await isPending()))) return;
     if (name.includes('/') || !(await listEndsOfNode(name, search, records, context))) throw unknown;
   }
 }
 
 /**
- * The kubelets know no week, so a running cluster's Prometheus answers about a workload if it has its pods. During an incident
- * on one of its nodes, the fresher data of the kubelets matters more.
+ * The kubelets know no week, so a running cluster's Prometheus answers about a workload if it has its pods. While one of its
+ * nodes evicts for memory, the fresher data of the kubelets matters more.
  */
 async function findInOwnPrometheus(
   path: string,
@@ -119,7 +122,11 @@ async function findInOwnPrometheus(
   if (source.kind !== 'live' || readWorkloadName(path).kind === undefined) return undefined;
   const isInWorkload = workloadMatcher(path);
   const hasPod = ({ pods }: RankedNode): boolean => pods.some(({ pod }) => isInWorkload(pod));
-  if (loaded.snapshot.nodes.some((node) => hasPod(node) && isDanger(worstSignal(node).state)))
+  if (
+    loaded.snapshot.nodes.some(
+      (node) => hasPod(node) && node.signals['memory.available'].state === 'evicting',
+    )
+  )
     return undefined;
   const found = await loadOwnPrometheus(source, context, { isAbout: () => false });
   return found?.loaded.snapshot.nodes.some(hasPod) ? found : undefined;

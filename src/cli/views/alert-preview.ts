@@ -12,9 +12,9 @@ import type { Layout } from '../terminal/terminal.ts';
 type Row = PreviewedAlert & Pick<TeamPreview, 'team'>;
 
 const reasons: Readonly<Record<Row['reason'], (row: Row) => string>> = {
-  time: ({ lastingRatio = 0, excessTimeRatio = 0 }) =>
+  time: ({ lastingRatio = 0, excessTimeRatio = 0, isLargeExcess }) =>
     lastingRatio > 2 * excessTimeRatio
-      ? `over its request ${percentText(lastingRatio)} of the last day`
+      ? `over its request ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`
       : `over its request ${timeOverText({ excessTimeRatio })}`,
   hours: ({ timeOverRequestRatio }) => `over its request ${timeOverText({ timeOverRequestRatio })}`,
   priority: ({ priority }) => `over its request with priority ${priority}`,
@@ -30,6 +30,7 @@ const marks = {
 /** In the order in which they are listed: those that need attention first. */
 const silences: Readonly<Record<SilentWorkload['reason'], string>> = {
   unmeasured: 'The query for the time over the request failed',
+  continuing: 'Over the request now, but not for long enough',
   no_request: 'No request',
   leak: 'A leak, which the alerts about OOM kills report',
   label: 'Opted out',

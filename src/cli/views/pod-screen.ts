@@ -1,6 +1,6 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
 
-import { heldRaiseText } from '../../advice/planner/raise-room.ts';
+import { plannedRaise } from '../../advice/planner/planned-raise.ts';
 import { kubectl, rollingKinds, type Target } from '../../advice/remedies/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
@@ -137,7 +137,10 @@ function classText({ found: { ranked } }: PodFacts): string {
   ).join(', ');
 }
 
-function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts, layout: Layout): string[] {
+export function weekLines(
+  { hours, workload: { summary }, snapshot, verdict }: PodFacts,
+  layout: Layout,
+): string[] {
   if (summary?.hourly === undefined) return [];
   const { peakBytes } = summary.hourly;
   const over = timeOverText(summary.hourly);
@@ -164,7 +167,10 @@ function weekLines({ hours, workload: { summary }, snapshot, verdict }: PodFacts
   ];
 }
 
-function evictionLines({ evictions: [last, ...earlier] = [], snapshot }: PodFacts, layout: Layout): string[] {
+export function evictionLines(
+  { evictions: [last, ...earlier] = [], snapshot }: PodFacts,
+  layout: Layout,
+): string[] {
   if (last === undefined) return [];
   const atMs = momentOf(last);
   const ago = atMs === undefined ? '' : `, last ${spanText(snapshot.evaluatedAtMs - atMs)} ago`;
@@ -179,7 +185,15 @@ function evictionLines({ evictions: [last, ...earlier] = [], snapshot }: PodFact
   );
 }
 
-function adviceLines(facts: PodFacts, layout: Layout): string[] {
+/** Whether the pod's first step has the review check a higher request. */
+export function startsWithReview(facts: PodFacts): boolean {
+  const [step] = podSteps(facts);
+  return facts.explained.explanation.actions.some(
+    ({ kind, instead }) => kind === 'set_memory' && instead && instead === step,
+  );
+}
+
+export function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const { explained, found, workload, verdict, snapshot } = facts;
   const { namespace, workload: owner } = found.ranked.pod;
   const [step] = podSteps(facts);
@@ -208,8 +222,19 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const isOtherDanger = ['disk', 'inodes', 'pids', 'storage_limit'].includes(verdict.danger?.kind ?? '');
   const laterLines = isRaise || (isOtherDanger && advice?.requestBytes) ? reviewLines('then') : [];
   if (step !== undefined) {
+    // The review's command has no amount, so the advice comes before it.
+    if (advice && startsWithReview(facts))
+      return [
+        ...field('do', adviceText({ ...advice, why: undefined }, isRaise, true), layout),
+        ...stepLines('', step, layout),
+        ...field('note', whyNoRequest, layout),
+      ];
     const setsMemory =
-      isSetInGit && leak === undefined && !workload.summary?.killedByHand && step.kind === 'set_memory';
+      isSetInGit &&
+      !whyNoRequest &&
+      leak === undefined &&
+      !workload.summary?.killedByHand &&
+      step.kind === 'set_memory';
     return [
       ...field('note', explained.limitActions.length === 0 && whyNoRequest, layout),
       ...stepLines('do', step, layout),
@@ -218,28 +243,18 @@ function adviceLines(facts: PodFacts, layout: Layout): string[] {
     ];
   }
   if (leak !== undefined)
-    return [
-      ...field(
-        'do',
-        'Ask its owner to find the leak with a heap dump. More memory only delays its end.',
-        layout,
-      ),
-      ...(isSetInGit && recommended > requestBytes
-        ? [
-            ...field(
-              'for now',
-              `Request ${formatMebibytes(recommended)}, so that it does not fill its node.`,
-              layout,
-            ),
-            ...inGit(),
-          ]
-        : []),
-    ];
-  if (heldRaiseText(found, snapshot)) return field('do', whyNoRequest, layout);
+    return field(
+      'do',
+      'Ask its owner to find the leak with a heap dump. More memory only delays its end.',
+      layout,
+    );
+  const { entry, refusal } = plannedRaise(found, snapshot) ?? {};
+  if (refusal && entry?.status === 'set_elsewhere' && isRaise) return field('do', refusal, layout);
   const [kill] = facts.kills;
   if (kill !== undefined && !workload.summary?.areKillsFixed)
     return field('do', killFix(kill, { summary: workload.summary, margin: snapshot.requestMargin }), layout);
-  if (whyNoRequest !== undefined) return [...field('do', whyNoRequest, layout), ...laterLines];
+  if (whyNoRequest !== undefined)
+    return [...field('do', whyNoRequest, layout), ...(refusal ? [] : laterLines)];
   if (advice !== undefined) return reviewLines('do');
   if (snapshot.plan === undefined && isSetInGit && recommended < requestBytes / 2)
     return [

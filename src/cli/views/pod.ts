@@ -21,7 +21,7 @@ export function explanationText(facts: PodFacts, layout: Layout): string {
   return withDetails(podBlocks(facts, layout), { about, blocks: () => detailBlocks(facts, layout) }, layout);
 }
 
-function detailBlocks(facts: PodFacts, layout: Layout): readonly Block[] {
+export function detailBlocks(facts: PodFacts, layout: Layout): readonly Block[] {
   const { explained, snapshot } = facts;
   const { explanation, storageLimits, warnings } = explained;
   const { now, peak, distance, resources, cautions } = explanation;

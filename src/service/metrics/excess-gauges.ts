@@ -54,12 +54,12 @@ export const excessGauges = {
   }),
   workloadLastingTime: workload({
     name: 'evictrank_workload_lasting_time_ratio',
-    help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full. It is 0 with less than five hours of data, unless a finished run was mostly over the request. For work that comes in runs, the days count back from the last run.',
+    help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full, and so do the last five hours if each peaked at twice the request or more. It is 0 with less than five hours of data, unless a finished run was mostly over the request. For work that comes in runs, the days count back from the last run.',
     samples: ({ summary }, add) => add(shortened(summary.excess?.byTime?.ratio)),
   }),
   workloadLastingPeaks: workload({
     name: 'evictrank_workload_lasting_peaks_ratio',
-    help: 'Like evictrank_workload_lasting_time_ratio, but each hour with a peak over the request counts as a whole. Absent if it is 0, and until the query for the time over the request has answered.',
+    help: 'Like evictrank_workload_lasting_time_ratio, but each hour with a peak over the request counts as a whole, and a large excess counts no sooner. Absent if it is 0, and until the query for the time over the request has answered.',
     samples: ({ summary }, add) =>
       !isUnmeasured(summary.excess) && add(shortened(summary.excess?.byHours.ratio || undefined)),
   }),

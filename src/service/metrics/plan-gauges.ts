@@ -29,13 +29,21 @@ export function plannedWorkloads({
     const isPending = unplanned?.has(key) ?? false;
     return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
   });
-  return running.concat(resting.map((summary) => ({ summary, entry: undefined, isPending: false })));
+  return running.concat(
+    resting.map((summary) => ({
+      summary,
+      entry: plan?.get(workloadText(summary.workload)),
+      isPending: false,
+    })),
+  );
 }
 
 /** The request that alerts advise. Undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
-  if (entry === undefined || (isOpen && entry.isRefused)) {
+  const isBetweenRuns = summary.replicas === 0 && entry?.status !== 'unsafe';
+  if (isBetweenRuns && entry?.raiseByHandBytes !== undefined) return entry.raiseByHandBytes;
+  if (entry === undefined || isBetweenRuns || (isOpen && entry.isRefused)) {
     // A cut needs a plan that finds it safe and admitted.
     const { leak, recommendedRequestBytes = 0, requestBytes = 0 } = summary;
     return leak === undefined && recommendedRequestBytes > requestBytes ? recommendedRequestBytes : undefined;
@@ -61,9 +69,11 @@ export const planGauges = {
   workloadPlanStatus: workload({
     name: 'evictrank_workload_plan_status',
     labels: ['status', 'note'],
-    help: '1 if the review recommends a change for the workload. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
-    samples: ({ entry }, add) =>
-      entry && add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
+    help: '1 if the review recommends a change for a workload that has pods. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
+    samples: ({ entry, summary }, add) =>
+      entry &&
+      summary.replicas > 0 &&
+      add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
   }),
   workloadPlanPending: workload({
     name: 'evictrank_workload_plan_pending',

@@ -68,6 +68,7 @@ export type Silence =
   | 'small'
   | 'unmeasured'
   | 'young'
+  | 'continuing'
   | 'ended'
   | 'brief';
 
@@ -110,6 +111,7 @@ function judgeDuration(
     return { reason, dependsOn: waitHours < 1 ? undefined : 'wait' };
   if (holdHours > 0 && lasting.heldRatio > least) return { reason, dependsOn: 'hold' };
   if ((hourly?.observedHours ?? 0) <= leastHours) return 'young';
+  if (pods.some(({ now }) => now.group === 'exceeds_request')) return 'continuing';
   return excess.quietHours > 24 ? 'ended' : 'brief';
 }
 

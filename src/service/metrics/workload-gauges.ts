@@ -76,7 +76,7 @@ export const workloadGauges = {
   workloadWindowCoverage: windowCoverage(7 * 24),
   workloadTimeOverRequest: workload({
     name: 'evictrank_workload_time_over_request_ratio',
-    help: 'Share of the hours with data in which a pod exceeded its request of that hour, replaced pods included.',
+    help: 'Share of the hours with data in which a pod exceeded its request of that hour, replaced pods included. A brief peak counts as a whole hour. Alerts state the share of time, which is evictrank_workload_excess_time_ratio.',
     samples: ({ hourly }, add) => add(shortened(hourly?.timeOverRequestRatio)),
   }),
   workloadMemoryPeakRequestRatio: workload({

@@ -2,11 +2,14 @@
 
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
+import { extend } from '../../foundation/objects.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
-import { isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
+import { allWorkloads, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { buildFacts } from '../../review/facts.ts';
-import { planEntries, planInSteps } from '../../review/plan.ts';
-import { reviewInSteps } from '../../review/review.ts';
+import { type Plan, planEntries, planInSteps } from '../../review/plan.ts';
+import { reachNotes } from '../../review/plan-notes.ts';
+import { type Review, reviewInSteps } from '../../review/review.ts';
+import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import type { History } from '../../sizing/history.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import { cpu } from './cpu.ts';
@@ -41,36 +44,75 @@ export const plan: SnapshotExtra<MadePlan> = {
     last.policies !== runner.resultOf(policies) ||
     last.circumstances !== circumstancesOf(snapshot) ||
     changedSince(last, snapshot).size > 0,
-  async run({ timeMs }, { snapshot, runner, ledger, podSpecs }) {
+  run: planner((review) => review),
+  apply: withPlan,
+};
+
+/**
+ * Only a plan that has read the week of all workloads and pools can judge their room. These two have the same amounts, and leave
+ * that to the review. The preview's plan still checks that nodes have the memory for lower requests, because an alert depends on it.
+ */
+export const previewPlan = withoutRoom((review) => review);
+export const workloadPlan = withoutRoom((review) => ({ ...review, rankedNodes: [] }));
+
+/** A workload without pods gets no patch, so its screen needs no policies. */
+export const restingPlan: SnapshotExtra<MadePlan> = {
+  ...workloadPlan,
+  isReady: ({ snapshot }) => isHistoryKnown(snapshot),
+};
+
+function withoutRoom(narrow: (review: Review) => Review): SnapshotExtra<MadePlan> {
+  return {
+    ...plan,
+    run: planner((review) => ({ ...narrow(review), skipsRehearsal: true })),
+    apply: (snapshot, made) => ({ ...withPlan(snapshot, made), isRoomUnchecked: true }),
+  };
+}
+
+function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['run'] {
+  return async ({ timeMs }, { snapshot, runner, ledger, podSpecs }) => {
     const queried = runner.resultOf(policies);
+    const owners = snapshot.resting?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
+    const restingWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
     const review = await ledger.read(timeMs, (history) => {
       // The reviewed workloads would keep their hours in memory, and the plan doesn't need them.
       const ofWorkload: History['ofWorkload'] = (key, pods) => ({
         ...history.ofWorkload(key, pods),
         hours: undefined,
       });
-      const facts = buildFacts({ snapshot, ofWorkload, podSpecs, queried });
+      const facts = buildFacts({ snapshot, ofWorkload, podSpecs, queried: { ...queried, restingWorkloads } });
       return finishInBackground(
         reviewInSteps(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false }),
       );
     });
     // The rehearsal can take long, so it runs after the ledger has been released.
-    const entries = planEntries(await finishInBackground(planInSteps(review)));
+    const entries = entriesOf(await finishInBackground(planInSteps(narrow(review))));
     const premises = new Map(
-      snapshot.workloads.map((sized) => [workloadText(sized.workload), premiseOf(sized)]),
+      allWorkloads(snapshot).map((sized) => [workloadText(sized.workload), premiseOf(sized)]),
     );
     return { entries, premises, policies: queried, circumstances: circumstancesOf(snapshot) };
-  },
-  /** Adds the entries that still hold. */
-  apply(snapshot, made) {
-    const unplanned = changedSince(made, snapshot);
-    return {
-      ...snapshot,
-      unplanned,
-      plan: new Map([...made.entries].filter(([key]) => !unplanned.has(key))),
-    };
-  },
-};
+  };
+}
+
+/** Adds the cautions of each patch. A family with a current run gets the entry of that run, or of one that lacks room. */
+function entriesOf(made: Plan): ReadonlyMap<string, PlanEntry> {
+  const entries = new Map(planEntries(made));
+  for (const [{ workload, family }, { change }] of made) {
+    const entry = entries.get(workloadText(workload));
+    if (entry === undefined) continue;
+    const notes = change && entry.patchJson ? reachNotes(change) : [];
+    if (notes.length > 0) entries.set(workloadText(workload), extend(entry, { reachNotes: notes }));
+    if (family && entries.get(workloadText(family))?.status !== 'unsafe')
+      entries.set(workloadText(family), entry);
+  }
+  return entries;
+}
+
+/** Adds the entries that still hold. */
+function withPlan(snapshot: Snapshot, made: MadePlan): Snapshot {
+  const unplanned = changedSince(made, snapshot);
+  return { ...snapshot, unplanned, plan: new Map([...made.entries].filter(([key]) => !unplanned.has(key))) };
+}
 
 function circumstancesOf({ nodes, poolTraits, poolWeek: week, ties }: Snapshot): string {
   const states = nodes.map(
@@ -85,11 +127,21 @@ function premiseOf({
   limitBytes,
   oomKills,
   leak,
+  replicas,
 }: WorkloadSummary): string {
-  return [requestBytes, recommendedRequestBytes, limitBytes, Boolean(oomKills), Boolean(leak)].join();
+  return [
+    requestBytes,
+    recommendedRequestBytes,
+    limitBytes,
+    Boolean(oomKills),
+    Boolean(leak),
+    replicas > 0,
+  ].join();
 }
 
-function changedSince({ premises }: MadePlan, { workloads }: Snapshot): ReadonlySet<string> {
-  const changed = workloads.filter((one) => premises.get(workloadText(one.workload)) !== premiseOf(one));
+function changedSince({ premises }: MadePlan, snapshot: Snapshot): ReadonlySet<string> {
+  const changed = allWorkloads(snapshot).filter(
+    (one) => premises.get(workloadText(one.workload)) !== premiseOf(one),
+  );
   return new Set(changed.map(({ workload }) => workloadText(workload)));
 }

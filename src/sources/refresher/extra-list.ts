@@ -7,7 +7,7 @@ import { cpu } from '../extras/cpu.ts';
 import { optOuts, teams } from '../extras/labels.ts';
 import { nodeDays, waits } from '../extras/node-outlook.ts';
 import { pageCache } from '../extras/page-cache.ts';
-import { plan } from '../extras/plan.ts';
+import { plan, previewPlan } from '../extras/plan.ts';
 import { policies } from '../extras/policies.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { roles } from '../extras/sizing.ts';
@@ -20,23 +20,17 @@ import { basicExtras } from '../refresh.ts';
 import { earlierAlerts } from './earlier-alerts.ts';
 import { type AlertFacts, evictedRanks, evictions, shortages } from './recent-ends.ts';
 
+const alertFacts: readonly SnapshotExtra[] = [nodeDays, timeOver, pageCache, teams, optOuts, policies];
+
 /** What the ratio alerts depend on, in addition to the basic extras. */
-export const ratioAlertExtras: readonly SnapshotExtra[] = [
-  nodeDays,
-  timeOver,
-  pageCache,
-  teams,
-  optOuts,
-  policies,
-  cpu,
-  poolNames,
-  plan,
-];
+export const ratioAlertExtras: readonly SnapshotExtra[] = [...alertFacts, cpu, poolNames, poolWeek, volumes, plan];
+
+/** The preview's table advises no raise, and the week of pools would cost it more than all its other queries. */
+export const previewTableExtras: readonly SnapshotExtra[] = [...alertFacts, previewPlan];
 
 export const snapshotExtras: readonly SnapshotExtra[] = [
   ...basicExtras,
-  // The week of pools would cost a preview more than all its other queries.
-  ...ratioAlertExtras.toSpliced(ratioAlertExtras.indexOf(plan), 0, poolWeek, volumes),
+  ...ratioAlertExtras,
   waits,
   poolEvictions,
   waitingPods,

@@ -1,6 +1,5 @@
 import { extraProblems } from '../../cluster/extra-problems.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
-import { hasRole } from '../../cluster/role.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { joinWorkloadFacts } from '../../cluster/workload-facts.ts';
 import { stagedInputs } from '../../inputs/catalogue/detail-inputs.ts';
@@ -11,6 +10,7 @@ import { PrometheusError } from '../../prometheus/failures.ts';
 import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import { buildFacts } from '../../review/facts.ts';
+import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import { noFacts, type ReviewFacts } from '../../review/workload-sizing.ts';
 import { type History, noWorkloadHistory, type WorkloadHistory } from '../../sizing/history.ts';
 import { withPrometheus } from '../backend.ts';
@@ -102,15 +102,14 @@ export interface SnapshotHistory {
   readonly podSpecs: PodSpecs | undefined;
 }
 
-/** Only these kinds get pods again from the same template. */
-const restingKinds = new Set(['CronJob', 'Deployment', 'DeploymentConfig', 'Rollout', 'StatefulSet']);
-
 export function copyHistory(history: History, snapshot: Snapshot): Omit<SnapshotHistory, 'podSpecs'> {
   const running = groupPods(snapshot.nodes);
-  const withoutPods = history
-    .owners()
-    .filter((one) => restingKinds.has(one.kind) && !hasRole(one.name) && !running.has(workloadText(one)));
-  const all = [...snapshot.workloads.map(({ workload }) => workload), ...withoutPods];
+  const withoutPods = history.owners().filter((one) => getsPodsAgain(one) && !running.has(workloadText(one)));
+  const all = [
+    ...snapshot.workloads.map(({ workload }) => workload),
+    ...withoutPods,
+    ...familiesBetweenRuns(snapshot),
+  ];
   const workloads = all.map((workload): [string, WorkloadHistory] => {
     const key = workloadText(workload);
     const own = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
@@ -137,9 +136,9 @@ export async function readReviewFacts(
   const collected = await collectReviewInputs({ ...backend, timeMs: snapshot.evaluatedAtMs });
   const joined = joinWorkloadFacts(collected, pods);
   const clusters = clustersIn(snapshot.nodes);
-  const restingWorkloads = withoutPods.filter(
-    (key) => clusters.includes(key.cluster) && joined.stillExists(key),
-  );
+  const restingWorkloads = withoutPods
+    .filter((key) => clusters.includes(key.cluster) && joined.stillExists(key))
+    .concat(familiesBetweenRuns(snapshot));
   return buildFacts({
     snapshot,
     podSpecs,

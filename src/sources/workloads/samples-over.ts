@@ -23,6 +23,8 @@ export interface Subject {
   readonly prefixes: PodPrefixes;
   /** From `exceededRequests`. */
   readonly requests: Float64Array;
+  /** From `largeHours`. */
+  readonly large: Uint8Array;
   readonly counts: Counts;
   readonly unreadHours: Int32Array;
 }

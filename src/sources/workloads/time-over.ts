@@ -21,7 +21,13 @@ import {
 } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
 import type { History } from '../../sizing/history.ts';
-import { comesInRuns, exceededRequests, type TimeOver, timeOverOf } from '../../sizing/time-over.ts';
+import {
+  comesInRuns,
+  exceededRequests,
+  largeHours,
+  type TimeOver,
+  timeOverOf,
+} from '../../sizing/time-over.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
 import { batchesOf, type Counts, movedTo, prefixesOf, readBatch, type Subject } from './samples-over.ts';
@@ -67,9 +73,9 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     const lastHour = lastCompleteHour(question.timeMs);
     for (const batch of batchesOf(await subjects)) {
       await readBatch(batch, question);
-      for (const { summary, requests, counts } of batch) {
+      for (const { summary, requests, counts, large } of batch) {
         const complete = Array.from(requests.subarray(0, lastHour - counts.firstHour + 1));
-        const share = timeOverOf(complete, counts, comesInRuns(summary));
+        const share = timeOverOf(complete, { ...counts, large }, comesInRuns(summary));
         known.set(keyOf(summary), { counts, share, lastHour, isTooEarly: !complete.some(Number.isFinite) });
       }
     }
@@ -127,7 +133,8 @@ function* subjectsOf(
       pods.map(({ name }) => name),
     );
     if (prefixes === undefined || prefixesOf({ prefixes }).join().length > 3 * fewNamesBytes) continue;
-    const requests = exceededRequests(history.ofWorkload(summary.workload, pods), summary.requestBytes ?? 0);
+    const past = history.ofWorkload(summary.workload, pods);
+    const requests = exceededRequests(past, summary.requestBytes ?? 0);
     const before = known.get(keyOf(summary));
     const counts = movedTo(hourAt(evaluatedAtMs) - requests.length + 1, requests.length, before?.counts);
     const settledHour =
@@ -148,6 +155,7 @@ function* subjectsOf(
       prefixes,
       counts,
       requests: new Float64Array(requests),
+      large: largeHours(past.hours ?? [], requests),
       unreadHours: new Int32Array(unreadHours),
     });
   }

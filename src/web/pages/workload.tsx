@@ -6,11 +6,9 @@ import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList } from '../../answers/kills.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodList } from '../../answers/pods.ts';
+import { noStepText, usageText } from '../../answers/workload-lead.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
 import { ownerNameOf } from '../../cluster/role.ts';
-import { formatAmount, formatMebibytes } from '../../foundation/byte-text.ts';
-import { percentText } from '../../foundation/percent-text.ts';
-import { timeOverText } from '../../sizing/time-over.ts';
 import type { Address } from '../address.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
@@ -162,29 +160,4 @@ function Killed({
       {children}
     </section>
   );
-}
-
-function noStepText({
-  isPlanPending,
-  requestBytes,
-  recommendedRequestBytes,
-  noRecommendation,
-}: WorkloadRow): string {
-  if (isPlanPending) return 'There is no plan for it yet';
-  return recommendedRequestBytes === null || requestBytes === null
-    ? `No recommendation: ${noRecommendation ?? 'its request is unknown'}`
-    : `No change is planned for its request of ${formatMebibytes(requestBytes)}`;
-}
-
-function usageText({ peakBytes, requestBytes, excessTimeRatio, timeOverRequestRatio }: WorkloadRow): string {
-  if (peakBytes === null) return 'Its peak is unknown.';
-  const peak = formatAmount(peakBytes);
-  if (!requestBytes) return `It peaked at ${peak}.`;
-  const over =
-    peakBytes > requestBytes &&
-    timeOverText({
-      excessTimeRatio: excessTimeRatio ?? undefined,
-      timeOverRequestRatio: timeOverRequestRatio ?? undefined,
-    });
-  return `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request${over ? `, and was over it ${over}` : ''}.`;
 }

@@ -1,0 +1,163 @@
+/** One workload on one screen, with the sentences of its view in the web UI. Ratio alerts lead here. */
+
+import type { Target } from '../../advice/remedies/commands.ts';
+import { reviewStep } from '../../advice/remedies/review-step.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
+import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
+import { noStepText, usageText } from '../../answers/workload-lead.ts';
+import { workloadFigures } from '../../answers/workloads.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import type { PodVerdict } from '../../dangers/pod-verdict.ts';
+import { spanText } from '../../dangers/wording.ts';
+import { formatAmount } from '../../foundation/byte-text.ts';
+import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
+import type { RankedPod, RestingWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { firstPlaces } from '../../review/excess.ts';
+import { cacheNote } from '../../sizing/page-cache.ts';
+import { sparkline } from '../terminal/charts.ts';
+import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { detailBlocks } from './pod.ts';
+import {
+  adviceLines,
+  evictionLines,
+  type PodFacts,
+  podBlocks,
+  startsWithReview,
+  weekLines,
+} from './pod-screen.ts';
+
+export interface WorkloadFacts<Summary = WorkloadSummary> {
+  readonly summary: Summary;
+  readonly snapshot: Snapshot;
+  readonly hours: readonly number[] | undefined;
+  readonly target: Target;
+}
+
+/** The facts are those of its pod in the nearest danger, which the details are about. */
+export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): string {
+  const { summary, snapshot, verdict, workload } = facts;
+  const advice = adviceOf(facts);
+  const [podVerdict = [], podAmounts = []] = podBlocks(facts, layout);
+  const isUrgent = isBeingEnded(verdict);
+  const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
+  const needsPodStep = summary.leak !== undefined || (isUrgent && !endsKills && !startsWithReview(facts));
+  const screen = [
+    isUrgent ? podVerdict : [],
+    leadLines(facts, advice, layout),
+    [
+      ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
+      ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
+      ...field('pods', podsText(workload.replicas), layout),
+      ...field('danger', !isUrgent && dangerText(facts), layout),
+      ...field('node', isUrgent && !needsPodStep && facts.explained.explanation.whyNoRequest, layout),
+      ...evictionLines(facts, layout),
+    ],
+    needsPodStep ? adviceLines(facts, layout) : reviewLines(facts, advice, layout),
+  ];
+  const blocks = (): readonly Block[] => [
+    isUrgent ? [] : podVerdict,
+    podAmounts,
+    ...detailBlocks(facts, layout),
+  ];
+  return withDetails(screen, { about: 'its pod in the nearest danger', blocks }, layout);
+}
+
+/** Shows a workload without pods, or a family of runs. */
+export function restingText(facts: WorkloadFacts<RestingWorkload>, layout: Layout): string {
+  const advice = adviceOf(facts);
+  return screenText(
+    leadLines(facts, advice, layout),
+    [
+      ...historyLines(facts, layout),
+      ...reasonLines(facts, advice, layout),
+      ...field('pods', lastRunText(facts), layout),
+    ],
+    reviewLines(facts, advice, layout),
+  );
+}
+
+/** A danger of its node that hits other pods first gets only a line. */
+function isBeingEnded({ level, danger }: PodVerdict): boolean {
+  return level === 'bad' || (level === 'watch' && danger?.workload !== undefined);
+}
+
+const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
+
+function adviceOf({ summary, snapshot }: WorkloadFacts): AdviceInWords | undefined {
+  return requestAdviceOf(summary, snapshot, nameOf(summary));
+}
+
+function leadLines(
+  { summary, snapshot }: WorkloadFacts,
+  advice: AdviceInWords | undefined,
+  layout: Layout,
+): Block {
+  const figures = workloadFigures(summary, snapshot);
+  const headline = advice?.requestBytes
+    ? advice.step
+    : `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`;
+  return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usageText(figures), layout)];
+}
+
+function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
+  const { requestBytes, limitBytes, oomKills } = summary;
+  const amounts = sentences(
+    requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request'),
+    limitBytes !== undefined && `limit ${formatAmount(limitBytes)}`,
+    oomKills !== undefined && (oomKills > 0 ? count(oomKills, 'OOM kill') : 'no OOM kills'),
+  ).join(', ');
+  const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
+  return field(spanText(1000 * snapshot.windowSeconds), text, layout);
+}
+
+function reasonLines({ summary }: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  return [
+    ...field('amount', advice?.why ?? undefined, layout),
+    ...field('note', !summary.leak && (advice?.note ?? undefined), layout),
+    ...field('cache', cacheNote(summary), layout),
+  ];
+}
+
+function podsText(pods: readonly RankedPod[]): string {
+  const classes = enumerate([...new Set(pods.flatMap(({ pod }) => pod.qosClass ?? []))]);
+  const over = pods.filter(({ now }) => now.group === 'exceeds_request');
+  const rank = over.reduce((first, { now }) => Math.min(first, now.rank ?? Infinity), Infinity);
+  const isAlone = pods.length === 1;
+  const excess = isAlone
+    ? 'over its request'
+    : `${over.length === pods.length ? 'all' : over.length} over their request`;
+  return sentences(
+    `${count(pods.length, `${classes} pod`.trim())}${over.length > 0 ? `, ${excess} now` : ''}.`,
+    rank <= firstPlaces.length &&
+      `${isAlone ? 'It' : 'One'} is ${firstPlaces[rank - 1]} in line on its node.`,
+  ).join(' ');
+}
+
+function dangerText({
+  verdict: { state, danger, reason },
+  explained: { pod, node },
+}: PodFacts): string | false {
+  if (state === 'unknown') return `Unknown for ${pod}: ${reason}`;
+  if (danger === undefined) return false;
+  return state === 'steady' ? `${pod}: ${reason}` : `${pod} is on ${node}, which ${danger.predicate}.`;
+}
+
+function lastRunText({ summary: { family, lastHour }, snapshot }: WorkloadFacts<RestingWorkload>): string {
+  const idleHours = hourAt(snapshot.evaluatedAtMs) - lastHour;
+  const last = idleHours === 0 ? 'in this hour' : `about ${spanText(idleHours * hourMs)} ago`;
+  return `${family ? 'Its runs have generated names.' : 'It has no pod now.'} The last one ran ${last}.`;
+}
+
+function reviewLines(
+  { summary: { workload }, snapshot, target }: WorkloadFacts,
+  advice: AdviceInWords | undefined,
+  layout: Layout,
+): Block {
+  if (advice === undefined) return [];
+  const entry = snapshot.plan?.get(workloadText(workload));
+  return reviewStep({ namespace: workload.namespace, workload }, entry, target).flatMap((step) =>
+    stepLines('do', step, layout),
+  );
+}

@@ -1,0 +1,21 @@
+import { type WaitingPod, waitingPodsOf } from '../../cluster/workload-facts.ts';
+import type { WorkloadName } from '../../cluster/workload-name.ts';
+import { containerRequests } from '../../inputs/catalogue/pod-inputs.ts';
+import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { narrow, series } from '../../inputs/queries/scope.ts';
+import { labelList, labelMatcher } from '../../prometheus/promql.ts';
+
+/** Reads the pods of this name that are Pending without a node. Those without a known request get 0. @throws PrometheusError */
+export async function readPendingPods(
+  { namespace, name }: Omit<WorkloadName, 'kind'>,
+  question: Question,
+): Promise<readonly WaitingPod[]> {
+  const keys = question.scope.labels.ksm;
+  const inNamespace = namespace === undefined ? [] : [labelMatcher(keys.namespace, '=', namespace)];
+  const scope = narrow(question.scope, [...inNamespace, labelMatcher(keys.pod, '=', name)]);
+  const ofPod = labelList([keys.cluster, keys.namespace, keys.pod, keys.uid]);
+  const unscheduled = `max by (${ofPod}) (${series(scope, 'kube_pod_info', `${keys.node}=""`)})`;
+  const isPending = `${series(scope, 'kube_pod_status_phase', 'phase="Pending"')} == 1`;
+  const query = `(${containerRequests(scope, `${keys.node}=""`)} or on (${ofPod}) 0 * ${unscheduled}) and on (${ofPod}) ${isPending}`;
+  return waitingPodsOf({ samples: await askSamples('waiting_pods', query, question), keys });
+}

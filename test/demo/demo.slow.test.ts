@@ -60,7 +60,7 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     const guide = readFileSync('docs/demo.md', 'utf8');
     expect(guide).toContain(screen.split('\n\n')[0]);
     const unwrapped = screen.replaceAll(/\n {14}/g, ' ');
-    expect(unwrapped).toMatch(/^Ratio alerts +[1-9]\d* alerts .* teams\.\nCapacity +.*at the busiest time/m);
+    expect(unwrapped).toMatch(/^Ratio alerts +[1-9]\d* alerts .* teams\.\nCapacity +Enough memory: /m);
     expect(screen).toMatch(/^Dangers +\d dangers\. The first: ip-10-0-/m);
     const addresses = screen.match(/http:\S+/g) ?? [];
     expect(addresses).toHaveLength(4);

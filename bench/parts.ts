@@ -7,7 +7,7 @@ import { type PartName, type SuiteOptions, systemParts, systemPods } from './opt
 import { measureReads } from './reads/measure.ts';
 import { readBudgets, readTable } from './reads/verdicts.ts';
 import { windowTable } from './report.ts';
-import { baseline, heapBudgets, releaseBudgets, steadyBudgets } from './service/budgets.ts';
+import { baseline, heapBudgets, releaseBudgets, reviewBudgets, steadyBudgets } from './service/budgets.ts';
 import { buildCommit } from './service/build-commit.ts';
 import { runFirstHour } from './service/first-hour.ts';
 import { heapMebibytesFor, tryFixedHeap } from './service/fixed-heap.ts';
@@ -54,7 +54,8 @@ export const parts: Readonly<Record<PartName, Part>> = {
   },
   async review({ pods = 5_000, against = baseline }, say) {
     const figures = await compareReviews(pods, buildCommit(against, say));
-    return { figures, text: comparisonTable(reviewRows, figures, against), verdicts: [] };
+    const verdicts = against === baseline ? judge(reviewBudgets, figures) : [];
+    return { figures, text: comparisonTable(reviewRows, figures, against), verdicts };
   },
   async window({ pods = 200, nodes }, say) {
     const figures = await measureWindowCost(sizeOf(pods, nodes), say);

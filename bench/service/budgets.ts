@@ -1,4 +1,5 @@
 import type { Budget } from '../budgets.ts';
+import type { Usage } from '../commands/measure.ts';
 import type { FirstHourFigures } from './first-hour.ts';
 import type { HeapFigures } from './fixed-heap.ts';
 import type { Comparison, SteadyFigures } from './turns.ts';
@@ -40,6 +41,10 @@ export const heapBudgets: readonly Budget<HeapFigures>[] = [
     gate: 0,
     measured: ({ outcomes }) => outcomes.filter((outcome) => 'failure' in outcome).length,
   },
+];
+
+export const reviewBudgets: readonly Budget<Comparison<Usage>>[] = [
+  againstBaseline('memory of review', 'peakRssBytes', 1),
 ];
 
 export const releaseBudgets: readonly Budget<Comparison<FirstHourFigures>>[] = [

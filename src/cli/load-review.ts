@@ -2,6 +2,7 @@ import { type ReviewNeeds, type ReviewReading, readForReview } from '../sources/
 import type { Source, SourceOfNow } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';
+import { keepHeapSmall } from './review-heap.ts';
 
 /** Reads what a review needs, with progress in the terminal. @throws PrometheusError, SnapshotFileError */
 export function loadReview(
@@ -9,5 +10,6 @@ export function loadReview(
   context: CommandContext,
   needs: ReviewNeeds = {},
 ): Promise<ReviewReading> {
+  keepHeapSmall();
   return readForReview(source, sourceContext(context), needs);
 }

@@ -4,7 +4,7 @@ import { type Budget, judge, windowBudgets } from '../../bench/budgets.ts';
 import { commandBudgets } from '../../bench/commands/verdicts.ts';
 import { readBudgets } from '../../bench/reads/verdicts.ts';
 import { count } from '../../bench/report.ts';
-import { heapBudgets, releaseBudgets, steadyBudgets } from '../../bench/service/budgets.ts';
+import { heapBudgets, releaseBudgets, reviewBudgets, steadyBudgets } from '../../bench/service/budgets.ts';
 import type { FirstHourFigures } from '../../bench/service/first-hour.ts';
 import type { SteadyFigures } from '../../bench/service/turns.ts';
 import { systemBudgets } from '../../bench/system/budgets.ts';
@@ -17,7 +17,7 @@ function failed<Figures>(budgets: readonly Budget<Figures>[], figures: Figures):
 
 describe('the gates of the benchmark', () => {
   it.each<[string, Partial<SteadyFigures>]>([
-    ['CPU time', { cpuSeconds: 111 }],
+    ['CPU time', { cpuSeconds: 121 }],
     ['CPU time', { cpuSeconds: Number.NaN }],
     ['allocated bytes', { allocatedBytes: 111 }],
     ['queries', { queries: 200 }],
@@ -85,6 +85,7 @@ describe('the gates of the benchmark', () => {
       heapBudgets,
       commandBudgets,
       readBudgets,
+      reviewBudgets,
       windowBudgets,
       systemBudgets,
       releaseBudgets,

@@ -44,7 +44,7 @@ function needsPeakRanks({ overrides, teams }: Tuning): boolean {
   );
 }
 
-/** An alert about unused memory needs a safe cut, and a cut in another namespace may take the room for it. */
+/** An alert about unused memory needs a safe cut, and the changes of other namespaces may decide whether it is. */
 function dependsOnOtherCuts(snapshot: Snapshot, { settings, tuning }: PreviewQuestion): boolean {
   const podsOf = groupPods(snapshot.nodes);
   const cutPods = new Set(
@@ -55,6 +55,11 @@ function dependsOnOtherCuts(snapshot: Snapshot, { settings, tuning }: PreviewQue
           podsOf.get(workloadText({ cluster, namespace, kind, name })) ?? [],
       ),
   );
+  for (const { workload, recommendedRequestBytes = Infinity, requestBytes = 0 } of snapshot.workloads) {
+    const key = workloadText(workload);
+    if (recommendedRequestBytes < requestBytes && snapshot.plan?.get(key)?.status === 'unsafe')
+      for (const ranked of podsOf.get(key) ?? []) cutPods.add(ranked);
+  }
   return snapshot.nodes.some(
     (node) => node.pods.some((ranked) => cutPods.has(ranked)) && mayCutsCompete(node),
   );

@@ -73,7 +73,7 @@ it('names the teams if one is unknown', async () => {
 it("explains a workload with a name like a command, without its neighbors' week", async () => {
   const screen = await store.run('reviews');
   const verbose = await store.run('reviews --verbose');
-  expect(screen.stdout).toContain('peaked at 400%');
+  expect(screen.stdout).toContain('400% of its request');
   expect(verbose.stdout).toContain(screen.stdout.slice(0, screen.stdout.lastIndexOf('\n\n')));
   expect(screen.samples).toBeLessThan(0.8 * verbose.samples);
 });
@@ -99,19 +99,28 @@ it('previews one namespace from its own history, unless ranks at the peaks count
   expect(exposed.samples).toBe(wholeSamples);
 });
 
-it('previews no cut whose room a cut in another namespace takes', async () => {
+it.each([
+  ['no cut whose room a cut in another namespace takes', 'Job', 8000, 'No ratio alert'],
+  ['a cut whose memory a raise in another namespace takes', 'StatefulSet', 11_500, 'shop/small'],
+])('previews %s', async (_, kind, usage, expected) => {
+  const owner = { kind, name: 'greedy' };
   const crowded = await startMeteredStore(
     seriesFor({ 'web-0': [48] }, [
       on('web-0', 'small-a1-x', [48], { request: mi(4000), usage: mi(200) }),
       { ...on('web-0', 'large-b1-x', [48], { request: mi(5000), usage: mi(200) }), namespace: 'bulk' },
-      { ...on('web-0', 'greedy-c1-x', [48], { request: mi(100), usage: mi(8000) }), namespace: 'bulk' },
+      {
+        ...on('web-0', 'greedy-c1-x', [48], { request: mi(100), usage: mi(usage) }),
+        namespace: 'bulk',
+        owner,
+        workload: owner,
+      },
     ]),
     nowMs,
   );
   onTestFinished(crowded.stop);
   const preview = 'alerts --preview --window.duration=47h -n';
   expect((await crowded.run(`${preview} bulk`)).stdout).toMatch(/bulk\/large.*far below/);
-  expect((await crowded.run(`${preview} shop`)).stdout).toContain('No ratio alert');
+  expect((await crowded.run(`${preview} shop`)).stdout).toContain(expected);
 });
 
 it.each([

@@ -87,7 +87,8 @@ describe('a running cluster', () => {
   ])('shows %s, with GET requests only', async (_name, words, expected) => {
     const { kubeconfig, requests } = await startRecordedApi(session);
     const { stdout, stderr, status } = await session.run(...words, ...['--kubeconfig', kubeconfig]);
-    expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+    const notes = stderr.replace('evictrank: -o wide adds the ratio, QoS class and group\n', '');
+    expect({ status, notes }).toEqual({ status: 0, notes: '' });
     expect(stdout).toMatch(expected);
     expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET']));
   });

@@ -1,4 +1,5 @@
 /** Lists the objects that say where a pod may start again, and whether it may be evicted. */
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { KubernetesApi } from './api.ts';
@@ -92,7 +93,17 @@ const budgetKind = {
     ),
 };
 
-const podKind = { ...kinds.pods, path: livingPodsPath, schema: kinds.pods.schema.transform(podRulesOf) };
+/** Replicas are listed in a row, and share their labels and rules, which keeps a large cluster small. */
+function podKind(): ObjectKind<z.ZodType<PodRules>> {
+  let last: PodRules | undefined;
+  const shared = <Part>(own: Part, earlier = own): Part => (isDeepStrictEqual(own, earlier) ? earlier : own);
+  const schema = kinds.pods.schema.transform((object): PodRules => {
+    const pod = podRulesOf(object);
+    last = { ...pod, labels: shared(pod.labels, last?.labels), rules: shared(pod.rules, last?.rules) };
+    return last;
+  });
+  return { ...kinds.pods, path: livingPodsPath, schema };
+}
 
 export type OnFailure = (error: EvictrankError) => void;
 
@@ -120,7 +131,7 @@ export function listVolumes(api: KubernetesApi, onFailure: OnFailure): Promise<T
 export async function listTieObjects(api: KubernetesApi, onFailure: OnFailure): Promise<TieObjects> {
   const [nodes, pods, volumes, budgets] = await Promise.all([
     listAll(api, kinds.nodes, onFailure),
-    listAll(api, podKind, onFailure),
+    listAll(api, podKind(), onFailure),
     listVolumes(api, onFailure),
     listAll(api, budgetKind, onFailure),
   ]);

@@ -160,6 +160,8 @@ describe('the pools of the demo cluster', () => {
         plan_spare_nodes: one.plannedSpareNodesNow ?? undefined,
         removable_nodes:
           limit && !isEvidenceMissing({ kind: limit.kind }) ? one.removableNodes.length : undefined,
+        removable_nodes_after_plan:
+          limit && !isEvidenceMissing({ kind: limit.kind }) ? one.removableNodesAfterPlan.length : undefined,
         evictions: one.evictions,
       });
     }
@@ -259,7 +261,7 @@ describe('the plan for the demo cluster', () => {
       expect(wordsOf(text).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
     const priced = await screen('review', '--price-per-gib=4EUR');
     expect(
-      wordsOf(priced.replaceAll(/ \([^(]*EUR a month\)|^Pods request [^:]*:[\s\S]*?\.$/gm, '')),
+      wordsOf(priced.replaceAll(/,\s[\d.,]+\sEUR\sa\smonth| \([\d.,]+\sEUR\sa\smonth\)|^Pods request [^:]*:[\s\S]*?\.$/gm, '')),
     ).toContain(wordsOf(short));
   });
 

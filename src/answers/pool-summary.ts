@@ -48,7 +48,7 @@ export function capacitySummary(
     waitingText(waitingPods.filter(({ isTooLarge }) => isTooLarge)),
   );
   const start =
-    cluster.sinceMs === undefined
+    cluster.sinceMs === undefined || cluster.busiest === undefined
       ? ''
       : ` The history only begins on ${dayAndTime(cluster.sinceMs, windowSeconds)}.`;
   return sentences(

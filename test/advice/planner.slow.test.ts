@@ -225,7 +225,8 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
         const freed = pods.map((pod, i) =>
           pod.node === node ? (pod.requestBytes ?? 0) - (changed[i]?.requestBytes ?? 0) : 0,
         );
-        expect(freed.reduce((sum, bytes) => sum + Math.max(0, bytes), 0)).toBeLessThanOrEqual(freeBytes);
+        // New pods get only what the raises on the node leave.
+        expect(freed.reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(freeBytes);
       }
       const lossBytes = headroomBytes + 0.2 * mi(9000);
       const [before, after] = [evictedFrom(pods, lossBytes), evictedFrom(changed, lossBytes)];

@@ -10,7 +10,11 @@ import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import type { ReviewJson } from '../support/review.ts';
 
-export const sized = (request: number, usage: number) => ({ request: mi(request), usage: mi(usage), limit: mi(7000) });
+export const sized = (request: number, usage: number) => ({
+  request: mi(request),
+  usage: mi(usage),
+  limit: mi(7000),
+});
 
 export function ownedBy(kind: string, name: string, pod: PodSpec): PodSpec {
   return { ...pod, owner: { kind, name }, workload: { kind, name } };
@@ -18,7 +22,10 @@ export function ownedBy(kind: string, name: string, pod: PodSpec): PodSpec {
 
 /** @param facts the labels of further series, which have the value 1 now. */
 export async function smallPool(pods: PodSpec[], facts: Record<string, string>[] = []) {
-  const nodes = [...new Set(pods.map(({ node }) => node ?? ''))].map((name) => ({ name, capacityBytes: mi(8192) }));
+  const nodes = [...new Set(pods.map(({ node }) => node ?? ''))].map((name) => ({
+    name,
+    capacityBytes: mi(8192),
+  }));
   const period = { startMs: ago(30), endMs: nowMs, stateStepMs: 4 * minuteMs, usageStepMs: 4 * minuteMs };
   const { url, stop } = await startPrometheusWith([
     ...seriesOf(clusterOf({ nowMs, nodes, pods }), period),

@@ -235,11 +235,12 @@ describe('a running cluster', () => {
     const live = await session.run(...words, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
-    // A snapshot knows neither the kubeconfig nor ends of pods, and has no Prometheus to suggest.
+    // A snapshot knows neither the kubeconfig, volumes nor ends of pods, and has no Prometheus to suggest.
     expect(saved).toEqual({
       ...live,
       stderr: live.stderr.replace(/^.* to plan with peaks\n/m, ''),
       stdout: live.stdout
+        .replace('topology spread and preemption', 'topology spread, volumes and preemption')
         .replaceAll(` --kubeconfig=${kubeconfig}`, '')
         .replace('"areEndsKnown": true', '"areEndsKnown": false'),
     });

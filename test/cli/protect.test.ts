@@ -89,9 +89,9 @@ test('lose-node says which pods have no other node', async () => {
     "Without ip-10-0-1-8, 6 pods would be lost.
     Lost, because no controller recreates them: logging/log-shipper (0), ingress/ingress-nginx (1000),
       batch/batch-import (-100), prod/api-7d9f (0), monitoring/metrics-agent (500) and 1 more.
-    This is an estimate: pod affinity, topology spread, volumes and preemption are ignored. Unknown in
-      this source, and not checked: allocatable pods, cordons and taints. Nodes that run only DaemonSets
-      and static pods get no other pods.
+    This is an estimate: pod affinity, topology spread and preemption are ignored. Unknown in this
+      source, and not checked: allocatable pods, cordons and taints. Nodes that run only DaemonSets and
+      static pods get no other pods.
     "
   `);
 });

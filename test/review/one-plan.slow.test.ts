@@ -261,7 +261,12 @@ describe('the plan for the demo cluster', () => {
       expect(wordsOf(text).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
     const priced = await screen('review', '--price-per-gib=4EUR');
     expect(
-      wordsOf(priced.replaceAll(/,\s[\d.,]+\sEUR\sa\smonth| \([\d.,]+\sEUR\sa\smonth\)|^Pods request [^:]*:[\s\S]*?\.$/gm, '')),
+      wordsOf(
+        priced.replaceAll(
+          /,\s[\d.,]+\sEUR\sa\smonth| \([\d.,]+\sEUR\sa\smonth\)|^Pods request [^:]*:[\s\S]*?\.$/gm,
+          '',
+        ),
+      ),
     ).toContain(wordsOf(short));
   });
 

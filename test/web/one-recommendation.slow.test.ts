@@ -214,7 +214,7 @@ describe('the report', () => {
     expect(patches).toContain('name: fraud-scorer');
     expect(withoutComments(await download('Download patches'))).toBe(withoutComments(patches));
     expect(await download('Download report')).toMatch(
-      /review: namespace payments.*Who is evicted in a shortage/s,
+      /review of a cluster with \d+ nodes: namespace payments.*Who is evicted in a shortage/s,
     );
   });
 

@@ -177,7 +177,11 @@ function podSeries(pod: Pod): Exposed[] {
         ),
       ),
     // Without any series of limits, a review takes them for dropped, and writes no patch.
-    state('kube_pod_container_resource_limits', { container, node: node.name, ...resourceLabels.cpu }, () => 64),
+    state(
+      'kube_pod_container_resource_limits',
+      { container, node: node.name, ...resourceLabels.cpu },
+      () => 64,
+    ),
     cgroup(workingSet, { id: slice }, usageAt),
     cgroup(workingSet, { id: `${slice}/cri-containerd-${id}.scope`, name: id, image, container }, usageAt),
   ];

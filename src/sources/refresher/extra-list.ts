@@ -23,7 +23,14 @@ import { type AlertFacts, evictedRanks, evictions, shortages } from './recent-en
 const alertFacts: readonly SnapshotExtra[] = [nodeDays, timeOver, pageCache, teams, optOuts, policies];
 
 /** What the ratio alerts depend on, in addition to the basic extras. */
-export const ratioAlertExtras: readonly SnapshotExtra[] = [...alertFacts, cpu, poolNames, poolWeek, volumes, plan];
+export const ratioAlertExtras: readonly SnapshotExtra[] = [
+  ...alertFacts,
+  cpu,
+  poolNames,
+  poolWeek,
+  volumes,
+  plan,
+];
 
 /** The preview's table advises no raise, and the week of pools would cost it more than all its other queries. */
 export const previewTableExtras: readonly SnapshotExtra[] = [...alertFacts, previewPlan];

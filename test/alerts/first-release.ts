@@ -49,7 +49,7 @@ export function testFirstRelease(storeOf: () => Store): void {
     ]);
   });
 
-  // They take the larger of the two headroom signals: see docs/upgrading-older.md.
+  // They take the larger of the two headroom signals: see docs/upgrading.md.
   test('the released alerts evaluate, and find the cases that do not depend on low headroom', async () => {
     expect(await rulesWithData(`${released}/evictrank.rules.yaml`)).toEqual([
       'EvictrankPodOverRequest',

@@ -86,7 +86,7 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
 
 /** Runs the queries of the guides with and without `--metrics.compact`, and compares them with the snapshot. */
 export function ownQueries(storeOf: () => Store): void {
-  const queries = ['docs/dashboards.md', 'docs/own-queries.md'].flatMap(queriesIn);
+  const queries = ['docs/dashboards.md', 'docs/reference/metrics.md'].flatMap(queriesIn);
   const podsOf = (): RankedPod[] => storeOf().snapshot.nodes.flatMap(({ pods }) => pods);
 
   async function expectAnswer(query: string, values: Values): Promise<void> {

@@ -52,13 +52,12 @@ class Demo {
 }
 
 describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
-  test('ends on one screen with the table of the guide, has no data gaps, and runs until Ctrl-C', async () => {
+  test('ends on one screen with the table of the README, has no data gaps, and runs until Ctrl-C', async () => {
     const demo = new Demo();
     await demo.prints('Ctrl-C stops everything');
     const screen = demo.output.slice(demo.output.indexOf('If node'));
     expect(screen.match(/.{1,80}\n?|\n/g)?.length).toBeLessThan(24);
-    const guide = readFileSync('docs/demo.md', 'utf8');
-    expect(guide).toContain(screen.split('\n\n')[0]);
+    expect(readFileSync('README.md', 'utf8')).toContain(screen.split('\n\n')[0]);
     const unwrapped = screen.replaceAll(/\n {14}/g, ' ');
     expect(unwrapped).toMatch(/^Ratio alerts +[1-9]\d* alerts .* teams\.\nCapacity +Enough memory: /m);
     expect(screen).toMatch(/^Dangers +\d dangers\. The first: ip-10-0-/m);

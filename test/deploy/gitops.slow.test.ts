@@ -184,11 +184,12 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
         { image, ...values },
       );
 
-    it('gives the same objects with the valuesFiles of the guide, which replace values.yaml', () => {
+    it('gives the same objects with the valuesFiles of the reference, which replace values.yaml', () => {
       const copy = copyOfChart();
       const ownFile = join(copy, 'my-values.yaml');
       writeFileSync(ownFile, guideValues);
-      const files = [...guide.matchAll(/^ +- (deploy\/helm\/evictrank\/\S+)$/gm)].map(([, file]) =>
+      const recipe = readFileSync('docs/reference/deployment.md', 'utf8');
+      const files = [...recipe.matchAll(/^ +- (deploy\/helm\/evictrank\/\S+)$/gm)].map(([, file]) =>
         file === 'deploy/helm/evictrank/my-values.yaml' ? ownFile : file,
       );
       const args = ['template', 'evictrank', copy, '--namespace=apps', kubeVersion];

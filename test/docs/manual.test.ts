@@ -54,10 +54,10 @@ it('the index of the reference links to each of its pages', () => {
   expect(unlisted).toEqual([index]);
 });
 
-it('the README quotes its ratio alerts from the guide, whose examples have their own test', () => {
+it('the README quotes its ratio alert from the guide, whose examples have their own test', () => {
   const [section = ''] = /^## Ratio alerts.+?^## /ms.exec(readFileSync('README.md', 'utf8')) ?? [];
   const quotes = [...section.matchAll(/```\w+\n(.+?)(?:…\n)?```/gs)];
-  expect(quotes).toHaveLength(3);
+  expect(quotes).toHaveLength(1);
   for (const [, quote] of quotes) expect(readFileSync('docs/ratio-alerts.md', 'utf8')).toContain(quote);
 });
 

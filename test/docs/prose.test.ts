@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { projectFiles } from '../../scripts/project-files.ts';
 
-/** Stilted phrases, and synonyms for terms in docs/how-evictions-work.md. Single words are in cspell.json. */
+/** Stilted phrases, and synonyms for terms in docs/reference/terms.md. Single words are in cspell.json. */
 const banned =
   /\b(goes? on|going on|(is|are) told|told otherwise|mind that|the one that|of which|stands? (where|behind|there)|is there\b(?! a)|takes? back|asks? for|where there (is|are)|before it goes?|memory figures|free headroom|eviction ladder)\b/gi;
 

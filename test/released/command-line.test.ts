@@ -23,7 +23,7 @@ async function commandNamed(name: string) {
   return program?.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
 }
 
-/** The releases give these fields different shapes: see docs/upgrading-older.md. */
+/** The releases give these fields different shapes: see docs/upgrading.md. */
 const conflicts: Record<string, string[]> = { 'explain-message': ['.pods[].namespace', '.pods[].pod'] };
 
 /** Later releases put columns between those of these two. Since then, new columns come last. */

@@ -16,12 +16,13 @@ export interface NodeSpec {
   readonly hasMemoryPressure?: boolean;
 }
 
-export function buildNode(spec: NodeSpec): DemoNode {
+/** @param otherIp the address of a node whose name has none. */
+export function buildNode(spec: NodeSpec, otherIp = '10.0.0.1'): DemoNode {
   const capacityBytes = spec.capacityBytes ?? gi(16);
   const address = /^ip-(\d+)-(\d+)-(\d+)-(\d+)$/.exec(spec.name)?.slice(1).join('.');
   return {
     name: spec.name,
-    ip: address ?? '10.0.0.1',
+    ip: address ?? otherIp,
     capacityBytes,
     allocatableBytes: spec.allocatableBytes ?? Math.floor(capacityBytes * 0.95) - mi(100),
     cpuCores: spec.cpuCores ?? 4,

@@ -15,7 +15,7 @@ export function clusterOf(spec: {
   const priorityClasses = spec.priorityClasses ?? {};
   return {
     nowMs: spec.nowMs,
-    nodes: spec.nodes.map(buildNode),
+    nodes: spec.nodes.map((node, i) => buildNode(node, `10.0.0.${i + 1}`)),
     pods: spec.pods.map((pod) => {
       const priority = pod.priority ?? priorityClasses[pod.priorityClass ?? ''];
       return buildPod({ ...pod, ...(priority === undefined ? {} : { priority }) }, spec.nowMs);

@@ -7,6 +7,7 @@ import { podDangerFacts } from '../../answers/nearest-threat.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import type { FoundPod } from '../../ranking/snapshot.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -63,13 +64,19 @@ export function otherShortage(found: FoundPod): string | undefined {
 
 /** A high rank for memory is no comfort on a node with a full disk, or close to a limit. */
 function otherDangers(pods: readonly FoundPod[], nearLimits: NearLimits): string[] {
+  const threatened = pods.flatMap((found) => {
+    const resource = otherShortage(found);
+    return resource ? { ...podDangerFacts(found), resource, pod: found.ranked.pod } : [];
+  });
+  const byRank = sortBy(threatened, ({ rank }) => rank);
   const shortages = groupBy(
-    pods.flatMap((found) => otherShortage(found) ?? []),
-    String,
+    sortBy(byRank, ({ distance }) => distance),
+    ({ resource }) => resource,
   );
   return [
     ...[...shortages].map(
-      ([resource, own]) => `${count(own.length, 'pod')} may be evicted sooner for ${resource}`,
+      ([resource, own]) =>
+        `${count(own.length, 'pod')} may be evicted sooner for ${resource}, starting with ${own[0]?.pod.namespace}/${own[0]?.pod.name}`,
     ),
     ...Object.entries(nearLimits).flatMap(([kind, near]) =>
       near === 0 ? [] : `${count(near, 'pod')} ${near === 1 ? 'is' : 'are'} close to a ${kind} limit`,

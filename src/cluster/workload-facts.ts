@@ -66,7 +66,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
 /** Without these inputs, containers are unknown. */
 const neededForSpecs: readonly ReviewInputId[] = ['containers', 'requests', 'limits'];
 
-const hasNoResources = ({ qosClass, requestBytes }: Pod): boolean =>
+export const hasNoResources = ({ qosClass, requestBytes }: Pod): boolean =>
   qosClass === 'BestEffort' && requestBytes === 0;
 
 /** Kubernetes copies a limit to a missing request. So if no container requests memory, none has a memory limit. */

@@ -2,6 +2,7 @@
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
+import { hasNoResources } from '../cluster/workload-facts.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { quantityOfBytes } from '../foundation/quantity.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../kubelet/pod-spec.ts';
@@ -17,9 +18,12 @@ export interface FactSources extends Pick<History, 'ofWorkload'> {
   readonly podSpecs: PodSpecs | undefined;
   /** What was queried for this plan. Containers and ages that it lacks come from the templates of the ledger. */
   readonly queried: Partial<ReviewFacts> | undefined;
+  /** True if the store has no series of limits, so that a template without a limit may still have one. */
+  readonly lacksLimits?: boolean;
 }
 
-export function buildFacts({ snapshot, ofWorkload, podSpecs, queried }: FactSources): ReviewFacts {
+export function buildFacts(sources: FactSources): ReviewFacts {
+  const { snapshot, ofWorkload, podSpecs, queried, lacksLimits } = sources;
   const running = groupPods(snapshot.nodes);
   // The review takes one workload after another, so only one week of containers is in memory at a time.
   let open:
@@ -36,6 +40,7 @@ export function buildFacts({ snapshot, ofWorkload, podSpecs, queried }: FactSour
     opened({ cluster, namespace, ...workload }).templates?.get(name);
   const specs = new Map<TemplateSpec, PodSpec | undefined>();
   function templateSpecOf(pod: Pod): PodSpec | undefined {
+    if (lacksLimits && !hasNoResources(pod)) return undefined;
     const template = templateOf(pod)?.spec;
     return template && valueAt(specs, template, () => podSpecOf(template));
   }

@@ -48,6 +48,7 @@ export const ratioQueries: readonly string[] = ['pod_peak', 'pod_requests', 'rec
 
 export const extraQueries: readonly string[] = [
   ...extraInputs,
+  'any_limit',
   'changed_details',
   'changed_owners',
   'no_restarts',

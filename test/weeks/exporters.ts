@@ -30,11 +30,11 @@ export const clusterSeries: readonly Exposed[] = [
   lasting('kube_pod_container_status_last_terminated_reason', { ...crashed, reason: 'Error' }),
 ];
 
-export function poolSeries(pool: Pool, series: Week['series']): Exposed[] {
+export function poolSeries(pool: Pool, { series, hasLimits }: Week): Exposed[] {
   return [
     ...pool.nodes.flatMap((node) => [...nodeState(node, pool), ...nodeUsage(node, pool, series)]),
     ...pool.workloads.flatMap((workload) => [...workloadState(workload), ...ownerState(workload, pool)]),
-    ...pool.pods.flatMap(podSeries),
+    ...pool.pods.flatMap((pod) => podSeries(pod, hasLimits)),
   ];
 }
 
@@ -143,7 +143,7 @@ function ownerState(workload: Workload, { pods }: Pool): Exposed[] {
   });
 }
 
-function podSeries(pod: Pod): Exposed[] {
+function podSeries(pod: Pod, hasLimits: boolean): Exposed[] {
   const { workload, replica, release, requests, node, fromMs } = pod;
   const owner = ownerOf(pod);
   const uid = uidOf(`${workload.name}/${replica}/${fromMs}`);
@@ -176,12 +176,15 @@ function podSeries(pod: Pod): Exposed[] {
           () => requests[resource],
         ),
       ),
-    // Without any series of limits, a review takes them for dropped, and writes no patch.
-    state(
-      'kube_pod_container_resource_limits',
-      { container, node: node.name, ...resourceLabels.cpu },
-      () => 64,
-    ),
+    ...(hasLimits
+      ? [
+          state(
+            'kube_pod_container_resource_limits',
+            { container, node: node.name, ...resourceLabels.cpu },
+            () => 64,
+          ),
+        ]
+      : []),
     cgroup(workingSet, { id: slice }, usageAt),
     cgroup(workingSet, { id: `${slice}/cri-containerd-${id}.scope`, name: id, image, container }, usageAt),
   ];

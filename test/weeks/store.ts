@@ -32,7 +32,7 @@ export async function openStore(week: Week): Promise<Store> {
   const exposed = [
     ...clusterSeries,
     ...pools.flatMap((pool) =>
-      inCourse(pool.name === alternative.name ? 'actual' : '', poolSeries(pool, week.series)),
+      inCourse(pool.name === alternative.name ? 'actual' : '', poolSeries(pool, week)),
     ),
   ];
   const late = new Set(
@@ -73,7 +73,7 @@ export async function openStore(week: Week): Promise<Store> {
     },
     addAlternative: () =>
       write(
-        inCourse('alternative', poolSeries(alternative, week.series)).map((series) =>
+        inCourse('alternative', poolSeries(alternative, week)).map((series) =>
           samplesOf(series, { fromMs: week.startMs - 2 * hourMs, untilMs }),
         ),
       ),

@@ -21,6 +21,8 @@ export interface Week extends Calendar {
   readonly alternative: Pool;
   /** kube-prometheus-stack drops the cgroups of nodes, and has node-exporter. */
   readonly series: 'all' | 'stack';
+  /** Without any series of limits, a review takes them for dropped, and writes no patch. */
+  readonly hasLimits: boolean;
   readonly backfill: Backfill | undefined;
   readonly refreshesMs: readonly number[];
   /** One in office hours and one outside them. The last is at the end. */
@@ -50,6 +52,7 @@ export function weekOf(seed: number): Week {
     pools: plans.map(run),
     alternative: run(alternative(draw('alternative'), 'dedicated', true)),
     series: random.pick(['all', 'stack'] as const),
+    hasLimits: seed % 4 !== 3,
     backfill: random.chance(0.5) ? backfillOf(draw('backfill')) : undefined,
     refreshesMs,
     reviewsMs: [

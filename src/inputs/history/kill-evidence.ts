@@ -4,6 +4,7 @@ import { type KillEvidence, nearRatio } from '../../kubelet/kill-cause.ts';
 import { limitInForce } from '../../kubelet/limit-in-force.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
 import { oomEventsMetric } from '../ledger/sizing-inputs.ts';
+import { hasAnyLimit } from '../queries/any-limit.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { onKubelets } from '../queries/host-name.ts';
 import {
@@ -96,16 +97,14 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
   const found = fieldsIn(await askSamples('oom_kill_evidence', fieldsQuery(facts), { ...question, timeMs }));
   const factOf = (fact: keyof typeof facts): number | undefined => found[fact];
-  const hasAnyLimit = async (): Promise<boolean> => {
-    const any = `group(${series(scope, 'kube_pod_container_resource_limits')})`;
-    return (await askSamples('oom_kill_evidence', any, { ...question, timeMs })).length > 0;
-  };
   // In Kubernetes and cAdvisor, a limit of 0 means no limit.
   const [wantedBytes, enforcedBytes, podLimitBytes] = (['wanted', 'enforced', 'podLimit'] as const).map(
     (fact) => factOf(fact) || undefined,
   );
   const hasNoOwnLimit =
-    wantedBytes === undefined && (factOf('areLimitsStored') !== undefined || (await hasAnyLimit()));
+    wantedBytes === undefined &&
+    (factOf('areLimitsStored') !== undefined ||
+      (await hasAnyLimit('oom_kill_evidence', { ...question, scope, timeMs })));
   const limitBytes = enforcedBytes ?? wantedBytes ?? podLimitBytes ?? (hasNoOwnLimit ? Infinity : undefined);
   const isPodLimit = hasNoOwnLimit && podLimitBytes !== undefined && limitBytes === podLimitBytes;
   const nodeUsedBytes =

@@ -3,6 +3,7 @@
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { extend } from '../../foundation/objects.ts';
+import { hasAnyLimit } from '../../inputs/queries/any-limit.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { allWorkloads, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { buildFacts } from '../../review/facts.ts';
@@ -70,17 +71,24 @@ function withoutRoom(narrow: (review: Review) => Review): SnapshotExtra<MadePlan
 }
 
 function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['run'] {
-  return async ({ timeMs }, { snapshot, runner, ledger, podSpecs }) => {
+  return async (question, { snapshot, runner, ledger, podSpecs }) => {
+    const lacksLimits = mayLackLimits(snapshot) && !(await hasAnyLimit('any_limit', question));
     const queried = runner.resultOf(policies);
     const owners = snapshot.resting?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
     const restingWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
-    const review = await ledger.read(timeMs, (history) => {
+    const review = await ledger.read(question.timeMs, (history) => {
       // The reviewed workloads would keep their hours in memory, and the plan doesn't need them.
       const ofWorkload: History['ofWorkload'] = (key, pods) => ({
         ...history.ofWorkload(key, pods),
         hours: undefined,
       });
-      const facts = buildFacts({ snapshot, ofWorkload, podSpecs, queried: { ...queried, restingWorkloads } });
+      const facts = buildFacts({
+        snapshot,
+        ofWorkload,
+        podSpecs,
+        lacksLimits,
+        queried: { ...queried, restingWorkloads },
+      });
       return finishInBackground(
         reviewInSteps(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false }),
       );
@@ -92,6 +100,13 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
     );
     return { entries, premises, policies: queried, circumstances: circumstancesOf(snapshot) };
   };
+}
+
+/** Kubernetes copies a limit to a missing request. So if no workload requests memory, none has a memory limit. */
+function mayLackLimits({ workloads }: Snapshot): boolean {
+  return (
+    workloads.some(({ requestBytes }) => requestBytes) && !workloads.some(({ limitBytes }) => limitBytes)
+  );
 }
 
 /** Adds the cautions of each patch. A family with a current run gets the entry of that run, or of one that lacks room. */

@@ -7,6 +7,7 @@ import {
   type KeptNode,
   keepReasons,
   type PoolCapacity,
+  type Removal,
   type RemovalLimit,
 } from '../cluster/pool-figures.ts';
 import { seemsRoomy } from './pool-wording.ts';
@@ -74,20 +75,30 @@ function evidenceStep({ kind, days }: RemovalLimit): string | undefined {
 /** Says once for all pools what the rehearsal didn't know, and how to remove the nodes. */
 export function removalNote({ pools }: ClusterCapacity): string | undefined {
   const offers = pools.flatMap(({ removal }) => (removal?.nodes.length ? removal : []));
-  const lacksVolumes = pools.some(
-    (pool) => seemsRoomy(pool) && pool.removal?.kept?.some(({ reason }) => reason === 'unknown_volume'),
-  );
   const [first] = offers;
-  if (first === undefined)
-    return lacksVolumes ? `To read the volumes from the cluster, run ${reviewWithApi}.` : undefined;
-  const unread = first.checked === 'nothing' || lacksVolumes ? 'volumes, node selectors' : 'node selectors';
+  if (first === undefined) {
+    const { removal } =
+      pools.find(
+        (pool) => seemsRoomy(pool) && pool.removal?.kept?.some(({ reason }) => reason === 'unknown_volume'),
+      ) ?? {};
+    return removal && `To read the volumes from the cluster, ${apiStep(removal)}.`;
+  }
+  const unread = sentences(
+    !first.knowsVolumes && 'volumes',
+    ...(first.knowsRules ? [] : ['node selectors', 'anti-affinity']),
+  );
   return sentences(
-    first.checked !== 'specs' &&
-      `Before you remove a node, run ${reviewWithApi}, which also checks ${unread} and anti-affinity.`,
+    unread.length > 0 &&
+      `Before you remove a node, ${apiStep(first)}, which also checks ${enumerate(unread)}.`,
     'No review checks topology spread or pod affinity.',
     offers.some(({ nodes }) => nodes.length > 1) && 'Cordon the named nodes, then drain them in order.',
     offers.length > 1 && 'Review again after each pool.',
   ).join(' ');
+}
+
+/** A review that has the rules of pods but not their volumes was refused that list. */
+function apiStep({ knowsRules }: Removal): string {
+  return knowsRules ? 'run a review with permission to list persistentvolumes' : `run ${reviewWithApi}`;
 }
 
 /** Programs have this field. People get the note, because this command doesn't try a further failure. */

@@ -174,8 +174,9 @@ export interface Removal {
   readonly afterPlan: readonly string[];
   readonly afterPlanBytes: number;
   readonly kept?: readonly KeptNode[];
-  /** What the trials knew about the placement of pods: their specs and volumes, only their volumes, or neither. */
-  readonly checked?: 'specs' | 'volumes' | 'nothing';
+  /** Whether the trials knew the placement rules in the specs of pods, and the kind of every volume. */
+  readonly knowsRules?: boolean;
+  readonly knowsVolumes?: boolean;
   /** The longest gap in the history, if other days had to stand in for it. */
   readonly gapHours?: number | undefined;
   /** How many nodes the pool had in the rehearsal. */

@@ -18,6 +18,8 @@ export interface Ties {
   /** The claims of each pod that has any. Undefined if the source doesn't show them. */
   readonly claims: ReadonlyMap<string, readonly string[]> | undefined;
   readonly volumes: ReadonlyMap<string, ClaimedVolume>;
+  /** False if a volume may be missing from that list, or is of an unknown kind. */
+  readonly knowsVolumes: boolean;
   readonly closedBudgets: readonly ClosedBudget[];
   /** Only the Kubernetes API has these three. */
   readonly hasVolumeTerms?: boolean;
@@ -28,7 +30,12 @@ export interface Ties {
 /** The key is '' without a cluster label. */
 export type TiesByCluster = ReadonlyMap<string, Ties>;
 
-export const unknownTies: Ties = { claims: undefined, volumes: new Map(), closedBudgets: [] };
+export const unknownTies: Ties = {
+  claims: undefined,
+  volumes: new Map(),
+  knowsVolumes: false,
+  closedBudgets: [],
+};
 
 /** @param samples the rows of `tiesQuery`. */
 export function tiesInSeries(samples: readonly Sample[], keys: LabelKeys): TiesByCluster {
@@ -53,9 +60,12 @@ function tiesOfCluster(samples: readonly Sample[], keys: LabelKeys): Ties {
   // A collector may drop all series about storage. So no mounts are good news only next to a storage class without claims.
   const areClaimsShown = mounts.length > 0 || (rows('storage_class').length > 0 && bound.length === 0);
   const claims = new Map([...groupBy(mounts, podOf)].map(([pod, own]) => [pod, own.map(claimOf)]));
+  const volumes = new Map(bound.map((labels) => [claimOf(labels), volumeOf(labels)]));
+  const isKnown = (claim: string): boolean => (volumes.get(claim)?.kind ?? 'unknown') !== 'unknown';
   return {
     claims: areClaimsShown ? claims : undefined,
-    volumes: new Map(bound.map((labels) => [claimOf(labels), volumeOf(labels)])),
+    volumes,
+    knowsVolumes: areClaimsShown && [...volumes.keys(), ...mountsOfClaim.keys()].every(isKnown),
     closedBudgets: rows('budget').map((labels) => ({
       namespace: labels[keys.namespace] ?? '',
       name: labels.poddisruptionbudget ?? '',

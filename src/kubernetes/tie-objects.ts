@@ -69,9 +69,10 @@ const volumeKind = {
     })
     .transform(
       ({ spec: { claimRef, local, hostPath, nodeAffinity }, status }): VolumeObject => ({
-        // A released volume still names its deleted claim, whose name another volume may have now.
+        // A released volume still has the data of its deleted claim, whose name another volume may have now.
         claim:
-          claimRef && status?.phase !== 'Released' ? `${claimRef.namespace}/${claimRef.name}` : undefined,
+          claimRef &&
+          `${claimRef.namespace}/${claimRef.name}${status?.phase === 'Released' ? ' (deleted)' : ''}`,
         isNodePath: (local ?? hostPath) !== undefined,
         nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
       }),

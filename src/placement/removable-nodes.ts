@@ -53,7 +53,6 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         changesIn(model, changes),
         new Set(staying),
       );
-      const fromSeries = facts.knowsClaims ? 'volumes' : 'nothing';
       removals.set(key, {
         nodes: nodes.map(({ name }) => name),
         afterPlan: afterPlan.map(({ name }) => name),
@@ -61,7 +60,8 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         ofNodes,
         limit,
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
-        checked: ties.podRules ? 'specs' : fromSeries,
+        knowsRules: ties.podRules !== undefined,
+        knowsVolumes: ties.knowsVolumes,
         gapHours: longestGapHours(pool, snapshot),
         kubectlFlags: snapshot.kubectlFlags,
       });

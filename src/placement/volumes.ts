@@ -61,6 +61,7 @@ export function withTieObjects(series: Ties, { nodes, pods, volumes, closedBudge
     volumes: volumes
       ? new Map(volumes.flatMap((volume) => (volume.claim ? [[volume.claim, volumeOf(volume, nodes)]] : [])))
       : series.volumes,
+    knowsVolumes: volumes !== undefined || series.knowsVolumes,
     closedBudgets: closedBudgets ?? series.closedBudgets,
     podRules: new Map(pods.map((pod) => [podNameOf(pod), pod])),
     nodeLabels: new Map(nodes.map(({ name, scheduling }) => [name, scheduling.labels])),

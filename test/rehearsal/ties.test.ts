@@ -210,3 +210,33 @@ test.each(['persistentvolumes', 'pods', 'nodes'])(
     expect(pool?.keptNodes).toEqual([{ node: 'n0', holder: 'shop/db-0-0', reason: 'local_volume' }]);
   },
 );
+
+test('a released local volume keeps its node', async () => {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: host, operator: 'In', values: ['n1'] }] }];
+  const spec = {
+    claimRef: { namespace: 'shop', name: 'data' },
+    local: {},
+    nodeAffinity: { required: { nodeSelectorTerms } },
+  };
+  const { pool } = await inApi({}, { persistentvolumes: [{ spec, status: { phase: 'Released' } }] });
+  expect(pool?.keptNodes).toEqual([{ node: 'n1', holder: 'shop/data (deleted)', reason: 'unused_volume' }]);
+});
+
+test('asks for the permission if neither the API nor the series show the volumes', async () => {
+  const forbidden = { persistentvolumes: null };
+  expect((await inApi({}, forbidden)).cluster?.removalNote).toContain('permission to list persistentvolumes');
+  expect((await inApi({}, forbidden, local)).cluster?.removalNote).not.toContain('Before you remove');
+});
+
+test('names volumes as unchecked if one that no pod mounts has an unknown driver', () => {
+  const ties = (csi_driver: string) =>
+    inSeries(
+      { tie: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'files' },
+      { tie: 'claim', persistentvolumeclaim: 'files', volumename: 'nfs' },
+      { tie: 'volume', persistentvolume: 'nfs', nfs_server: 'files' },
+      claim,
+      { tie: 'volume', persistentvolume: 'pv', csi_driver },
+    );
+  expect(review(six, ties('storage.example.com')).cluster?.removalNote).toContain('also checks volumes');
+  expect(review(six, ties('ebs.csi.aws.com')).cluster?.removalNote).toContain('also checks node selectors');
+});

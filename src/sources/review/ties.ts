@@ -24,7 +24,14 @@ export async function withClusterTies(
 ): Promise<Snapshot> {
   const [cluster = '', ...others] = clustersIn(snapshot.nodes);
   const hasAccess = source.service !== undefined || source.config.kubernetesPodSpecs;
-  if (!hasAccess || context.presentMs !== undefined || others.length > 0 || !snapshot.ties) return snapshot;
+  if (!hasAccess || !snapshot.ties) return snapshot;
+  if (context.presentMs !== undefined || others.length > 0) {
+    const step =
+      context.presentMs === undefined ? 'choose its series with --prometheus.selector' : 'leave out --at';
+    if (source.config.kubernetesPodSpecs)
+      context.note(`the Kubernetes API has the placement rules of only one cluster, as it is now; ${step}`);
+    return snapshot;
+  }
   const failures = new Set<string>();
   const objects = await withClusterApi(source, context, (api) =>
     listTieObjects(api, ({ message }) => failures.add(message)),

@@ -20,6 +20,8 @@ function requestsOnNodes({ pods }: BenchCluster): Row[] {
 /** The rows are the same at each step. */
 export function nodeWeekRows(query: string, cluster: BenchCluster, timeMs: number): Iterable<Row> {
   if (query.startsWith('sum by (node, resource)')) return requestsOnNodes(cluster);
-  const isOfWeek = /^(?:label_replace\()?max by \(node(?:, instance)?\) /.test(query);
-  return (isOfWeek && nodeRules.find(({ matches }) => matches.test(query))?.rows(cluster, timeMs)) || [];
+  const isOfNodes = /^(?:label_replace\()?max by \(node(?:, instance)?\) |node_filesystem_avail_bytes/.test(
+    query,
+  );
+  return (isOfNodes && nodeRules.find(({ matches }) => matches.test(query))?.rows(cluster, timeMs)) || [];
 }

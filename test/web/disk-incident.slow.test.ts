@@ -139,7 +139,13 @@ it('leads the page of a pod that grows into its limit with its curve and step, a
   expect(lead).toMatch(
     /^OOM KILL IN ~\d+ MIN It is growing into its memory limit.*request 2 GiB.*limit 4.5 GiB/,
   );
-  expect(lead).toMatch(/kubectl set resources -n search deployment indexer .*--limits=memory=/);
+  // The plan has not rehearsed a higher limit, so the step is the review that does.
+  const [, words = '', amount] =
+    /kubectl evictrank (review .* --raise-limits) .* recommended (\d+Mi)/.exec(lead ?? '') ?? [];
+  const session = startSession({ nowMs: fixedMoment() });
+  const { stdout } = await session.run(...words.split(' '), ...demo.sourceFlags);
+  session.end();
+  expect(stdout).toMatch(new RegExp(`name: indexer.*limits:\\s+memory: ${amount}`, 's'));
   expect(await page.locator('details', { hasText: 'Other steps' }).textContent()).toContain(
     'kubectl rollout restart -n search deployment/indexer',
   );
@@ -294,7 +300,7 @@ describe('the nearest danger', () => {
       expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
     }
     expect((await run(['pods'], terminal)).stdout).toMatch(
-      /sooner for disk, starting with batch\/report-scratch/,
+      /sooner for disk, starting with\sbatch\/report-scratch/,
     );
     expect((await run(['nodes'], terminal)).stdout).toMatch(/report-scratch +(disk|imagefs)/);
   });

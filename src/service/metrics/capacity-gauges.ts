@@ -102,7 +102,7 @@ export const capacityGauges = {
   ),
   poolPeakRequests: ofPools(
     'evictrank_pool_memory_peak_requests_ratio',
-    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row.",
+    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row. A request that has been lowered counts with today's amount.",
     (pool) => shortened(pool.peakRequestedRatio),
   ),
   poolSpareInfo: cluster({

@@ -71,11 +71,11 @@ describe('the verdict', () => {
 
   it.each<[RegExp, Partial<SystemFigures>]>([
     [/an hour of the service/, { service: { ...service, floorHour: 3 } }],
-    [/whole start/, { service: { ...service, wholeStart: 12, plainQuery: 1 } }],
+    [/whole start/, { service: { ...service, wholeStart: 15.5, plainQuery: 1 } }],
     [/incomplete answers/, { service: { ...service, checks: [{ name: 'kills', found: 0, expected: 109 }] } }],
     [/failed queries/, { failed: [{ part: 'review', parameters: {}, seconds: 30, isAnswered: false }] }],
     [/slowest query/, { slowest: [{ part: 'review', query: 'up', cpuSeconds: 1 }] }],
-    [/review/, { commands: [{ name: 'review', cpuSeconds: 10, plainQuery: 1, checks: [] }] }],
+    [/review/, { commands: [{ name: 'review', cpuSeconds: 11.5, plainQuery: 1, checks: [] }] }],
   ])('fails for %s', (name, changes) => {
     expect(failed(changes)).toEqual([expect.stringMatching(name)]);
   });

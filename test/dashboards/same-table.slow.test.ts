@@ -184,9 +184,11 @@ describe('one answer', () => {
   ])('the screen of a workload that %s has that amount', async (_state, namespace, workload) => {
     const text = unwrapped(await screen(`${namespace}/${workload}`));
     expect(text).toContain(formatMebibytes(Number((await adviceOf(namespace, workload))?.requestBytes)));
-    expect(text).toMatch(/^class +B\w+, group "\w+ request", rank \d+ for memory$/m);
+    expect(text).toMatch(/^pods +\d B\w+ pod/m);
+    const details = unwrapped(await screen(`${namespace}/${workload}`, '--verbose'));
+    expect(details).toMatch(/^class +B\w+, group "\w+ request", rank \d+ for memory$/m);
     if (workload === 'profiler')
-      expect(text).toMatch(/^ratio .* \d\d% .* \(\d h of data\), and its workload at 59\d%/m);
+      expect(details).toMatch(/^ratio .* \d\d% .* \(\d h of data\), and its workload at 59\d%/m);
     if (workload === 'checkout') expect(text).toMatch(/[▁-▄].*▇|▇.*[▁-▄]/);
   });
 

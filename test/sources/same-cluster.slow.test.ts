@@ -28,6 +28,16 @@ function knownToAll({ workload, node, now, explanation }: PodExplanation) {
   return { workload, node, now, why: explanation.now, distance: explanation.distance, changes };
 }
 
+const isForTemplate = (command: string): boolean => command.startsWith('kubectl set resources');
+
+function withoutSteps({ explanation, verdict, ...rest }: PodExplanation) {
+  return {
+    ...rest,
+    explanation: { ...explanation, actions: [], whyNoRequest: null },
+    verdict: { ...verdict, steps: [] },
+  };
+}
+
 /** Only a source with history can tell that a tight node is steady. */
 const steady = 'At the current rate no eviction is near, so the node needs no action now. ';
 
@@ -163,12 +173,22 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         const explained: PodExplanation = await run(source, `pod ${namespace}/${name} -o json`);
         expect(explained.workload).toEqual(workload);
         expect(knownToAll(explained)).toEqual(knownToAll(expected));
-        if (source === 'series') expect(explained).toEqual(expected);
-        if (source === 'objects') {
-          const commands = ({ explanation }: PodExplanation) =>
-            explanation.actions.map(({ command }) => command);
-          expect(commands(explained)).toEqual(commands(expected));
-        }
+        if (source !== 'series' && source !== 'objects') return;
+        // Only the service has the plan of the whole pool, and so knows that the DaemonSet's raise lacks room.
+        const isHeld = workload.kind === 'DaemonSet';
+        if (isHeld) expect(expected.explanation.whyNoRequest).toContain('may have no room');
+        const commands = ({ explanation }: PodExplanation) =>
+          explanation.actions.map(({ command }) => command).filter((one) => !(isHeld && isForTemplate(one)));
+        expect(commands(explained)).toEqual(commands(expected));
+        if (source === 'objects') return;
+        const raise = explained.explanation.actions.find(({ command }) => isForTemplate(command));
+        if (raise === undefined && !isHeld) return expect(explained).toEqual(expected);
+        expect(withoutSteps(explained)).toEqual(withoutSteps(expected));
+        if (raise === undefined) return;
+        expect(raise.effect).toContain('Only kubectl evictrank review checks that its pool has room');
+        expect(explained.verdict?.steps[0]?.command).toBe(
+          `kubectl evictrank review -n ${namespace} ${workload.name} --patch`,
+        );
       },
     );
 

@@ -2,18 +2,21 @@
 import { workloadKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { advisedBetweenRuns } from './fit-queries.ts';
 import { links } from './links.ts';
 import { noRequest, statuses } from './look.ts';
 import { pickedTable } from './pickers.ts';
-import { ofChosenWorkloads, workloadValue } from './queries.ts';
+import { labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
 import { type Columns, inMebibytes } from './table.ts';
 
 const change = workloadValue(metrics.workloadPlanChange);
 const peak = workloadValue(metrics.workloadMemoryPeak);
 const request = workloadValue(metrics.workloadMemoryRequest);
 
+const betweenRuns = maxBy(workloadKey, advisedBetweenRuns(ofChosenWorkloads));
+
 /** A workload that is over its request needs more even if its change is held back. */
-const raised = `(${change} > 0 or ${peak} > ${request} and ${workloadValue(metrics.workloadPlanStatus)})`;
+const raised = `(${change} > 0 or ${peak} > ${request} and ${workloadValue(metrics.workloadPlanStatus)} or ${betweenRuns})`;
 const lowered = `${change} < 0`;
 
 const among = (rows: string, vector: string): string => `${vector} and on (${workloadKey}) ${rows}`;
@@ -43,7 +46,7 @@ export const changeTables = [
     labels: [
       among(
         raised,
-        `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, status`, select(metrics.workloadPlanStatus.name, ofChosenWorkloads))})`,
+        `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, status`, select(metrics.workloadPlanStatus.name, ofChosenWorkloads))} or on (${workloadKey}) ${labeled(betweenRuns, 'status', 'ready')})`,
       ),
     ],
     columns: {

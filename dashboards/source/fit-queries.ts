@@ -13,13 +13,21 @@ export const peakOverRequest = (matchers: string): string =>
 export const shownRatio = (matchers: string): string =>
   `clamp_max(${peakOverRequest(matchers)}, ${withoutRequest})`;
 
+/** The advised request of a workload that has no pod now, such as a CronJob between runs. It has no status in the metrics. */
+export function advisedBetweenRuns(matchers: string, at = (selector: string): string => selector): string {
+  const [advised, replicas] = [metrics.workloadAdvisedRequest, metrics.workloadReplicas].map(({ name }) =>
+    at(select(name, matchers)),
+  );
+  return `(${advised} unless on (${workloadKey}) ${replicas} > 0)`;
+}
+
 /**
  * The request that the plan advises: the one that ends OOM kills, that of the patch, or the one to set elsewhere. A refused change has none.
  * @param at moves each selector in time.
  */
 export function plannedRequest(matchers: string, at = (selector: string): string => selector): string {
   const read = ({ name }: { readonly name: string }, matcher = matchers): string => at(select(name, matcher));
-  const advised = `${read(metrics.workloadPlanChange)} or ${read(metrics.workloadPlanStatus, `${matchers},status="set_elsewhere"`)}`;
+  const advised = `${read(metrics.workloadPlanChange)} or ${read(metrics.workloadPlanStatus, `${matchers},status="set_elsewhere"`)} or ${advisedBetweenRuns(matchers, at)}`;
   const amounts = [
     metrics.workloadAdvisedRequest,
     metrics.workloadPlanRequest,

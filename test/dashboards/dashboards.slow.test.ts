@@ -283,7 +283,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workload.json, OOM kills without restart': 'its containers restart',
   'workload.json, Evictions': 'history-answers.ts chooses a workload that was evicted',
   ...Object.fromEntries(
-    ['B', 'C', 'D', 'F', 'G', 'H', 'I', 'J'].map((id) => [
+    ['B', 'C', 'D', 'F', 'G', 'H', 'I', 'J', 'K'].map((id) => [
       `workload.json, Step to take, ${id}`,
       'it has one status; plan-answers.ts has others',
     ]),

@@ -82,7 +82,11 @@ export function planAnswers(storeOf: () => Store): void {
 
   test('has the status and the new request of each workload', async () => {
     const rows = await rowsAt(storeOf(), { file, title: 'Workloads by excess over their request' });
-    const planned = review.workloads.filter(({ replicas, status }) => replicas > 0 && status !== null);
+    const planned = review.workloads.filter(
+      (one) =>
+        one.status !== null &&
+        (one.replicas > 0 || Number(one.recommendedRequestBytes) > Number(one.requestBytes)),
+    );
     expect(
       Object.fromEntries(
         rows
@@ -94,10 +98,13 @@ export function planAnswers(storeOf: () => Store): void {
         planned.map((one) => {
           const { namespace, workload, status, plannedRequestBytes, recommendedRequestBytes } = one;
           const bytes =
-            status === 'set_elsewhere'
+            status === 'set_elsewhere' || one.replicas === 0
               ? recommendedRequestBytes
               : (one.killFixRequestBytes ?? plannedRequestBytes);
-          return [`${namespace}/${workload}`, [wordOf(one), bytes ? `${bytes / mebibyte} Mi` : '–']];
+          return [
+            `${namespace}/${workload}`,
+            [one.replicas > 0 ? wordOf(one) : '–', bytes ? `${bytes / mebibyte} Mi` : '–'],
+          ];
         }),
       ),
     );
@@ -188,6 +195,17 @@ export function planAnswers(storeOf: () => Store): void {
       expect(await read({ team: 'red' }), title).toEqual(await read({ namespace: 'media' }));
       expect(await read({ team: 'red' }), title).not.toEqual(await read({}));
     }
+  });
+
+  test('has the new request of a job between runs', async () => {
+    const job = review.workloads.find(({ workload }) => workload === 'hourly-etl');
+    const amount = `${Number(job?.recommendedRequestBytes) / mebibyte} Mi`;
+    expect(job?.replicas).toBe(0);
+    expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
+    expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
+    expect(await rowsAt(storeOf(), { file, title: 'Workloads that need more' })).toContainEqual(
+      expect.objectContaining({ Workload: 'hourly-etl', 'New request': amount, Status: 'Raise' }),
+    );
   });
 
   test('shows no step for a workload that changed after the plan', async () => {

@@ -123,6 +123,7 @@ function requestsText(pool: PoolCapacity): string | undefined {
       lowering ??
         (plannedBytes !== undefined &&
           pool.failureRemedy?.kind !== 'lower_requests' &&
+          pool.removal?.limit.kind !== 'late_samples' &&
           'The plan lowers none of their requests.'),
     ).join(' ');
   const isBoundByRequests = pool.isAutoscaled

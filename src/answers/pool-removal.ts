@@ -18,6 +18,11 @@ const mostNamedNodes = 20;
 /** With this flag, a review reads the cluster's objects even if it was given the URL of a Prometheus. */
 const reviewWithApi = 'review --kubernetes.pod-specs';
 
+/** If the review has already asked the cluster, the flag can't help. */
+function apiReview({ unlisted = [] }: Removal): string {
+  return unlisted.length > 0 ? `a review with permission to list ${enumerate(unlisted)}` : reviewWithApi;
+}
+
 /** Only a pool that seems to have nodes to give needs the reason why it keeps them. */
 export function removalAdvice(pool: PoolCapacity): readonly string[] {
   const { removal, unknownRequests } = pool;
@@ -26,12 +31,12 @@ export function removalAdvice(pool: PoolCapacity): readonly string[] {
   if (afterPlan.length === 0) {
     if (!seemsRoomy(pool)) return [];
     const verdict = isEvidenceMissing(limit) ? 'No node is offered' : 'No node can be removed';
-    return sentences(`${verdict}, because ${keepReason(limit)}.`, evidenceStep(limit), ...keptText(kept));
+    return sentences(`${verdict}, because ${keepReason(limit)}.`, evidenceStep(removal), ...keptText(kept));
   }
   const names =
     nodes.length > mostNamedNodes ? 'the removableNodes of review -o json' : enumerate(nodes, mostNamedNodes);
   return sentences(
-    nodes.length > 0 && `Remove ${names}.`,
+    nodes.length > 0 ? `Remove ${names}.` : `No node can be removed yet, because ${keepReason(limit)}.`,
     afterPlan.length > nodes.length &&
       `After the changes, a new review names the ${nodes.length > 0 ? 'others' : 'nodes to remove'}.`,
     ...keptText(kept),
@@ -62,13 +67,14 @@ function keptText(kept: readonly KeptNode[]): readonly string[] {
   });
 }
 
-function evidenceStep({ kind, days }: RemovalLimit): string | undefined {
+function evidenceStep(removal: Removal): string | undefined {
+  const { kind, days } = removal.limit;
+  const run = `Run ${apiReview(removal)}`;
   if (kind === 'short_history' && days)
     return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
-  if (kind === 'unknown_zones')
-    return `Run ${reviewWithApi}, or export the node labels that evictrank check lists.`;
+  if (kind === 'unknown_zones') return `${run}, or export the node labels that evictrank check lists.`;
   return kind === 'unknown_volume_node' || kind === 'three_replicas'
-    ? `Run ${reviewWithApi}, which reads that from the cluster.`
+    ? `${run}, which reads that from the cluster.`
     : undefined;
 }
 
@@ -81,7 +87,7 @@ export function removalNote({ pools }: ClusterCapacity): string | undefined {
       pools.find(
         (pool) => seemsRoomy(pool) && pool.removal?.kept?.some(({ reason }) => reason === 'unknown_volume'),
       ) ?? {};
-    return removal && `To read the volumes from the cluster, ${apiStep(removal)}.`;
+    return removal && `To read the volumes from the cluster, run ${apiReview(removal)}.`;
   }
   const unread = sentences(
     !first.knowsVolumes && 'volumes',
@@ -89,16 +95,11 @@ export function removalNote({ pools }: ClusterCapacity): string | undefined {
   );
   return sentences(
     unread.length > 0 &&
-      `Before you remove a node, ${apiStep(first)}, which also checks ${enumerate(unread)}.`,
+      `Before you remove a node, run ${apiReview(first)}, which also checks ${enumerate(unread)}.`,
     'No review checks topology spread or pod affinity.',
     offers.some(({ nodes }) => nodes.length > 1) && 'Cordon the named nodes, then drain them in order.',
     offers.length > 1 && 'Review again after each pool.',
   ).join(' ');
-}
-
-/** A review that has the rules of pods but not their volumes was refused that list. */
-function apiStep({ knowsRules }: Removal): string {
-  return knowsRules ? 'run a review with permission to list persistentvolumes' : `run ${reviewWithApi}`;
 }
 
 /** Programs have this field. People get the note, because this command doesn't try a further failure. */
@@ -133,6 +134,7 @@ export function keepReason({ kind, resource = '', node, holder, isAfterPlan }: R
     pod_limit: 'it is unknown how close its nodes came to their pod limit',
     unknown_zones: `the volume of ${holder} is in an unknown zone`,
     unknown_volume_node: `the claim ${holder} has a local volume on an unknown node`,
+    late_samples: 'the newest samples are late, and no request is lowered until they arrive',
     missing_data: 'data about its nodes or pods is missing',
   };
   return reasons[kind];

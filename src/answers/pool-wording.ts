@@ -1,5 +1,5 @@
 /** What the sentences and tables about pools share. */
-import type { Capacity } from '../cluster/pool-figures.ts';
+import type { Capacity, PoolCapacity } from '../cluster/pool-figures.ts';
 
 export const wholePercent = (ratio: number): string => `${Math.round(100 * ratio)}%`;
 
@@ -19,6 +19,12 @@ export function isNearlyUsedUp({ peakRatio = 0 }: Capacity): boolean {
 }
 
 /** Whether a reader could expect the pool to give up nodes, now or after the plan. */
-export function seemsRoomy({ spareNodes = 0, plannedSpareNodes = 0, spareLimit }: Capacity): boolean {
-  return Math.max(spareNodes, plannedSpareNodes) > 1 || spareLimit?.kind === 'unknown';
+export function seemsRoomy({
+  spareNodes = 0,
+  plannedSpareNodes = 0,
+  spareLimit,
+  removal,
+}: PoolCapacity): boolean {
+  const isOpen = spareLimit?.kind === 'unknown' || removal?.limit.kind === 'late_samples';
+  return Math.max(spareNodes, plannedSpareNodes) > 1 || isOpen;
 }

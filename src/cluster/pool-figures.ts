@@ -129,6 +129,7 @@ export const removalLimitKinds = [
   'pod_limit',
   'unknown_zones',
   'unknown_volume_node',
+  'late_samples',
   'missing_data',
 ] as const;
 
@@ -177,6 +178,8 @@ export interface Removal {
   /** Whether the trials knew the placement rules in the specs of pods, and the kind of every volume. */
   readonly knowsRules?: boolean;
   readonly knowsVolumes?: boolean;
+  /** The resources that the Kubernetes API did not list, although the review asked it. */
+  readonly unlisted?: readonly string[] | undefined;
   /** The longest gap in the history, if other days had to stand in for it. */
   readonly gapHours?: number | undefined;
   /** How many nodes the pool had in the rehearsal. */

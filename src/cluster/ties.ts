@@ -21,6 +21,8 @@ export interface Ties {
   /** False if a volume may be missing from that list, or is of an unknown kind. */
   readonly knowsVolumes: boolean;
   readonly closedBudgets: readonly ClosedBudget[];
+  /** The resources that the Kubernetes API did not list. */
+  readonly unlisted?: readonly string[];
   /** Only the Kubernetes API has these three. */
   readonly hasVolumeTerms?: boolean;
   readonly podRules?: ReadonlyMap<string, PodRules>;

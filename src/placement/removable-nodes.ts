@@ -13,7 +13,7 @@ import { keptNodes, unplacedVolume } from './kept-nodes.ts';
 import { isOfNode } from './node-pools.ts';
 import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane, tiesOf } from './pool-model.ts';
 import { total } from './pool-sums.ts';
-import { longestGapHours, missingEvidence } from './removal-evidence.ts';
+import { awaitsSamples, longestGapHours, missingEvidence } from './removal-evidence.ts';
 import { waitingForMemory } from './shortage.ts';
 
 /** By cluster and pool. */
@@ -35,13 +35,13 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
     );
     for (const pool of pools) {
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
-      const ofNodes = pool.nodes.length;
+      const about = { ofNodes: pool.nodes.length, unlisted: ties.unlisted };
       const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
       const obstacle = kind
         ? { kind }
         : (missingEvidence(pool, snapshot) ?? unplacedVolume(pool.nodes, ties, facts));
       if (obstacle !== undefined) {
-        removals.set(key, { nodes: [], afterPlan: [], afterPlanBytes: 0, ofNodes, limit: obstacle });
+        removals.set(key, { ...about, nodes: [], afterPlan: [], afterPlanBytes: 0, limit: obstacle });
         continue;
       }
       const staying = pool.nodes
@@ -57,8 +57,8 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         nodes: nodes.map(({ name }) => name),
         afterPlan: afterPlan.map(({ name }) => name),
         afterPlanBytes: total(afterPlan, ({ allocatable }) => memoryIn(allocatable)),
-        ofNodes,
-        limit,
+        ...about,
+        limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : limit,
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
         knowsRules: ties.podRules !== undefined,
         knowsVolumes: ties.knowsVolumes,

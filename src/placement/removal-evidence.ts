@@ -1,5 +1,6 @@
 /** Whether a pool's data shows its busiest time well enough to remove nodes. */
 import type { RemovalLimit } from '../cluster/pool-figures.ts';
+import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import { hourAt, hourMs } from '../inputs/queries/hours.ts';
 import type { PoolWeek } from '../ledger/pool-week.ts';
 import { enoughRatio } from '../ranking/snapshot.ts';
@@ -36,6 +37,17 @@ export function missingEvidence(
   const hasLimits = nodes.every(({ node }) => node.restrictions?.maxPods !== undefined);
   const counted = past.filter(({ requests }) => requests?.pods);
   return hasLimits && showsEveryHour(counted, week) ? undefined : { kind: 'pod_limit' };
+}
+
+/** While samples are late, the plan lowers no request, so it is unknown what lower requests would free. */
+export function awaitsSamples({ nodes }: Pool, { workloads = [] }: PoolSnapshot): boolean {
+  const late = new Set(
+    workloads.flatMap(({ workload, abstention }) =>
+      abstention === 'history_late' ? workloadText(workload) : [],
+    ),
+  );
+  const keyOf = ownerTextLookup();
+  return late.size > 0 && nodes.some(({ pods }) => pods.some(({ pod }) => late.has(keyOf(pod))));
 }
 
 /** Undefined if no gap is long. */

@@ -51,7 +51,10 @@ export function isReachUnknown({ kind, nodeTerms }: Volume): boolean {
 
 /** Each list replaces what the series show. The other objects mean nothing without the labels of nodes and pods. */
 export function withTieObjects(series: Ties, { nodes, pods, volumes, closedBudgets }: TieObjects): Ties {
-  if (nodes === undefined || pods === undefined) return series;
+  const unlisted = Object.entries({ nodes, pods, persistentvolumes: volumes }).flatMap(([resource, list]) =>
+    list === undefined ? resource : [],
+  );
+  if (nodes === undefined || pods === undefined) return { ...series, unlisted };
   const claims = pods
     .filter((pod) => pod.claims.length > 0)
     .map((pod) => [podNameOf(pod), pod.claims] as const);
@@ -65,6 +68,7 @@ export function withTieObjects(series: Ties, { nodes, pods, volumes, closedBudge
     closedBudgets: closedBudgets ?? series.closedBudgets,
     podRules: new Map(pods.map((pod) => [podNameOf(pod), pod])),
     nodeLabels: new Map(nodes.map(({ name, scheduling }) => [name, scheduling.labels])),
+    unlisted,
     hasVolumeTerms: volumes !== undefined,
   };
 }

@@ -11,7 +11,7 @@ import { limitToRaiseOf } from '../review/workload-amounts.ts';
 import { headlineOf } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
-import { bindingText } from './savings.ts';
+import { bindingText, priceOfRequests } from './savings.ts';
 import { reviewTotals, scopeText, shownTotals } from './scope.ts';
 import { exceptionNotes, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
@@ -42,7 +42,9 @@ export function reviewHead(report: Report): ReviewHead {
     gain: headlineOf(report),
     state: sentences(
       requestedText(totals, price),
-      (scope === undefined || price !== undefined) && bindingText(report),
+      // The pools say what fills their nodes. Otherwise it matters only for a price.
+      ((scope === undefined && !report.capacity?.length) || priceOfRequests(report) !== undefined) &&
+        bindingText(report),
       scope === undefined &&
         report.capacity === undefined &&
         'Spare nodes: unknown, because counting them needs a Prometheus.',

@@ -210,3 +210,16 @@ test('three replicas keep three nodes while their rules are unknown', () => {
   const { pool } = sample([...nodesOf(3, light), ...nodesOf(2, { pods: [] })]);
   expect(pool).toMatchObject({ removableNodes: ['n3', 'n4'], removalLimit: { kind: 'three_replicas' } });
 });
+
+test('does not say to keep all nodes while late samples hold the lower requests back', () => {
+  const nodes = nodesOf(4, { pods: [{ name: 'api', request: 9, peak: 1 }] });
+  const workloads = sample(nodes).snapshot.workloads.map((workload) => ({
+    ...workload,
+    recommendedRequestBytes: undefined,
+    abstention: 'history_late' as const,
+    missingEvidence: 'history_late' as const,
+  }));
+  const { pool, summary } = sample(nodes, undefined, { workloads });
+  expect(summary).toContain('Whether nodes can be removed from main is unknown.');
+  expect(pool?.advice).toContain('the newest samples are late');
+});

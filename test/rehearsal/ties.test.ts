@@ -228,6 +228,15 @@ test('asks for the permission if neither the API nor the series show the volumes
   expect((await inApi({}, forbidden, local)).cluster?.removalNote).not.toContain('Before you remove');
 });
 
+test.each(['nodes', 'pods'])(
+  'asks for the permission to list %s, not for the flag again',
+  async (resource) => {
+    expect((await inApi({}, { [resource]: null }, local)).cluster?.removalNote).toContain(
+      `run a review with permission to list ${resource}, which also checks node selectors`,
+    );
+  },
+);
+
 test('names volumes as unchecked if one that no pod mounts has an unknown driver', () => {
   const ties = (csi_driver: string) =>
     inSeries(

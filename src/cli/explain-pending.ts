@@ -17,16 +17,22 @@ import { asScreen, print } from './terminal/output.ts';
 import { screenText, stepLines, verdictLines } from './terminal/screen.ts';
 import type { Layout } from './terminal/terminal.ts';
 
+export interface PendingName {
+  readonly name: string;
+  readonly namespace: string | undefined;
+  /** True if it names a workload, whose first Pending pod then stands for all. */
+  readonly isOwner: boolean;
+}
+
 /** Prints what each such pod requests. Returns false if Prometheus knows none of this name. */
 export async function explainPending(
-  name: string,
-  namespace: string | undefined,
+  { name, namespace, isOwner }: PendingName,
   { source, loaded: { snapshot } }: LoadedSource,
   context: CommandContext,
 ): Promise<boolean> {
   const read = (prometheus: PrometheusSource): Promise<readonly WaitingPod[]> =>
     withBackend(prometheus, context, (backend) =>
-      readPendingPods(asPodName(name, namespace), { ...backend, timeMs: snapshot.evaluatedAtMs }),
+      readPendingPods(asPodName(name, namespace), isOwner, { ...backend, timeMs: snapshot.evaluatedAtMs }),
     ).catch((error: unknown) => {
       // The search for pods that ended reports a Prometheus that fails.
       if (error instanceof PrometheusError) return [];
@@ -35,7 +41,7 @@ export async function explainPending(
   let pods: readonly WaitingPod[] = [];
   if (source.kind === 'prometheus') pods = await read(source);
   if (source.kind === 'live') pods = (await ifPrometheusIsFound(source, sourceContext(context), read)) ?? [];
-  for (const pod of pods) {
+  for (const pod of isOwner ? pods.slice(0, 1) : pods) {
     const formats = withClusterHead(pod.cluster, { table: (layout) => pendingText(pod, snapshot, layout) });
     print(context.terminal, 'table', asScreen(undefined, formats));
   }

@@ -10,7 +10,13 @@ import { keptLimitText } from '../review/kill-findings.ts';
 import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
 import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
-import { correctionNotes, needsHigherLimit, placeNote, reachNotes } from '../review/plan-notes.ts';
+import {
+  correctionNotes,
+  needsHigherLimit,
+  placeNote,
+  reachNotes,
+  withoutPodNote,
+} from '../review/plan-notes.ts';
 import type { RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
@@ -214,7 +220,8 @@ function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   const byHand = (one: ReviewPatch): number => one.changeBytes - byPatch(one);
   const patched = changed.filter(({ patch }) => patch !== undefined);
   const partly = patched.filter(({ injected }) => injected.length > 0);
-  const manual = changed.filter(({ patch }) => patch === undefined);
+  // A workload without pods adds nothing until it runs.
+  const manual = changed.filter(({ patch, review }) => patch === undefined && review.replicas > 0);
   return sentences(
     totalOf(patched.map(byPatch), ': together this'),
     totalOf(partly.map(byHand), ' with injected containers: the change by hand'),
@@ -236,6 +243,7 @@ export function notesOf(change: ReviewPatch): readonly string[] {
     (!isPatchable(workload) || isGroup(workload.name) || own.length + injected.length === 0)
   )
     return [title, place];
+  if (review.replicas === 0) return [title, withoutPodNote];
   if (own.length === 0 && injected.length === 0)
     return [
       title,

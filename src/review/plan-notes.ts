@@ -17,6 +17,8 @@ const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
   provider: 'the provider would revert a patch',
 };
 
+export const withoutPodNote = 'it has no pod now to make a patch from: set the request by hand';
+
 /** Where to set the amount. Undefined if that is the workload's own template. */
 export function placeNote(
   { workload, reach, family }: WorkloadReview,

@@ -15,7 +15,7 @@ import { killFixOf, planKillFix } from './kill-fix.ts';
 import { findCrowding, isFutile } from './new-requests.ts';
 import { findOffers, type Offer } from './offers.ts';
 import { highestBytes, isSmall, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
-import { correctionNotes, heldLimitNote, placeNote } from './plan-notes.ts';
+import { correctionNotes, heldLimitNote, placeNote, withoutPodNote } from './plan-notes.ts';
 import {
   findRoom,
   isRaise,
@@ -233,9 +233,9 @@ function verdictOn(review: WorkloadReview, { change, obstacle, needs, offer }: C
   if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
   if (open !== undefined) return { status: 'needs_decision', note: open };
   if (made?.patch === undefined) {
-    const cause =
-      review.replicas === 0 ? 'it has no pod now to make a patch from' : 'its containers are unknown';
-    return { status: 'needs_decision', note: elsewhereNote(`${cause}: set the request by hand`, made) };
+    const step =
+      review.replicas === 0 ? withoutPodNote : 'its containers are unknown: set the request by hand';
+    return { status: 'needs_decision', note: elsewhereNote(step, made) };
   }
   const notes = [...(needs ? rolloutNotes(needs) : []), ...correctionNotes(review)];
   return { status: 'ready', note: notes.join('; ') || undefined };

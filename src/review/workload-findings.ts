@@ -176,11 +176,11 @@ export const workloadFindings = {
   },
   short_history: {
     title: 'short history',
-    find: ({ hourly }) =>
+    find: ({ hourly, workload }) =>
       hourly !== undefined &&
       !coversDay(hourly) && {
         numbers: `${count(hourly.observedHours, 'hour')} with data`,
-        remedy: 'do not lower its request until 24 hours have data',
+        remedy: `do not lower its request until 24 hours have data${workload.kind === 'CronJob' ? '; a longer --window.duration covers more runs' : ''}`,
       },
   },
   ...classFindings,

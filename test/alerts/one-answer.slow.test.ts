@@ -81,3 +81,13 @@ test('pods without an owner share one line of the review', async () => {
   expect(text).toMatch(/3 pods without an owner in shop .+ --labels.pod-group/);
   expect(text).not.toContain('bob');
 });
+
+test('a workload whose only pod is Pending says what it requests', async () => {
+  const pending = ownedBy('StatefulSet', 'big', {
+    ...deployed('big-0', [3], sized(20_480, 1)),
+    node: undefined,
+  });
+  const { screen } = await smallPool([db, pending]);
+  expect(await screen('shop/big')).toMatch(/^PENDING: shop\/big-0 requests 20Gi, and the largest node has/);
+  expect(await screen('shop/bi')).toBe('');
+});

@@ -22,7 +22,7 @@ export function ownedBy(kind: string, name: string, pod: PodSpec): PodSpec {
 
 /** @param facts the labels of further series, which have the value 1 now. */
 export async function smallPool(pods: PodSpec[], facts: Record<string, string>[] = []) {
-  const nodes = [...new Set(pods.map(({ node }) => node ?? ''))].map((name) => ({
+  const nodes = [...new Set(pods.flatMap(({ node }) => node ?? []))].map((name) => ({
     name,
     capacityBytes: mi(8192),
   }));

@@ -153,7 +153,9 @@ test('folds the replicas of a node into one line with their first rank and highe
   expect(rows.split('\n')).toHaveLength(21);
   expect(rows).not.toMatch(/^ |^.{81}/m);
   expect(rows).toMatch(/^media\/captions ×8 +80% +Burstable +within +1\b/m);
-  expect(note.replaceAll('\n', ' ')).toMatch(/16 pods .* for disk, and 2 pods are close to a memory limit/);
+  expect(note.replaceAll('\n', ' ')).toMatch(
+    /16 pods .* for disk, starting with batch\/report-scratch, and 2 pods are close to a memory limit/,
+  );
   expect(note).not.toContain('\n\n');
   expect(stderr).toBe('');
 });

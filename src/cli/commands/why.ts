@@ -87,8 +87,12 @@ async function explainName(
     misspelled ??
     new UsageError(`no node, pod or running workload is named ${name}`, { remedy: named.remedy });
   if (reading.source.kind === 'snapshot') throw unknown;
-  const isPending = async (): Promise<boolean> =>
-    advises && !misspelled && explainPending(name, given.namespace, reading, context);
+  const isPending = async (isOwner = false): Promise<boolean> =>
+    advises && !misspelled && explainPending({ name, namespace: given.namespace, isOwner }, reading, context);
+  // Any other answer about a workload says more than its Pending pod.
+  async function requirePendingWorkload(): Promise<void> {
+    if (!(await isPending(true))) throw unknown;
+  }
   if (reading.source.kind === 'prometheus' && (await isPending())) return;
   const search = { ...given, since: '7d' };
   // A running cluster usually still has the pod that ended, and then needs no Prometheus.
@@ -96,7 +100,7 @@ async function explainName(
     reading.source.kind === 'prometheus' || misspelled
       ? await recordsOfName(reading.source, { name, since: search.since }, sourceContext(context))
       : reading.source;
-  if (records === undefined) throw unknown;
+  if (records === undefined) return requirePendingWorkload();
   // The first part of `jobs/report` can be a namespace, although it names a kind.
   const home = asPodName(name, given.namespace).namespace;
   const isResting =
@@ -106,7 +110,8 @@ async function explainName(
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
     if (isResting || (reading.source.kind === 'live' && (await isPending()))) return;
-    if (name.includes('/') || !(await listEndsOfNode(name, search, records, context))) throw unknown;
+    if (name.includes('/') || !(await listEndsOfNode(name, search, records, context)))
+      await requirePendingWorkload();
   }
 }
 

@@ -27,6 +27,7 @@ type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
 const nameWidth = 25;
 /** A longer suffix of a pod's name is generated, and says little. A StatefulSet's number is shorter. */
 const longestKeptSuffix = 4;
+const randomEndLength = 5;
 
 function rowOf(run: PodRun, options: RatioScreenOptions): RatioRow {
   const [{ node, ranked }] = run;
@@ -43,9 +44,10 @@ function rowOf(run: PodRun, options: RatioScreenOptions): RatioRow {
   if (run.length > 1) return { ...row, pod: `${workload.name} ×${run.length}` };
   const isGenerated =
     name.startsWith(workload.name) && name.length > workload.name.length + longestKeptSuffix;
-  return isGenerated && `${namespace}/${name}`.length > nameWidth
-    ? { ...row, shortName: `${workload.name}…` }
-    : row;
+  if (!isGenerated || `${namespace}/${name}`.length <= nameWidth) return row;
+  // The end of a name tells replicas apart, so as much of it stays as fits.
+  const room = Math.min(randomEndLength, nameWidth - `${namespace}/${workload.name}…`.length);
+  return { ...row, shortName: `${workload.name}…${room > 0 ? name.slice(-room) : ''}` };
 }
 
 /** The distance gives way before a long name breaks its row. */

@@ -3,16 +3,27 @@ import type { WorkloadName } from '../../cluster/workload-name.ts';
 import { containerRequests } from '../../inputs/catalogue/pod-inputs.ts';
 import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import { narrow, series } from '../../inputs/queries/scope.ts';
-import { labelList, labelMatcher } from '../../prometheus/promql.ts';
+import { labelList, labelMatcher, quoteRegex } from '../../prometheus/promql.ts';
 
-/** Reads the pods of this name that are Pending without a node. Those without a known request get 0. @throws PrometheusError */
+/** What a controller appends to its name: an ordinal, or a revision and five random characters. */
+const podEnd = '-([0-9]+|([a-z0-9]{6,10}-)?[a-z0-9]{5})';
+
+/**
+ * Reads the pods that are Pending without a node. Those without a known request get 0.
+ * @param isOwner the name is that of their controller.
+ * @throws PrometheusError
+ */
 export async function readPendingPods(
   { namespace, name }: Omit<WorkloadName, 'kind'>,
+  isOwner: boolean,
   question: Question,
 ): Promise<readonly WaitingPod[]> {
   const keys = question.scope.labels.ksm;
   const inNamespace = namespace === undefined ? [] : [labelMatcher(keys.namespace, '=', namespace)];
-  const scope = narrow(question.scope, [...inNamespace, labelMatcher(keys.pod, '=', name)]);
+  const named = isOwner
+    ? labelMatcher(keys.pod, '=~', quoteRegex(name) + podEnd)
+    : labelMatcher(keys.pod, '=', name);
+  const scope = narrow(question.scope, [...inNamespace, named]);
   const ofPod = labelList([keys.cluster, keys.namespace, keys.pod, keys.uid]);
   const unscheduled = `max by (${ofPod}) (${series(scope, 'kube_pod_info', `${keys.node}=""`)})`;
   const isPending = `${series(scope, 'kube_pod_status_phase', 'phase="Pending"')} == 1`;

@@ -102,10 +102,11 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
   };
 }
 
-/** Kubernetes copies a limit to a missing request. So if no workload requests memory, none has a memory limit. */
+/** It matters only for a patch. Kubernetes copies a limit to a missing request, so a workload without a request has no limit. */
 function mayLackLimits({ workloads }: Snapshot): boolean {
   return (
-    workloads.some(({ requestBytes }) => requestBytes) && !workloads.some(({ limitBytes }) => limitBytes)
+    workloads.some(({ requestBytes, recommendedRequestBytes }) => requestBytes && recommendedRequestBytes) &&
+    !workloads.some(({ limitBytes }) => limitBytes)
   );
 }
 

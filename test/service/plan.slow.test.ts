@@ -10,7 +10,9 @@ import { queryInstant } from '../support/prometheus.ts';
 import { loopAt, minutesAgo, named } from './loop-at.ts';
 
 const flags = { 'window.duration': '36h' };
-const large = (name: string) => deployed(`${name}-a1-x`, [99], { request: mi(3072), usage: mi(200) });
+/** It has a limit, because a store without any gives no patch. */
+const large = (name: string) =>
+  deployed(`${name}-a1-x`, [99], { request: mi(3072), limit: mi(8192), usage: mi(200) });
 
 /** A LimitRange with a minimum, and an operator that owns `db`. The times are minutes ago. */
 function policies(from = 60, until = 0): WrittenSeries[] {

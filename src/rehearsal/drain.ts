@@ -48,6 +48,8 @@ export type DrainJudge = (drained: ReadonlySet<ModelNode>) => Outcome;
 export type PlanTime = 'never' | 'before_drain' | 'after_drain';
 
 const podsAtOnce = 2_000;
+/** Pods that only avoid each other run short of nodes if they are on most of them, so in a large pool, the fullest nodes stand for all. */
+const mostLostWithRivals = 20;
 
 /** A node's pods are hard to move if they request much, or if they use much, so both count. */
 export const memoryLoad = ({ node, free, peakBytes }: Host): number =>
@@ -120,7 +122,10 @@ function* loseEach(hosts: readonly Host[], trial: Trial): Outcome {
   const fullest = [memoryLoad, cpuLoad].map((loadOf) =>
     hosts.reduce((a, b) => (loadOf(b) > loadOf(a) ? b : a)),
   );
-  for (const lost of new Set([...fullest, ...hosts.filter(({ pods }) => pods.some(isRestricted))])) {
+  const restricted = hosts.filter(({ pods }) => pods.some(isRestricted));
+  const mostLoaded = new Set(sortBy(restricted, (host) => -memoryLoad(host)).slice(0, mostLostWithRivals));
+  const tried = restricted.filter((host) => mostLoaded.has(host) || host.pods.some(({ tie }) => tie));
+  for (const lost of new Set([...fullest, ...tried])) {
     yield;
     const moved: BoundPod[] = [];
     const pods = movingOn(lost).filter(({ tie }) => !trial.stuck.has(tie));

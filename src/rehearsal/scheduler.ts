@@ -106,17 +106,19 @@ export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home
   let bestCost = Infinity;
   let scored = 0;
   for (let i = 0; i < choice.length && (scored < mostScoredNodes || best === undefined); i++) {
-    const host = choice[(start + i) % choice.length] as Host;
+    const host = choice[start + i < choice.length ? start + i : start + i - choice.length] as Host;
     const { accepts, allocatable } = host.node;
     const isAccepted = accepts === 'all' || isBound || (accepts === 'returning' && host === home);
-    if (!isAccepted || lackingResource(pod, host) >= 0 || isRuledOut(pod, host)) continue;
+    if (!isAccepted || lackingResource(pod, host) >= 0) continue;
     scored++;
     let cost = Math.max(
       (host.scoredBytes + bytes) / memoryIn(allocatable),
       (host.scoredCpu + cpu) / cpuIn(allocatable),
     );
     if (host.isFavored) cost -= zoneLead;
-    if (cost < bestCost) cost += scoreNoise * luck.draw();
+    // Checking the rules costs most, so it is left to the nodes that could win.
+    if (cost >= bestCost || isRuledOut(pod, host)) continue;
+    cost += scoreNoise * luck.draw();
     if (cost >= bestCost) continue;
     if (isSpread) cost += spreadWeight * replicasOn(host, pod);
     if (cost >= bestCost) continue;

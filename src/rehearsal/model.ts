@@ -115,10 +115,26 @@ export function raisedPods(pods: readonly ModelPod[], changes: Changes): ModelPo
   });
 }
 
-export function changedPod(pod: ModelPod, { requestBytes }: Change): ModelPod {
+function differOnlyInMemory(a: Amounts, b: Amounts): boolean {
+  for (let i = 1; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
+
+/** @param replica another pod with this change. Replicas share their amounts, because trials change very many pods. */
+export function changedPod(pod: ModelPod, { requestBytes }: Change, replica?: ModelPod): ModelPod {
   const { workload, requests, peakBytes, tie, guessedFromBytes } = pod;
-  if (guessedFromBytes === undefined)
-    return { workload, requests: requests.with(0, requestBytes), peakBytes, tie };
+  if (guessedFromBytes === undefined) {
+    const isAlike =
+      replica &&
+      memoryIn(replica.requests) === requestBytes &&
+      differOnlyInMemory(requests, replica.requests);
+    return {
+      workload,
+      requests: isAlike ? replica.requests : requests.with(0, requestBytes),
+      peakBytes,
+      tie,
+    };
+  }
   const share = guessedFromBytes > memoryIn(requests) ? memoryIn(requests) / guessedFromBytes : 1;
   const addedBytes = share * Math.max(0, requestBytes - guessedFromBytes);
   return { workload, requests: requests.with(0, memoryIn(requests) + addedBytes), peakBytes, tie };

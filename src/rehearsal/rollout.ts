@@ -78,7 +78,7 @@ function replacePods(
   const pending: BoundPod[] = [];
   if (!isRolling) for (const { pod, host } of oldPods) unbind(pod, host);
   for (const old of oldPods) {
-    const pod = changedPod(old.pod, change);
+    const pod = changedPod(old.pod, change, newPod);
     let host = surges ? schedule(pod, hosts, luck, old.host) : undefined;
     if (surges && host === undefined) result.withoutSurge.add(key);
     if (isRolling) unbind(old.pod, old.host);

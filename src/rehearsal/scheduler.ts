@@ -8,7 +8,7 @@ export const scoredBytes = (requestBytes: number): number => requestBytes || 200
 const scoredCpu = (millicores: number): number => millicores || 100;
 
 /** In a large cluster, the scheduler also stops searching once it has enough nodes to choose from. */
-const mostScoredNodes = 50;
+const mostScoredNodes = 25;
 /** Stands for the scores that no series shows, such as images that a node already has. */
 const scoreNoise = 0.1;
 /** The scheduler spreads replicas over zones, so a zone can fill up before the others. A trial gives one zone this lead. */
@@ -73,7 +73,8 @@ export function lackingResource({ requests }: ModelPod, { free }: Host): number 
 function isRuledOut({ tie, workload: { rivals, isBound } }: ModelPod, { node, pods }: Host): boolean {
   if (tie !== undefined && !tie.nodes.has(node.name)) return true;
   if (rivals === undefined || isBound) return false;
-  for (const { workload } of pods) if (rivals.keys.has(workload.key)) return true;
+  // Rivalry is mutual, which spares most pods the lookup.
+  for (const { workload } of pods) if (workload.rivals && rivals.keys.has(workload.key)) return true;
   return false;
 }
 

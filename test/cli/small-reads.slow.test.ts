@@ -107,7 +107,11 @@ it.each([
   const crowded = await startMeteredStore(
     seriesFor({ 'web-0': [48] }, [
       on('web-0', 'small-a1-x', [48], { request: mi(4000), usage: mi(200) }),
-      { ...on('web-0', 'large-b1-x', [48], { request: mi(5000), usage: mi(200) }), namespace: 'bulk' },
+      // It has a limit, because a store without any gives no patch.
+      {
+        ...on('web-0', 'large-b1-x', [48], { request: mi(5000), limit: mi(8000), usage: mi(200) }),
+        namespace: 'bulk',
+      },
       {
         ...on('web-0', 'greedy-c1-x', [48], { request: mi(100), usage: mi(usage) }),
         namespace: 'bulk',

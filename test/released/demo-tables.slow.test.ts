@@ -37,10 +37,13 @@ it.each(cases)(
   },
 );
 
-it.each(['9e11dd5', 'a609495', '6548ed1'])('the preview of alerts keeps the fields of %s', async (commit) => {
-  const released = JSON.parse(readFileSync(`${recorded}/${commit}/preview.json`, 'utf8'));
-  const fields = new Set([...fieldsOf(released)].map(([path]) => path));
-  const args = ['alerts', '--preview', '--team-label=team', '--window.duration=1d', '-o', 'json'];
-  const { stdout } = await session.run(...args, `--prometheus.url=${prometheus.url}`);
-  expect(missingFields([...fields], JSON.parse(stdout))).toEqual([]);
-});
+it.each(['9e11dd5', 'a609495', '6548ed1', '7b1f6f5'])(
+  'the preview of alerts keeps the fields of %s',
+  async (commit) => {
+    const released = JSON.parse(readFileSync(`${recorded}/${commit}/preview.json`, 'utf8'));
+    const fields = new Set([...fieldsOf(released)].map(([path]) => path));
+    const args = ['alerts', '--preview', '--team-label=team', '--window.duration=1d', '-o', 'json'];
+    const { stdout } = await session.run(...args, `--prometheus.url=${prometheus.url}`);
+    expect(missingFields([...fields], JSON.parse(stdout))).toEqual([]);
+  },
+);

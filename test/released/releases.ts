@@ -39,6 +39,7 @@ const commits = [
   '9e11dd5',
   'a609495',
   '6548ed1',
+  '7b1f6f5',
 ];
 
 export const releases = commits.map((commit) => ({

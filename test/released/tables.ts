@@ -20,6 +20,7 @@ export const releasesWithTables: readonly string[] = [
   '9e11dd5',
   'a609495',
   '6548ed1',
+  '7b1f6f5',
 ];
 
 /** The tables that a release wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */

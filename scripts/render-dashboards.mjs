@@ -3,6 +3,7 @@
 // Usage: npm run render:dashboards -- [--width=390] [--theme=light] [--open] [--new] [--cluster=healthy] [--url=URL] [output folder] [node or namespace/workload...]
 // By default, it starts the demo with the week that Compose gives it. --url draws a Prometheus that is already running.
 // --open opens all rows. --new shows them an hour after the first install, with compact metrics.
+// --cluster=ordinary draws the ordinary cluster, and --names=aks, eks or data-center gives its nodes other names than those of GKE.
 // --cluster=healthy or --cluster=few-requests draws a day of another cluster, without the dashboards of one node or workload.
 // The components are large and therefore installed separately: npm ci --prefix test/dashboards/render
 // Install Grafana's font, Inter, or texts are narrower than in Grafana.
@@ -24,6 +25,7 @@ const { values: screen, positionals } = parseArgs({
     width: { type: 'string', default: String(screenPixels) },
     url: { type: 'string' },
     cluster: { type: 'string', default: 'demo' },
+    names: { type: 'string', default: 'gke' },
     theme: { type: 'string', default: 'dark' },
     open: { type: 'boolean' },
     new: { type: 'boolean' },
@@ -40,7 +42,10 @@ const { diskNode } = (await load('demo/cluster/disk-incident.ts')).module;
 const { durationMs } = (await load('bench/system/duration.ts')).module;
 const { buildShownCluster } = (await load('demo/shown-cluster.ts')).module;
 const { healthyCluster, halfUnrequestedCluster } = (await load('test/dashboards/clusters.ts')).module;
+const { buildOrdinaryCluster } = (await load('test/ordinary/cluster.ts')).module;
+const { ordinarySeries } = (await load('test/ordinary/series.ts')).module;
 const clusters = {
+  ordinary: (nowMs) => buildOrdinaryCluster({ nowMs, style: screen.names }),
   demo: (nowMs) => buildShownCluster({ nowMs }),
   healthy: healthyCluster,
   'few-requests': halfUnrequestedCluster,
@@ -50,15 +55,16 @@ if (!Object.hasOwn(clusters, screen.cluster)) {
   process.exit(1);
 }
 const isDemo = screen.cluster === 'demo';
+const isOrdinary = screen.cluster === 'ordinary';
 
 async function openStore() {
   if (screen.url) return { prometheus: { url: screen.url }, endSeconds: Math.floor(Date.now() / 1000) };
   if (isDemo && !screen.new) return (await load('test/dashboards/running-demo.ts')).module.startRunningDemo();
   const started = await module.startStore({
     clusterAt: clusters[screen.cluster],
-    settings: { 'team-label': 'team' },
+    ...(isOrdinary ? { scrape: ordinarySeries } : { settings: { 'team-label': 'team' } }),
     isCompact: true,
-    windowMs: durationMs(isDemo ? '7d' : '25h'),
+    windowMs: durationMs(isDemo || isOrdinary ? '7d' : '25h'),
     installedMs: durationMs(screen.new ? '1h' : '6h'),
   });
   await module.recordRatioAlerts(started);
@@ -73,8 +79,10 @@ function cropped(board, isKept) {
 }
 
 const subjects = {
-  'workload.json': { namespace: 'media', workload: 'transcoder' },
-  'node.json': { node: diskNode },
+  'workload.json': isOrdinary
+    ? { namespace: 'payments-production', workload: 'invoice-pdf-renderer' }
+    : { namespace: 'media', workload: 'transcoder' },
+  'node.json': { node: isOrdinary ? clusters.ordinary(0).nodes[0].name : diskNode },
 };
 const pictures = [
   {
@@ -83,7 +91,7 @@ const pictures = [
     scale: 1.25,
   },
   ...[...boards]
-    .filter(([file]) => isDemo || !(file in subjects))
+    .filter(([file]) => isDemo || isOrdinary || !(file in subjects))
     .map(([file, board]) => ({
       name: file.replace('.json', ''),
       // The metrics of the process have no past.

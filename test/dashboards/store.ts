@@ -121,6 +121,8 @@ interface StoreOptions extends PrometheusServerOptions {
   readonly nowMs?: number;
   /** Builds the cluster. Default: all cases of the demo, with few ordinary pods. */
   readonly clusterAt?: (nowMs: number) => DemoCluster;
+  /** Decides which series the store has. Default: those of the demo. */
+  readonly scrape?: typeof seriesOf;
   /** Further settings of the service, by flag. */
   readonly settings?: Readonly<Record<string, string>>;
   /** The service's window. The store has five more hours of the cluster. */
@@ -136,6 +138,7 @@ export async function startStore({
   // A whole second, so that queries at the end see the last refresh.
   nowMs = Math.floor(Date.now() / 1000) * 1000,
   clusterAt = (timeMs) => withDiskIncident(buildDemoCluster({ nowMs: timeMs, nodes: 16, pods: 1 })),
+  scrape = seriesOf,
   settings = {},
   windowMs = 25 * hourMs,
   isCompact = false,
@@ -144,7 +147,7 @@ export async function startStore({
 }: StoreOptions = {}): Promise<Store> {
   const cluster = clusterAt(nowMs);
   const prometheus = await startPrometheusWith(
-    seriesOf(cluster, {
+    scrape(cluster, {
       startMs: nowMs - windowMs - 5 * hourMs,
       endMs: nowMs,
       usageStepMs: stepMs,

@@ -59,6 +59,11 @@ function keptText(kept: readonly KeptNode[]): readonly string[] {
     const causes: Readonly<Record<KeptNode['reason'], string>> = {
       local_volume: `the data of ${holders} is on a local volume`,
       unused_volume: `the data of the ${own.length > 1 ? 'claims' : 'claim'} ${holders} is on a local volume`,
+      volume_server: `the data of ${holders} is served from there`,
+      host_path: `${holders} may have data in a hostPath`,
+      empty_dir: `the data of ${holders} is in an emptyDir`,
+      protected_node: 'an annotation forbids autoscalers to scale down there',
+      protected_pod: `an annotation forbids autoscalers to evict ${holders}`,
       unknown_volume: `the data of ${holders} may be on a local volume`,
       disruption_budget: `a disruption budget may refuse to evict ${holders}`,
       no_owner: `no controller would recreate ${holders}`,
@@ -68,7 +73,11 @@ function keptText(kept: readonly KeptNode[]): readonly string[] {
 }
 
 function evidenceStep(removal: Removal): string | undefined {
-  const { kind, days } = removal.limit;
+  const { kind, days, drivers } = removal.limit;
+  if (drivers)
+    return `If that data is stored outside the cluster, add --review.off-node-drivers=${drivers.join(',')}.`;
+  if (kind === 'unknown_volume_node' && removal.unlisted?.length === 0)
+    return 'Give that volume a node affinity for its node, or delete it if its data is not needed.';
   const run = `Run ${apiReview(removal)}`;
   if (kind === 'short_history' && days)
     return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
@@ -113,7 +122,14 @@ export function checkCommandOf({ removal }: PoolCapacity): string | undefined {
 const resourceNames: Readonly<Record<string, string>> = { cpu: 'CPU', pods: 'a place within the pod limit' };
 
 /** Completes "No node can be removed, because". */
-export function keepReason({ kind, resource = '', node, holder, isAfterPlan }: RemovalLimit): string {
+export function keepReason({
+  kind,
+  resource = '',
+  node,
+  holder,
+  drivers = [],
+  isAfterPlan,
+}: RemovalLimit): string {
   const step = `${isAfterPlan ? "with the plan's requests, " : ''}a drain and a failure could`;
   const reasons: Readonly<Record<RemovalLimit['kind'], string>> = {
     requests: `${step} leave pods waiting for ${resourceNames[resource] ?? resource}`,
@@ -133,7 +149,8 @@ export function keepReason({ kind, resource = '', node, holder, isAfterPlan }: R
     took_over: "it may have taken over another pool's pods, whose busiest time it has not seen yet",
     pod_limit: 'it is unknown how close its nodes came to their pod limit',
     unknown_zones: `the volume of ${holder} is in an unknown zone`,
-    unknown_volume_node: `the claim ${holder} has a local volume on an unknown node`,
+    unknown_volume_node: `the volume ${holder} may have data on any node`,
+    unknown_driver: `the storage ${drivers.length > 1 ? 'drivers' : 'driver'} ${enumerate(drivers)} may keep data on any node`,
     late_samples: 'the newest samples are late, and no request is lowered until they arrive',
     missing_data: 'data about its nodes or pods is missing',
   };

@@ -86,7 +86,7 @@ const pool = capacity.extend({
         holder: z
           .string()
           .describe(
-            'The pod that keeps the node, as `namespace/name`. For `unused_volume`, it is the claim.',
+            'The pod that keeps the node, as `namespace/name`. For `unused_volume` and `volume_server`, it is the claim, and for `protected_node`, the node.',
           ),
         reason: z.enum(keepReasons),
       }),

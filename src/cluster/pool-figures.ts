@@ -129,6 +129,7 @@ export const removalLimitKinds = [
   'pod_limit',
   'unknown_zones',
   'unknown_volume_node',
+  'unknown_driver',
   'late_samples',
   'missing_data',
 ] as const;
@@ -142,6 +143,8 @@ export interface RemovalLimit {
   readonly node?: string;
   /** The pod, workload or claim that the reason is about, as `namespace/name`. */
   readonly holder?: string | undefined;
+  /** The storage drivers that may keep data on nodes, for `unknown_driver`. */
+  readonly drivers?: readonly string[];
   /** The whole days of history, for `short_history`. */
   readonly days?: number;
   /** True if the trial only failed with the plan's requests. */
@@ -152,10 +155,16 @@ export function isEvidenceMissing({ kind }: RemovalLimit): boolean {
   return removalLimitKinds.indexOf(kind) >= removalLimitKinds.indexOf('short_history');
 }
 
+/** A node with several reasons gets the first. Data comes first, because an operator may overrule the other reasons. */
 export const keepReasons = [
   'local_volume',
   'unused_volume',
+  'volume_server',
+  'host_path',
+  'empty_dir',
   'unknown_volume',
+  'protected_node',
+  'protected_pod',
   'disruption_budget',
   'no_owner',
 ] as const;
@@ -163,7 +172,7 @@ export const keepReasons = [
 /** A node that must stay. */
 export interface KeptNode {
   readonly node: string;
-  /** The pod that keeps it, as `namespace/name`. For `unused_volume`, it is the claim. */
+  /** The pod that keeps it, as `namespace/name`. For `unused_volume` and `volume_server`, it is the claim, and for `protected_node`, the node. */
   readonly holder: string;
   readonly reason: (typeof keepReasons)[number];
 }

@@ -35,9 +35,13 @@ export interface NodeTraits {
   readonly capacityBytes?: number | undefined;
 }
 
+// cspell:ignore microk8s controlplane
+const controlPlaneName =
+  /^(?:node-role\.kubernetes\.io\/|node\.kubernetes\.io\/microk8s-)?(?:control-?plane|master|etcd)$/;
+
 export function isControlPlane({ roles, taints }: Pick<NodeTraits, 'roles' | 'taints'>): boolean {
   const names = [...roles, ...taints.map(({ key }) => key)];
-  return names.some((name) => /^(?:node-role\.kubernetes\.io\/)?(?:control-?plane|master|etcd)$/.test(name));
+  return names.some((name) => controlPlaneName.test(name));
 }
 
 /** Set while a node joins or leaves. */

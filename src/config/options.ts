@@ -134,6 +134,13 @@ export const options = {
   }),
   ...exceptionOptions,
   ...releaseOptions,
+  offNodeDrivers: option({
+    flag: 'review.off-node-drivers',
+    value: 'DRIVER,…',
+    schema: schema.nameList,
+    help: "Storage drivers that keep no data on the cluster's nodes, such as rbd.csi.ceph.com for an external Ceph. Common cloud disks and file shares are known without it. While a volume of any other driver may be on any node, no node is offered for removal.",
+    isList: true,
+  }),
   listen: option({
     flag: 'web.listen-address',
     value: 'HOST:PORT',

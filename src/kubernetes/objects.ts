@@ -7,6 +7,7 @@ import { withApiDefaults } from '../kubelet/request.ts';
 import { claimedMemory } from './claimed-memory.ts';
 import { endStatus, lastTerminations } from './end-status.ts';
 import { containerPorts, hostPortsOf } from './host-ports.ts';
+import { forbidsScaleDown } from './scale-down.ts';
 import { labelMap, ruleFields, schedulingRules, taint } from './scheduling-rules.ts';
 
 /** In Kubernetes JSON, null means absent. */
@@ -66,7 +67,7 @@ const toNumber = (size: Quantity | undefined) => size && quantityToNumber(size);
 
 const nodeObject = z
   .object({
-    metadata: z.object({ name, labels: optional(labelMap) }),
+    metadata: z.object({ name, labels: optional(labelMap), annotations: optional(labelMap) }),
     spec: optional(z.object({ unschedulable: optional(z.boolean()), taints: list(taint) })),
     status: optional(
       z.object({
@@ -96,6 +97,7 @@ const nodeObject = z
     kubeletVersion: status?.nodeInfo?.kubeletVersion,
     operatingSystem: status?.nodeInfo?.operatingSystem,
     osImage: status?.nodeInfo?.osImage,
+    isProtected: forbidsScaleDown(metadata.annotations),
     typeLabel: metadata.labels?.type,
     /** The API server always writes a spec. Without one, the file was shortened, and taints are unknown. */
     scheduling: {

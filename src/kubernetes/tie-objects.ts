@@ -14,17 +14,21 @@ import {
   optional,
 } from './objects.ts';
 import { livingPodsPath } from './pod-specs.ts';
+import { forbidsScaleDown } from './scale-down.ts';
 import { type LabelSelector, labelSelector, type NodeTerm, nodeTerm } from './scheduling-rules.ts';
 
 /** All that is kept of a pod's object. Claims are named `namespace/name`. */
-export interface PodRules extends Pick<KubernetesPod, 'namespace' | 'name' | 'labels' | 'rules'> {
+export interface PodRules extends Pick<KubernetesPod, 'namespace' | 'name' | 'node' | 'labels' | 'rules'> {
   readonly claims: readonly string[];
+  /** The reason why the pod's node must stay, if its spec has one. */
+  readonly keepReason: 'host_path' | 'empty_dir' | 'protected_pod' | undefined;
 }
 
 export interface VolumeObject {
   /** `namespace/name`, or undefined if it has no claim. */
   readonly claim: string | undefined;
-  readonly isNodePath: boolean;
+  readonly driver: string | undefined;
+  readonly server: string | undefined;
   readonly nodeTerms: readonly NodeTerm[] | undefined;
 }
 
@@ -44,12 +48,38 @@ export interface TieObjects {
   readonly closedBudgets?: readonly ClosedBudget[] | undefined;
 }
 
-export function podRulesOf({ namespace, name, labels, rules, volumes }: KubernetesPod): PodRules {
+export function podRulesOf(pod: KubernetesPod): PodRules {
+  const { namespace, name, node, labels, rules, volumes } = pod;
   const claims = volumes.flatMap(({ persistentVolumeClaim: claim }) =>
     claim?.claimName ? `${namespace}/${claim.claimName}` : [],
   );
-  return { namespace, name, labels, rules, claims };
+  return { namespace, name, node, labels, rules, claims, keepReason: keepReasonOf(pod) };
 }
+
+function keepReasonOf({ owner, isOwnedByNode, annotations, volumes }: KubernetesPod): PodRules['keepReason'] {
+  if (isOwnedByNode || owner?.kind === 'DaemonSet') return undefined;
+  if (volumes.some(({ hostPath }) => hostPath)) return 'host_path';
+  // Next to a claim, or in any other kind of workload, an emptyDir is taken to be scratch space.
+  const hasOnlyEmptyDir =
+    volumes.some(({ emptyDir }) => emptyDir) && !volumes.some((volume) => volume.persistentVolumeClaim);
+  if (owner?.kind === 'StatefulSet' && hasOnlyEmptyDir) return 'empty_dir';
+  return forbidsScaleDown(annotations) ? 'protected_pod' : undefined;
+}
+
+/** Apart from these fields, the only object in a volume's spec is its source, such as `nfs` or `rbd`. */
+const commonFields: ReadonlySet<string> = new Set([
+  'accessModes',
+  'capacity',
+  'claimRef',
+  'mountOptions',
+  'nodeAffinity',
+]);
+
+function sourceFieldOf(spec: Readonly<Record<string, unknown>>): string | undefined {
+  return Object.keys(spec).find((field) => spec[field] instanceof Object && !commonFields.has(field));
+}
+
+const withServer = optional(z.object({ server: optional(z.string()) }));
 
 const volumeKind = {
   kind: 'PersistentVolume',
@@ -57,10 +87,12 @@ const volumeKind = {
   path: '/api/v1/persistentvolumes',
   schema: z
     .object({
-      spec: z.object({
+      metadata: optional(z.object({ name: optional(z.string()) })),
+      spec: z.looseObject({
         claimRef: optional(z.object({ namespace: optional(z.string()), name: optional(z.string()) })),
-        local: optional(z.object({})),
-        hostPath: optional(z.object({})),
+        csi: optional(z.object({ driver: z.string(), volumeAttributes: withServer })),
+        nfs: withServer,
+        iscsi: optional(z.object({ targetPortal: optional(z.string()) })),
         nodeAffinity: optional(
           z.object({ required: optional(z.object({ nodeSelectorTerms: z.array(nodeTerm) })) }),
         ),
@@ -68,12 +100,14 @@ const volumeKind = {
       status: optional(z.object({ phase: optional(z.string()) })),
     })
     .transform(
-      ({ spec: { claimRef, local, hostPath, nodeAffinity }, status }): VolumeObject => ({
-        // A released volume still has the data of its deleted claim, whose name another volume may have now.
+      ({ metadata, spec: { claimRef, csi, nfs, iscsi, nodeAffinity }, spec, status }): VolumeObject => ({
+        // A released volume still has the data of its deleted claim, whose name other volumes may have too.
         claim:
-          claimRef &&
-          `${claimRef.namespace}/${claimRef.name}${status?.phase === 'Released' ? ' (deleted)' : ''}`,
-        isNodePath: (local ?? hostPath) !== undefined,
+          status?.phase === 'Released'
+            ? `${claimRef?.namespace}/${claimRef?.name} (deleted, volume ${metadata?.name})`
+            : claimRef && `${claimRef.namespace}/${claimRef.name}`,
+        driver: csi?.driver ?? sourceFieldOf(spec),
+        server: nfs?.server ?? iscsi?.targetPortal ?? csi?.volumeAttributes?.server,
         nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
       }),
     ),

@@ -1,14 +1,16 @@
 /** Finds the nodes that must not be removed, however much room the others have. */
+import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
-import type { KeptNode, RemovalLimit } from '../cluster/pool-figures.ts';
+import { type KeptNode, keepReasons, type RemovalLimit } from '../cluster/pool-figures.ts';
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
 import type { Ties } from '../cluster/ties.ts';
+import { kindOfDriver } from '../cluster/volume-drivers.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { ClosedBudget } from '../kubernetes/tie-objects.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { movingPods } from './node-loss.ts';
-import { isOfNode } from './node-pools.ts';
+import { isOfNode, type KnownTraits } from './node-pools.ts';
 import { matchesSelector } from './selectors.ts';
 import { isReachUnknown, podNameOf } from './volumes.ts';
 
@@ -17,6 +19,7 @@ export function keptNodes(
   nodes: readonly RankedNode[],
   ties: Ties,
   facts: SchedulingFacts,
+  traits: KnownTraits | undefined,
 ): ReadonlyMap<string, KeptNode> {
   const byNamespace = groupBy(
     ties.closedBudgets.length > 0 ? nodes.flatMap(movingPods) : [],
@@ -26,30 +29,52 @@ export function keptNodes(
     ties.closedBudgets.flatMap((budget) => podsUnder(budget, byNamespace.get(budget.namespace) ?? [], facts)),
   );
   function reasonOf(pod: Pod): KeptNode['reason'] | undefined {
-    const kinds = facts.ofPod(pod).volumes?.map(({ kind }) => kind);
-    if (kinds?.includes('local')) return 'local_volume';
-    if (kinds?.includes('unknown') || (!facts.knowsClaims && pod.workload.kind === 'StatefulSet'))
-      return 'unknown_volume';
+    if (facts.ofPod(pod).volumes?.some(({ kind }) => kind === 'local')) return 'local_volume';
+    if (!facts.knowsClaims && pod.workload.kind === 'StatefulSet') return 'unknown_volume';
     if (guarded.has(pod)) return 'disruption_budget';
     return pod.workload.kind === 'Pod' && !isOfNode(pod) ? 'no_owner' : undefined;
   }
-  const kept = new Map<string, KeptNode>();
-  for (const [holder, { kind, node }] of ties.volumes)
-    if (kind === 'local' && node) kept.set(node, { node, holder, reason: 'unused_volume' });
-  for (const {
-    node: { name: node },
-    pods,
-  } of nodes) {
-    const found = pods.flatMap(({ pod }): KeptNode | [] => {
-      const reason = reasonOf(pod);
-      return reason ? { node, holder: podNameOf(pod), reason } : [];
-    });
-    const named = sortBy(found, ({ holder }) => holder);
-    // An operator may overrule any other reason, so data on the node comes first.
-    const first = named.find(({ reason }) => reason === 'local_volume') ?? kept.get(node) ?? named[0];
-    if (first !== undefined) kept.set(node, first);
+  const found: KeptNode[] = [];
+  function keep(
+    node: string | undefined,
+    holder: Pick<Pod, 'namespace' | 'name'>,
+    reason?: KeptNode['reason'],
+  ): void {
+    if (node && reason) found.push({ node, holder: podNameOf(holder), reason });
   }
+  for (const { pods } of nodes) for (const { pod } of pods) keep(pod.node, pod, reasonOf(pod));
+  for (const pod of ties.podRules?.values() ?? []) keep(pod.node, pod, pod.keepReason);
+  for (const node of ties.protectedNodes ?? []) found.push({ node, holder: node, reason: 'protected_node' });
+  const nodeAt = nodesByAddress(nodes, traits);
+  for (const [holder, { dataNodes = [], server }] of ties.volumes) {
+    for (const node of dataNodes) found.push({ node, holder, reason: 'unused_volume' });
+    const node = server && nodeAt.get(hostOf(server));
+    if (node) found.push({ node, holder, reason: 'volume_server' });
+  }
+  const kept = new Map<string, KeptNode>();
+  const byHolder = sortBy(found, ({ holder }) => holder);
+  for (const one of sortBy(byHolder, ({ reason }) => keepReasons.indexOf(reason)))
+    if (!kept.has(one.node)) kept.set(one.node, one);
   return kept;
+}
+
+/** Returns an IP address without its port, or the first part of a host's name. */
+function hostOf(address: string): string {
+  const match = /^\[(.+)\]|^([\d.]+)(?::\d+)?$|^([\w-]+)(?:\.|:\d+$)/.exec(address);
+  return match?.slice(1).find(Boolean) ?? address;
+}
+
+function nodesByAddress(
+  nodes: readonly RankedNode[],
+  traits: KnownTraits | undefined,
+): ReadonlyMap<string, string> {
+  const names = new Map<string, string>();
+  for (const { node } of nodes) {
+    names.set(hostOf(node.name), node.name);
+    const address = traits?.get(joinKey(node.cluster, node.name))?.address;
+    if (address) names.set(address, node.name);
+  }
+  return names;
 }
 
 /** Without a selector, a budget covers the workloads with a similar name, or else its whole namespace. */
@@ -63,19 +88,30 @@ function podsUnder(
   return named.length > 0 ? named : pods;
 }
 
-/** A volume in an unknown place could depend on any node of the pool, so none is offered. */
-export function unplacedVolume(
+/** Data in an unknown place could be on any node of the cluster, so none is offered. @param nodes all of one cluster. */
+export function unplacedData(
   nodes: readonly RankedNode[],
-  ties: Ties,
-  facts: SchedulingFacts,
+  { volumes, claims }: Ties,
 ): RemovalLimit | undefined {
-  for (const [holder, { kind, node }] of ties.hasVolumeTerms ? [] : ties.volumes)
-    if (kind === 'local' && !node) return { kind: 'unknown_volume_node', holder };
+  const unplaced = [...volumes].filter(([, { dataNodes }]) => dataNodes === undefined);
+  const drivers = new Set(unplaced.flatMap(([, { driver }]) => driver ?? []));
+  const unknownDrivers = [...drivers].filter((driver) => kindOfDriver(driver) === 'unknown');
+  if (unknownDrivers.length > 0) return { kind: 'unknown_driver', drivers: unknownDrivers.sort() };
+  const mounted = claims?.size
+    ? nodes.flatMap(movingPods).flatMap((pod) => claims.get(podNameOf(pod)) ?? [])
+    : [];
+  const [holder] = [
+    ...unplaced.map(([claim]) => claim),
+    ...mounted.filter((claim) => !volumes.has(claim)),
+  ].sort();
+  return holder === undefined ? undefined : { kind: 'unknown_volume_node', holder };
+}
+
+/** A disk in an unknown zone could depend on any node of its pod's pool. @param nodes those of one pool. */
+export function unknownZone(nodes: readonly RankedNode[], facts: SchedulingFacts): RemovalLimit | undefined {
   const [holder] = nodes
     .flatMap(movingPods)
-    .filter((pod) =>
-      facts.ofPod(pod).volumes?.some((volume) => volume.kind === 'zonal' && isReachUnknown(volume)),
-    )
+    .filter((pod) => facts.ofPod(pod).volumes?.some(isReachUnknown))
     .map(podNameOf)
     .sort();
   return holder === undefined ? undefined : { kind: 'unknown_zones', holder };

@@ -11,7 +11,7 @@ import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';
 import type { Pool } from './cluster-pools.ts';
 import { nodeObstacle } from './node-filters.ts';
 import { isOfNode } from './node-pools.ts';
-import { isReachUnknown, podNameOf } from './volumes.ts';
+import { podNameOf } from './volumes.ts';
 
 export interface ModelRules {
   workloadOf(pod: Pod): ModelWorkload;
@@ -38,7 +38,7 @@ const spreadKinds = new Set([
   'StatefulSet',
 ]);
 /** By default, a quarter of a Deployment's pods may be unavailable, rounded down. With fewer replicas than this, no pod may be. */
-const fewestWithoutSurge = 4;
+const minReplicasWithoutSurge = 4;
 
 /** @param pools all of one cluster. */
 export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): ModelRules {
@@ -75,7 +75,7 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
       rivals: keys && { keys, of: name, isGuessed: seemsExclusive },
       possibleQuorum: mayKeepApart && nodes.length === 3 && spreadKinds.has(kind) ? name : undefined,
       isSpread: spreadKinds.has(kind),
-      needsSurge: kind === 'Deployment' && nodes.length < fewestWithoutSurge,
+      needsSurge: kind === 'Deployment' && nodes.length < minReplicasWithoutSurge,
       canLeave:
         runsInScalingPool && !isOfNode(pod) && !scheduling.volumes?.some((one) => one.kind === 'local'),
     };
@@ -99,7 +99,7 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
         domains,
       ]);
       const allowed = valueAt(known, needs, () => {
-        if (volumes?.some(isReachUnknown)) return new Set<string>();
+        // A volume of unknown reach restricts nothing here. It prevents a removal before any trial, and must not hold back a raise.
         const open = [...hosts].filter(
           ([name, { labels, zone, taints }]) =>
             domains.every(([label, value]) => labels?.[label] === value) &&

@@ -191,10 +191,11 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
   };
 }
 
-export function runsControlPlane({ node, pods }: RankedNode, { poolTraits }: PoolSnapshot): boolean {
+export function runsControlPlane({ node, pods }: RankedNode, { poolTraits, ties }: PoolSnapshot): boolean {
+  const labels = Object.keys(ties?.get(node.cluster ?? '')?.nodeLabels?.get(node.name) ?? {});
   const { roles = [] } = poolTraits?.get(joinKey(node.cluster, node.name)) ?? {};
   return (
-    isControlPlane({ roles, taints: node.restrictions?.taints ?? [] }) ||
+    isControlPlane({ roles: [...roles, ...labels], taints: node.restrictions?.taints ?? [] }) ||
     pods.some(({ pod }) => pod.isStatic && /^(?:etcd|kube-apiserver)-/.test(pod.name))
   );
 }

@@ -9,7 +9,7 @@ import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/mod
 import { rehearseRemoval } from '../rehearsal/removal.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
 import type { Pool } from './cluster-pools.ts';
-import { keptNodes, unplacedVolume } from './kept-nodes.ts';
+import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
 import { isOfNode } from './node-pools.ts';
 import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane, tiesOf } from './pool-model.ts';
 import { total } from './pool-sums.ts';
@@ -28,18 +28,16 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
       ({ isTooLarge }) => !isTooLarge,
     );
     const { ties, facts } = tiesOf(snapshot, pools);
-    const keptByName = keptNodes(
-      pools.flatMap(({ nodes }) => nodes),
-      ties,
-      facts,
-    );
+    const allNodes = pools.flatMap(({ nodes }) => nodes);
+    const keptByName = keptNodes(allNodes, ties, facts, snapshot.poolTraits);
+    const unplaced = unplacedData(allNodes, ties);
     for (const pool of pools) {
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
       const about = { ofNodes: pool.nodes.length, unlisted: ties.unlisted };
       const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
       const obstacle = kind
         ? { kind }
-        : (missingEvidence(pool, snapshot) ?? unplacedVolume(pool.nodes, ties, facts));
+        : (missingEvidence(pool, snapshot) ?? unplaced ?? unknownZone(pool.nodes, facts));
       if (obstacle !== undefined) {
         removals.set(key, { ...about, nodes: [], afterPlan: [], afterPlanBytes: 0, limit: obstacle });
         continue;
@@ -61,7 +59,10 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : limit,
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
         knowsRules: ties.podRules !== undefined,
-        knowsVolumes: ties.knowsVolumes,
+        knowsVolumes:
+          ties.unlisted?.length === 0 ||
+          ties.volumes.size > 0 ||
+          (!ties.podRules && ties.claims !== undefined),
         gapHours: longestGapHours(pool, snapshot),
         kubectlFlags: snapshot.kubectlFlags,
       });

@@ -3,9 +3,11 @@ import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { zoneLabel } from '../cluster/pools.ts';
 import type { SchedulingFacts, Volume } from '../cluster/scheduling.ts';
-import type { ClaimedVolume, Ties } from '../cluster/ties.ts';
+import { type ClaimedVolume, dataNodesOf, type Ties } from '../cluster/ties.ts';
+import { kindOfDriver } from '../cluster/volume-drivers.ts';
+import { valueAt } from '../foundation/maps.ts';
 import type { KubernetesNode } from '../kubernetes/objects.ts';
-import type { TieObjects, VolumeObject } from '../kubernetes/tie-objects.ts';
+import type { ClosedBudget, PodRules, TieObjects, VolumeObject } from '../kubernetes/tie-objects.ts';
 import type { KnownTraits } from './node-pools.ts';
 import { matchesNodeTerm } from './selectors.ts';
 
@@ -49,8 +51,12 @@ export function isReachUnknown({ kind, nodeTerms }: Volume): boolean {
   return kind !== 'network' && nodeTerms === undefined;
 }
 
-/** Each list replaces what the series show. The other objects mean nothing without the labels of nodes and pods. */
-export function withTieObjects(series: Ties, { nodes, pods, volumes, closedBudgets }: TieObjects): Ties {
+/** Adds the objects of the Kubernetes API to the series. The other objects mean nothing without the labels of nodes and pods. */
+export function withTieObjects(
+  series: Ties,
+  { nodes, pods, volumes, closedBudgets = [] }: TieObjects,
+  offNodeDrivers?: readonly string[],
+): Ties {
   const unlisted = Object.entries({ nodes, pods, persistentvolumes: volumes }).flatMap(([resource, list]) =>
     list === undefined ? resource : [],
   );
@@ -62,27 +68,82 @@ export function withTieObjects(series: Ties, { nodes, pods, volumes, closedBudge
     // The series may have a pod that has just been replaced.
     claims: new Map([...(series.claims ?? []), ...claims]),
     volumes: volumes
-      ? new Map(volumes.flatMap((volume) => (volume.claim ? [[volume.claim, volumeOf(volume, nodes)]] : [])))
+      ? mergeVolumes(series.volumes, listedVolumes(volumes, nodes, pods, offNodeDrivers), volumes)
       : series.volumes,
-    knowsVolumes: volumes !== undefined || series.knowsVolumes,
-    closedBudgets: closedBudgets ?? series.closedBudgets,
+    closedBudgets: mergeBudgets(series.closedBudgets, closedBudgets),
     podRules: new Map(pods.map((pod) => [podNameOf(pod), pod])),
     nodeLabels: new Map(nodes.map(({ name, scheduling }) => [name, scheduling.labels])),
     unlisted,
-    hasVolumeTerms: volumes !== undefined,
+    protectedNodes: nodes.filter(({ isProtected }) => isProtected).map(({ name }) => name),
   };
 }
 
-/** A CSI driver for local disks names the node with a label of its own, so any term for one node counts, unless it names a zone. */
-function volumeOf({ isNodePath, nodeTerms }: VolumeObject, nodes: readonly KubernetesNode[]): ClaimedVolume {
-  if (nodeTerms === undefined) return { kind: isNodePath ? 'local' : 'network' };
+/** If both sources have a budget, the listed one counts, because it has the selector. */
+function mergeBudgets(series: readonly ClosedBudget[], listed: readonly ClosedBudget[]): ClosedBudget[] {
+  const byName = new Map(
+    [...series, ...listed].map((budget) => [joinKey(budget.namespace, budget.name), budget]),
+  );
+  return [...byName.values()];
+}
+
+type Volumes = Ties['volumes'];
+
+/** A node stays if either source has data on it. Only the series have finished pods, and kubectl may point at a twin of the cluster. */
+function mergeVolumes(series: Volumes, listed: Volumes, objects: readonly VolumeObject[]): Volumes {
+  const merged = new Map(listed);
+  const listedDrivers = new Set(objects.map(({ driver }) => driver));
+  for (const [claim, seen] of series) {
+    const { driver, dataNodes } = seen;
+    if (dataNodes?.length) {
+      const volume = listed.get(claim) ?? seen;
+      merged.set(claim, { ...volume, dataNodes: [...dataNodes, ...(volume.dataNodes ?? [])] });
+    } else if (dataNodes === undefined && driver !== undefined && !listedDrivers.has(driver))
+      merged.set(claim, seen);
+  }
+  return merged;
+}
+
+function listedVolumes(
+  volumes: readonly VolumeObject[],
+  nodes: readonly KubernetesNode[],
+  pods: readonly PodRules[],
+  offNodeDrivers: readonly string[] | undefined,
+): Volumes {
+  const mountingNodes = new Map<string, string[]>();
+  for (const { claims, node } of pods)
+    if (node) for (const claim of claims) valueAt(mountingNodes, claim, () => []).push(node);
+  const listed = new Map<string, ClaimedVolume>();
+  for (const { claim, driver, server, nodeTerms } of volumes) {
+    if (claim === undefined) continue;
+    const driverKind = kindOfDriver(driver, offNodeDrivers);
+    const pinned = nodeTerms && pinnedNodes(nodeTerms, nodes, driverKind);
+    const sharedKind = nodeTerms ? 'zonal' : 'network';
+    listed.set(claim, {
+      kind: pinned || driverKind === 'local' ? 'local' : sharedKind,
+      nodeTerms,
+      driver,
+      server,
+      dataNodes: pinned ?? dataNodesOf(driverKind, mountingNodes.get(claim) ?? []),
+    });
+  }
+  return listed;
+}
+
+/**
+ * Returns the only node that can mount a volume, or an empty list if that node is gone. A CSI driver for local disks names the node
+ * with a label of its own, so any term counts, unless it names a zone. The result is undefined if the volume is not tied to one node.
+ */
+function pinnedNodes(
+  nodeTerms: NonNullable<Volume['nodeTerms']>,
+  nodes: readonly KubernetesNode[],
+  driverKind: Volume['kind'],
+): readonly string[] | undefined {
   const isByZone = nodeTerms.every(({ matchExpressions }) =>
     matchExpressions?.every(({ key }) => /(?:zone|region|location)$/.test(key)),
   );
-  if (isByZone && !isNodePath) return { kind: 'zonal', nodeTerms };
+  if (isByZone && driverKind !== 'local') return undefined;
   const reached = nodes.filter(({ name, scheduling }) =>
     nodeTerms.some((term) => matchesNodeTerm(name, scheduling.labels ?? {}, term)),
   );
-  if (reached.length <= 1) return { kind: 'local', nodeTerms, node: reached[0]?.name };
-  return { kind: isNodePath ? 'local' : 'zonal', nodeTerms };
+  return reached.length <= 1 ? reached.map(({ name }) => name) : undefined;
 }

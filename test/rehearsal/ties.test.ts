@@ -1,4 +1,4 @@
-// cspell:ignore topolvm
+// cspell:ignore topolvm dobs linstor linbit microk8s controlplane
 import { expect, test } from 'vitest';
 import { restrictionScheduling } from '../../src/cluster/scheduling.ts';
 import { type Ties, tiesInSeries, unknownTies } from '../../src/cluster/ties.ts';
@@ -17,9 +17,11 @@ const zoned = six.map((node, i) => ({ ...node, zone: `zone-${i % 3}` }));
 
 const review = (nodes: SampleNode[], ties: Ties) => sample(nodes, undefined, { ties: new Map([['', ties]]) });
 
+const offNodeDrivers = ['san.example.com'];
+
 function inSeries(...rows: Record<string, string>[]) {
   const samples = rows.map((labels) => ({ labels: { namespace: 'shop', ...labels }, value: 1 }));
-  return tiesInSeries(samples, plainScope.labels.ksm).get('') ?? unknownTies;
+  return tiesInSeries(samples, plainScope.labels.ksm, offNodeDrivers).get('') ?? unknownTies;
 }
 const claim = { tie: 'claim', persistentvolumeclaim: 'data', volumename: 'pv' };
 const mounted = (source: Record<string, string>) =>
@@ -32,16 +34,14 @@ const mounted = (source: Record<string, string>) =>
 const local = mounted({ local_path: '/data' });
 const zonal = mounted({ csi_driver: 'ebs.csi.aws.com' });
 
-test.each([
-  [{ local_path: '/data' }, 'is'],
-  [{ host_path: '/data' }, 'is'],
-  [{ csi_driver: 'topolvm.io' }, 'is'],
-  [{ csi_driver: 'storage.example.com' }, 'may be'],
-  [{ persistentvolume: 'another' }, 'may be'],
-])('keeps the node of the volume %j, and names the pod', (source, verb) => {
-  const { pool } = review(six, mounted(source));
-  expect(pool?.removableNodesAfterPlan).toEqual(['n1', 'n2', 'n3', 'n4']);
-  expect(pool?.advice).toContain(`Keep n0, because the data of shop/db-0-0 ${verb} on a local volume.`);
+test.each([{ local_path: '/data' }, { host_path: '/data' }, { csi_driver: 'topolvm.io' }] as Record<
+  string,
+  string
+>[])('keeps the node of the volume %j', (source) => {
+  expect(review(six, mounted(source)).pool).toMatchObject({
+    removableNodesAfterPlan: ['n1', 'n2', 'n3', 'n4'],
+    keptNodes: [{ node: 'n0', holder: 'shop/db-0-0', reason: 'local_volume' }],
+  });
 });
 
 test('a network volume keeps no node, but nodes without state go first', () => {
@@ -64,6 +64,9 @@ test('a pod that has no second node today does not keep the nodes of other zones
 
 test.each([
   ['unknown_zones', zonal],
+  ['unknown_volume_node', mounted({ persistentvolume: 'another' })],
+  ['unknown_volume_node', inSeries({ tie: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' })],
+  ['unknown_volume_node', inSeries({ tie: 'volume', persistentvolume: 'released', local_path: '/data' })],
   ['unknown_volume_node', inSeries(claim, { tie: 'volume', persistentvolume: 'pv', local_path: '/data' })],
 ])('offers no node, and says what would tell: %s', (kind, ties) => {
   const { pool } = review(six, ties);
@@ -151,7 +154,7 @@ async function inApi(
     },
     ({ message }) => failures.push(message),
   );
-  return { ...review(six, withTieObjects(series, objects)), failures };
+  return { ...review(six, withTieObjects(series, objects, offNodeDrivers)), failures };
 }
 
 const apartFrom = (app: string, topologyKey = host) => ({
@@ -218,8 +221,11 @@ test('a released local volume keeps its node', async () => {
     local: {},
     nodeAffinity: { required: { nodeSelectorTerms } },
   };
-  const { pool } = await inApi({}, { persistentvolumes: [{ spec, status: { phase: 'Released' } }] });
-  expect(pool?.keptNodes).toEqual([{ node: 'n1', holder: 'shop/data (deleted)', reason: 'unused_volume' }]);
+  const released = { metadata: { name: 'pv' }, spec, status: { phase: 'Released' } };
+  const { pool } = await inApi({}, { persistentvolumes: [released] });
+  expect(pool?.keptNodes).toEqual([
+    { node: 'n1', holder: 'shop/data (deleted, volume pv)', reason: 'unused_volume' },
+  ]);
 });
 
 test('asks for the permission if neither the API nor the series show the volumes', async () => {
@@ -237,15 +243,112 @@ test.each(['nodes', 'pods'])(
   },
 );
 
-test('names volumes as unchecked if one that no pod mounts has an unknown driver', () => {
-  const ties = (csi_driver: string) =>
-    inSeries(
-      { tie: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'files' },
-      { tie: 'claim', persistentvolumeclaim: 'files', volumename: 'nfs' },
-      { tie: 'volume', persistentvolume: 'nfs', nfs_server: 'files' },
-      claim,
-      { tie: 'volume', persistentvolume: 'pv', csi_driver },
-    );
-  expect(review(six, ties('storage.example.com')).cluster?.removalNote).toContain('also checks volumes');
-  expect(review(six, ties('ebs.csi.aws.com')).cluster?.removalNote).toContain('also checks node selectors');
+const listed = (source: object) => ({
+  persistentvolumes: [{ spec: { claimRef: { namespace: 'shop', name: 'data' }, capacity: {}, ...source } }],
 });
+
+/** Returns the pool as the series and as the API show it. */
+async function withDriver(driver: string) {
+  return [
+    review(six, mounted({ csi_driver: driver })).pool,
+    (await inApi({}, listed({ csi: { driver } }))).pool,
+  ];
+}
+
+test.each([
+  'linstor.csi.linbit.com',
+  'rook-ceph.rbd.csi.ceph.com',
+  'rook-ceph.nfs.csi.ceph.com',
+  'driver.longhorn.io',
+])('offers no node next to a volume of %s, and names the setting', async (driver) => {
+  for (const pool of await withDriver(driver)) {
+    expect(pool).toMatchObject({ removableNodesAfterPlan: [], removalLimit: { kind: 'unknown_driver' } });
+    expect(pool?.advice).toContain(`--review.off-node-drivers=${driver}.`);
+  }
+});
+
+test.each(['dobs.csi.digitalocean.com', 'csi.vsphere.vmware.com', ...offNodeDrivers])(
+  'a volume of %s keeps no node',
+  async (driver) => {
+    for (const pool of await withDriver(driver)) expect(pool?.removableNodes).toHaveLength(4);
+  },
+);
+
+test.each([
+  [{ rbd: {} }, 'the storage driver rbd may keep data on any node'],
+  [{ hostPath: {} }, 'Give that volume a node affinity'],
+])('offers no node next to the built-in volume %j', async (source, words) => {
+  const { pool } = await inApi({}, listed(source));
+  expect(pool?.removableNodes).toEqual([]);
+  expect(pool?.advice).toContain(words);
+});
+
+test.each([listed({ hostPath: {} }), listed({ nfs: { server: 'files' } }), {}])(
+  'the API does not offer a node that the series keep: %j',
+  async (lists) => {
+    expect((await inApi({}, lists, local)).pool?.removableNodes).toEqual(['n1', 'n2', 'n3', 'n4']);
+    const unknown = mounted({ csi_driver: 'driver.longhorn.io' });
+    expect((await inApi({}, lists, unknown)).pool?.removableNodes).toEqual([]);
+  },
+);
+
+test('a local volume that was never claimed keeps no node, which only the API shows', async () => {
+  const series = inSeries({ tie: 'volume', persistentvolume: 'pv', local_path: '/data' });
+  const { pool } = await inApi({}, { persistentvolumes: [{ spec: { local: {} } }] }, series);
+  expect(pool?.removableNodes).toHaveLength(4);
+});
+
+test.each<Record<string, string>>([
+  { nfs_server: '10.0.0.1' },
+  { nfs_server: 'n1.example.com' },
+  { iscsi_target_portal: '10.0.0.1:3260' },
+])('keeps the node that serves %j', (source) => {
+  const nodes = six.map((node, i) => ({ ...node, address: `10.0.0.${i}` }));
+  expect(review(nodes, mounted(source)).pool?.keptNodes).toEqual([
+    { node: 'n1', holder: 'shop/data', reason: 'volume_server' },
+  ]);
+});
+
+const hostPath = { name: 'host', hostPath: { path: '/data' } };
+const emptyDir = { name: 'scratch', emptyDir: {} };
+
+test.each<[string, object[], object, string | undefined]>([
+  ['ReplicaSet', [hostPath], {}, 'host_path'],
+  ['StatefulSet', [emptyDir], {}, 'empty_dir'],
+  ['Job', [], { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' }, 'protected_pod'],
+  ['ReplicaSet', [], { 'karpenter.sh/do-not-disrupt': 'true' }, 'protected_pod'],
+  ['DaemonSet', [hostPath], {}, undefined],
+  ['Node', [hostPath], {}, undefined],
+  ['ReplicaSet', [emptyDir], {}, undefined],
+  ['StatefulSet', [emptyDir, { name: 'data', persistentVolumeClaim: { claimName: 'data' } }], {}, undefined],
+])('the pod of a %s with %j and %j keeps its node: %s', async (kind, volumes, annotations, reason) => {
+  const ownerReferences = [{ kind, name: 'db', controller: true }];
+  const metadata = { namespace: 'shop', name: 'db-0-0', annotations, ownerReferences };
+  const { pool } = await inApi(
+    {},
+    { ...listed({ nfs: {} }), pods: [{ metadata, spec: { nodeName: 'n0', volumes } }] },
+  );
+  expect(pool?.keptNodes).toEqual(reason ? [{ node: 'n0', holder: 'shop/db-0-0', reason }] : []);
+  expect(pool?.removableNodes).toHaveLength(4);
+});
+
+test.each([
+  { annotations: { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': 'true' } },
+  { labels: { 'node.kubernetes.io/microk8s-controlplane': 'microk8s-controlplane' } },
+])('keeps a node with %j', async (marks) => {
+  const nodes = six.map((_, i) => ({ metadata: { name: `n${i}`, ...(i === 0 && marks) } }));
+  expect((await inApi({}, { nodes })).pool?.removableNodes).toEqual(['n1', 'n2', 'n3', 'n4']);
+});
+
+test.each(['rook-ceph.rbd.csi.ceph.com', 'disk.csi.azure.com'])(
+  'a volume of %s, whose reach is unknown, holds back no raise',
+  (csi_driver) => {
+    const nodes = six.with(0, {
+      pods: [
+        { ...db, peak: 4 },
+        { name: 'cache', request: 7 },
+      ],
+    });
+    expect(review(nodes, mounted({ csi_driver })).entry('db')?.status).toBe('ready');
+  },
+);

@@ -4,12 +4,16 @@ import { type QueryScope, series } from '../queries/scope.ts';
 
 export type TieKind = 'mount' | 'node' | 'claim' | 'volume' | 'storage_class' | 'budget';
 
-/** Each of these labels of `kube_persistentvolume_info` is set for one kind of volume that has no CSI driver. */
-export const volumeSources = {
-  local: ['local_path', 'host_path'],
-  zonal: ['ebs_volume_id', 'gce_persistent_disk_name', 'azure_disk_name'],
-  network: ['nfs_server', 'iscsi_target_portal'],
-} as const;
+/** A volume without a CSI driver has one of these labels in `kube_persistentvolume_info`. The values are the sources' names in the API. */
+export const builtInDrivers: Readonly<Record<string, string>> = {
+  local_path: 'local',
+  host_path: 'hostPath',
+  ebs_volume_id: 'awsElasticBlockStore',
+  gce_persistent_disk_name: 'gcePersistentDisk',
+  azure_disk_name: 'azureDisk',
+  nfs_server: 'nfs',
+  iscsi_target_portal: 'iscsi',
+};
 
 /** A restart of kube-state-metrics must not hide a volume, and a rollout closes a budget only for a short time. */
 const range = '15m';
@@ -24,7 +28,7 @@ export function tiesQuery(scope: QueryScope): string {
   const mountingPods = `${series(scope, 'kube_pod_info')} and on (${labelList([cluster, namespace, pod])}) ${mounts}`;
   const allowed = series(scope, 'kube_poddisruptionbudget_status_pod_disruptions_allowed');
   const expected = series(scope, 'kube_poddisruptionbudget_status_expected_pods');
-  const ofVolume = ['persistentvolume', 'csi_driver', ...Object.values(volumeSources).flat()];
+  const ofVolume = ['persistentvolume', 'csi_driver', ...Object.keys(builtInDrivers)];
   return [
     part('mount', [namespace, pod, 'persistentvolumeclaim'], mounts),
     part('node', [namespace, pod, node], mountingPods),

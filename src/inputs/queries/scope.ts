@@ -24,6 +24,7 @@ export interface QueryScope {
   /** Moves every selector so far into the past, as a PromQL duration. Only for queries without ranges. */
   readonly offset?: string;
   readonly poolLabel?: string | undefined;
+  readonly offNodeDrivers?: readonly string[];
   readonly diskPaths?: DiskPaths;
   readonly workloadLabels?: WorkloadLabels | undefined;
 }
@@ -79,6 +80,7 @@ export function queryScope(config: Config): QueryScope {
     matchers: config.prometheusSelector,
     workloadLabels: workloadLabelsOf(config),
     poolLabel: config.poolLabel,
+    offNodeDrivers: config.offNodeDrivers,
     diskPaths: { nodefs: config.kubeletNodefsPath, imagefs: config.kubeletImagefsPath },
   };
 }

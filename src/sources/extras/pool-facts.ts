@@ -39,8 +39,11 @@ export const volumes: SnapshotExtra<TiesByCluster, object> = {
   cost: 'No node is offered for removal, and the room for raises is judged without volumes.',
   keptMinutes: 60,
   interval: every(15, 'Volumes and disruption budgets'),
-  run: async (question) =>
-    tiesInSeries(await askSamples('volumes', tiesQuery(question.scope), question), question.scope.labels.ksm),
+  async run(question) {
+    const { scope } = question;
+    const samples = await askSamples('volumes', tiesQuery(scope), question);
+    return tiesInSeries(samples, scope.labels.ksm, scope.offNodeDrivers);
+  },
   apply: (snapshot, ties) => ({ ...snapshot, ties }),
 };
 

@@ -41,7 +41,11 @@ export async function withClusterTies(
   if (isOtherCluster) failures.add('the Kubernetes API has none of the nodes in Prometheus');
   for (const failure of failures) context.note(`${failure}; the review uses only the series for that`);
   if (isOtherCluster) return snapshot;
-  const ties = withTieObjects(snapshot.ties.get(cluster) ?? unknownTies, objects);
+  const ties = withTieObjects(
+    snapshot.ties.get(cluster) ?? unknownTies,
+    objects,
+    source.config.offNodeDrivers,
+  );
   return { ...snapshot, ties: new Map([[cluster, ties]]) };
 }
 

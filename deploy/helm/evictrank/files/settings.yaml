@@ -70,6 +70,7 @@
 - refresh.interval
 - review.exception
 - review.margin
+- review.off-node-drivers
 - review.release
 - team-label
 - web.config.file

@@ -2,7 +2,6 @@
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { findLeak } from '../../src/sizing/leaks.ts';
-import { withMargin } from '../../src/sizing/margin.ts';
 import { type Recommendation, recommendRequest } from '../../src/sizing/recommendation.ts';
 
 const WEEK_HOURS = 168;
@@ -26,9 +25,9 @@ export function weeksOf(series: readonly number[]): Week[] {
   return weeks;
 }
 
-function recommend({ hours, hourly }: Week, requestBytes?: number): Recommendation {
+function recommend({ hours, hourly }: Week): Recommendation {
   const isLeaking = findLeak(hours) !== undefined;
-  const onePod = { isStatic: false, replicas: 1, seenReplicas: 1, requestBytes };
+  const onePod = { isStatic: false, replicas: 1, seenReplicas: 1, requestBytes: undefined };
   return recommendRequest({ ...onePod, hourly, isLeaking, margin: 'auto' });
 }
 
@@ -85,11 +84,6 @@ export function scoreRequests(trace: readonly (readonly number[])[]): Record<str
   const weeks = trace.flatMap(weeksOf);
   const isHigh = (week: Week): boolean => recommend(week).confidence === 'high';
   const half = (parity: number): Week[] => trace.filter((_, i) => i % 2 === parity).flatMap(weeksOf);
-  const current: Formula = ({ hourly }) => withMargin(hourly.peakBytes, 0.2);
-  const kept = weeks.filter((week) => {
-    const one = recommend(week, current(week));
-    return one.abstention === undefined && one.setBy === 'current_request';
-  });
   const large = weeks.filter(({ hourly }) => hourly.peakBytes > 3200 * mebibyte);
   return {
     evictrank: score(weeks, evictrank),
@@ -100,7 +94,6 @@ export function scoreRequests(trace: readonly (readonly number[])[]): Record<str
       weeks.filter((week) => !isHigh(week)),
       evictrank,
     ),
-    'peak + 20%, if left unchanged': score(kept, current),
     'evictrank, odd rows': score(half(0), evictrank),
     'evictrank, even rows': score(half(1), evictrank),
     'evictrank, weeks from day 4': score(

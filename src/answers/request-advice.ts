@@ -11,6 +11,7 @@ import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { advisedChange, noteSentence, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
 import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
+import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { bytesOrNull, type Unwritten } from './schema.ts';
 
 export const requestAdvice = z.object({
@@ -75,10 +76,10 @@ function stepWithoutAmount({ status }: PlanEntry): string {
 
 /** Without a plan, only a raise is advised: whether a lower request is safe depends on the other workloads. */
 function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): number | undefined {
-  const { recommendedRequestBytes = 0, requestBytes = 0, peakBytes = 0, leak } = summary;
+  const { recommendedRequestBytes = 0, requestBytes = 0, leak } = summary;
   if (leak !== undefined || entry?.status === 'unsafe') return undefined;
   const isRaise = recommendedRequestBytes > requestBytes;
-  if (entry === undefined) return isRaise && peakBytes > requestBytes ? recommendedRequestBytes : undefined;
+  if (entry === undefined) return dueRaiseBytes(summary);
   return (
     advisedChange(entry).requestBytes ??
     entry.raiseByHandBytes ??
@@ -92,7 +93,6 @@ const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
   init_container: 'is what its largest init container needs',
   limit: 'is its limit, which it keeps nearly full',
   one_spike: 'covers its usual peak with a margin. One short spike of a single pod is left out',
-  current_request: 'is its current request, which covers its peak',
   oom_kill: 'is the least that it may request after an OOM kill',
   floor: 'is the lowest request that the settings of evictrank allow for it',
   cap: 'is the highest request that the settings of evictrank allow for it',

@@ -45,8 +45,9 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
   const cpu = new Map(rows.node_cpu.samples.map((sample) => [keyOf(sample, keys.node), sample.value]));
   const defaults = groupBy(rows.limit_ranges.samples, (sample) => keyOf(sample, keys.namespace));
   const created = new Map(rows.pod_ages.samples.map((one) => [generationKey(one, keys), one.value * 1000]));
+  const missingIn = missingLookup(collected);
   return {
-    specOf: specLookup(collected),
+    specOf: specLookup(collected, missingIn),
     createdAtMs: ({ cluster, namespace, name, uid }: Pod): number | undefined =>
       created.get(joinKey(cluster, namespace, name, uid)),
     defaultRequestsBytes: ({ cluster, namespace }: WorkloadKey): readonly number[] =>
@@ -59,32 +60,32 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
     waitingPods: waitingPodsOf({ samples: rows.waiting_requests.samples, keys }),
     stillExists:
       collected.lasting instanceof PrometheusError ? () => false : existenceLookup(collected.lasting),
-    gaps: gapsOf(collected, neededFor(collected, pods)),
+    gaps: gapsOf(collected, pods, missingIn),
   };
 }
-
-/** Without these inputs, containers are unknown. */
-const neededForSpecs: readonly ReviewInputId[] = ['containers', 'requests', 'limits'];
 
 export const hasNoResources = ({ qosClass, requestBytes }: Pod): boolean =>
   qosClass === 'BestEffort' && requestBytes === 0;
 
-/** Kubernetes copies a limit to a missing request. So if no container requests memory, none has a memory limit. */
-function isMemoryUnset({ rows: { requests } }: CollectedReview): boolean {
-  return requests.samples.length > 0 && requests.samples.every(({ labels }) => labels.resource !== 'memory');
+/** Returns the inputs that a cluster needs for the resources of its containers, and that have no series there. */
+type MissingLookup = (cluster: string | undefined) => readonly ReviewInputId[];
+
+/** Each cluster has its own collector, so the series of one don't vouch for another. */
+function missingLookup({ rows }: CollectedReview): MissingLookup {
+  const clustersOf = (samples: readonly Sample[]): ReadonlySet<string> =>
+    new Set(samples.map((sample) => clusterOf(sample, rows.containers.keys) ?? ''));
+  const having = { requests: clustersOf(rows.requests.samples), limits: clustersOf(rows.limits.samples) };
+  const withMemory = clustersOf(rows.requests.samples.filter(({ labels }) => labels.resource === 'memory'));
+  return (cluster = '') => {
+    // Kubernetes copies a limit to a missing request. So if no container requests memory, none has a memory limit.
+    if (having.requests.has(cluster) && !withMemory.has(cluster)) return [];
+    return (['requests', 'limits'] as const).filter((id) => !having[id].has(cluster));
+  };
 }
 
-/** The inputs that must have series for the containers of these pods to be known. */
-function neededFor(collected: CollectedReview, pods: readonly Pod[]): readonly ReviewInputId[] {
-  const areAllBestEffort = pods.length > 0 && pods.every(hasNoResources);
-  return areAllBestEffort || isMemoryUnset(collected) ? ['containers'] : neededForSpecs;
-}
-
-/** Resources in the specs of pods; undefined if requests or limits are unknown. */
-function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefined {
-  const { rows } = collected;
+/** Looks up the resources in the spec of a pod. They are undefined if requests or limits are unknown. */
+function specLookup({ rows }: CollectedReview, missingIn: MissingLookup): (pod: Pod) => PodSpec | undefined {
   if (rows.containers.samples.length === 0) return () => undefined;
-  const isComplete = isMemoryUnset(collected) || neededForSpecs.every((id) => rows[id].samples.length > 0);
   const { keys } = rows.containers;
   const samples = new Map(
     containerInputIds.map((id) => [id, groupBy(rows[id].samples, (sample) => generationKey(sample, keys))]),
@@ -92,21 +93,32 @@ function specLookup(collected: CollectedReview): (pod: Pod) => PodSpec | undefin
   return (pod) => {
     const { cluster, namespace, name, uid } = pod;
     // If a metric is missing, only a pod that is known to be BestEffort is sure to have no requests and limits.
-    if (!isComplete && !hasNoResources(pod)) return undefined;
+    if (missingIn(cluster).length > 0 && !hasNoResources(pod)) return undefined;
     const key = joinKey(cluster, namespace, name, uid);
     return podSpecOf((id: ContainerInputId) => samples.get(id)?.get(key) ?? [], keys.container);
   };
 }
 
 /** One sentence for each query that failed or lacks needed series, with the effect on the review. */
-function gapsOf({ rows, lasting }: CollectedReview, needed: readonly ReviewInputId[]): string[] {
+function gapsOf(
+  { rows, lasting }: CollectedReview,
+  pods: readonly Pod[],
+  missingIn: MissingLookup,
+): string[] {
+  const withResources = pods.filter((pod) => !hasNoResources(pod));
+  const clusters =
+    pods.length === 0 ? [undefined] : [...new Set(withResources.map(({ cluster }) => cluster))];
   const gaps = reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];
     const name = id.replaceAll('_', ' ');
     const { cost } = allInputs[id];
     if (error !== undefined) return [failedText(name, cost, error)];
-    const isMissing = outcome === 'empty' && needed.includes(id);
-    return isMissing ? [`There are no series for ${name}. ${cost}`] : [];
+    const lacking = clusters.filter((cluster) => missingIn(cluster).includes(id));
+    if (outcome === 'empty' && (id === 'containers' || lacking.length > 0))
+      return [`There are no series for ${name}. ${cost}`];
+    return lacking.flatMap((cluster) =>
+      cluster ? `Cluster ${cluster} has no series for ${name}. ${cost}` : [],
+    );
   });
   if (!(lasting instanceof PrometheusError)) return gaps;
   return [...gaps, failedText('workloads without a pod', stagedInputs.resting_workloads.cost, lasting)];

@@ -180,6 +180,10 @@ export interface PlanEntry {
   readonly raiseByHandBytes?: number;
   /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */
   readonly furtherCut?: { readonly requestBytes: number; readonly flag?: string };
+  /** Its cut is safe only together with the raise of another workload, so no alert asks its team for it. */
+  readonly needsOtherRaise?: true;
+  /** The workload gets an amount only with this flag of the review. */
+  readonly sizingFlag?: string;
   /** Views for people show this instead of the patch, which would keep the limit that kills the pods. */
   readonly killFix?: KillFix;
   /** Only in a snapshot's plan. As text, a patch takes a fraction of the memory. */

@@ -13,7 +13,7 @@ import { isForMemory } from '../history/evictions.ts';
 import { containerNeedText } from '../review/kill-findings.ts';
 import { entryOf, planOf } from '../review/plan.ts';
 import { correctionNotes } from '../review/plan-notes.ts';
-import type { RolloutNeeds } from '../review/plan-room.ts';
+import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { advisedChange, type PlanEntry, type PlanStatus, planStatuses } from '../sizing/plan-entry.ts';
@@ -207,9 +207,11 @@ export function rolloutRemarks(report: Report): readonly string[] {
     report.workloads.filter((workload) => planOf(report).get(workload)?.needs?.[need]).map(shortNameOf);
   const afterCuts = namesWith('needsCutsFirst');
   const withoutSurge = namesWith('lacksSurge');
+  const stopped = namesWith('risksDowntime');
   return sentences(
     afterCuts.length > 0 && `Roll out the lower requests first, to make room for ${enumerate(afterCuts, 2)}.`,
     withoutSurge.length > 0 &&
       `Set maxUnavailable to 1 for ${enumerate(withoutSurge, 2)}, because a surge pod may lack room.`,
+    stopped.length > 0 && downtimeText(enumerate(stopped, 2)),
   );
 }

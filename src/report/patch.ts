@@ -17,7 +17,7 @@ import {
   reachNotes,
   withoutPodNote,
 } from '../review/plan-notes.ts';
-import type { RolloutNeeds } from '../review/plan-room.ts';
+import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import type { ContainerSizing } from '../sizing/container-sizing.ts';
@@ -103,11 +103,13 @@ export function cautionNotes(
     [...needs].flatMap(([change, known]) => (known[need] ? change : []));
   const afterCuts = having('needsCutsFirst');
   const withoutSurge = having('lacksSurge');
+  const stopped = having('risksDowntime').map((change) => change.review);
   return sentences(
     afterCuts.length > 0 &&
       `Apply the lower requests first, and wait for their rollouts. The pods of ${namesOf(afterCuts)} need that room.`,
     withoutSurge.length > 0 &&
       `Set maxUnavailable to 1 for these rollouts, because a surge pod may find no room: ${listOf(withoutSurge.map((change) => change.review))}.`,
+    stopped.length > 0 && downtimeText(listOf(stopped)),
     doubted.length > 0 &&
       `Left out: ${count(doubted.length, 'workload')} with incomplete or contradictory series (see evictrank check).`,
     impossible.length > 0 &&

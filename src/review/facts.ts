@@ -18,12 +18,12 @@ export interface FactSources extends Pick<History, 'ofWorkload'> {
   readonly podSpecs: PodSpecs | undefined;
   /** What was queried for this plan. Containers and ages that it lacks come from the templates of the ledger. */
   readonly queried: Partial<ReviewFacts> | undefined;
-  /** True if the store has no series of limits, so that a template without a limit may still have one. */
-  readonly lacksLimits?: boolean;
+  /** These clusters have no series of limits, so a template without a limit may still have one. An unnamed cluster is ''. */
+  readonly withoutLimits?: ReadonlySet<string>;
 }
 
 export function buildFacts(sources: FactSources): ReviewFacts {
-  const { snapshot, ofWorkload, podSpecs, queried, lacksLimits } = sources;
+  const { snapshot, ofWorkload, podSpecs, queried, withoutLimits } = sources;
   const running = groupPods(snapshot.nodes);
   // The review takes one workload after another, so only one week of containers is in memory at a time.
   let open:
@@ -40,7 +40,7 @@ export function buildFacts(sources: FactSources): ReviewFacts {
     opened({ cluster, namespace, ...workload }).templates?.get(name);
   const specs = new Map<TemplateSpec, PodSpec | undefined>();
   function templateSpecOf(pod: Pod): PodSpec | undefined {
-    if (lacksLimits && !hasNoResources(pod)) return undefined;
+    if (withoutLimits?.has(pod.cluster ?? '') && !hasNoResources(pod)) return undefined;
     const template = templateOf(pod)?.spec;
     return template && valueAt(specs, template, () => podSpecOf(template));
   }

@@ -1,4 +1,3 @@
-import { mebibyte } from '../foundation/byte-units.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { podRequest } from '../kubelet/request.ts';
@@ -12,13 +11,14 @@ import {
   type WorkloadPatch,
   workloadPatch,
 } from '../sizing/workload-patch.ts';
+import { isWorthRestart } from '../sizing/worth-restart.ts';
 import type { NewRequest } from './new-requests.ts';
 import type { WorkloadReview } from './review.ts';
 
 /** A recommendation that changes a workload. */
 export interface ReviewPatch extends NewRequest {
   readonly review: WorkloadReview;
-  /** Of all replicas together; negative = freed. */
+  /** The change counts all replicas, and is negative if it frees memory. */
   readonly changeBytes: number;
   /** The part of `changeBytes` that the patch makes. */
   readonly patchedChangeBytes: number;
@@ -26,17 +26,13 @@ export interface ReviewPatch extends NewRequest {
   readonly own: readonly ContainerSizing[];
   /** Changed containers that an injector adds, which no patch reaches. */
   readonly injected: readonly ContainerSizing[];
-  /** Undefined if the change must be made by hand. */
+  /** There is no patch if the change must be made by hand. */
   readonly patch: WorkloadPatch | undefined;
-  /** True if the change is too small to be worth a restart. */
+  /** A small change is not worth a restart. */
   readonly isSmall: boolean;
 }
 
-/** Smaller changes are not worth a rollout. */
-const WORTHWHILE_RATIO = 0.05;
-const WORTHWHILE_BYTES = 64 * mebibyte;
-
-/** Undefined if the workload should stay as it is. */
+/** Returns undefined if the workload should stay as it is. */
 export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
   const { recommendation, requestBytes, workload, podLevel, spec, reach } = review;
   if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
@@ -83,7 +79,7 @@ export function sizedParts({ podLevel, containers }: WorkloadReview): readonly C
   return podLevel === undefined ? containers : [podLevel];
 }
 
-/** In bytes; negative = lowered. */
+/** Returns the change in bytes, which is negative for a lower limit. */
 export function limitChangeOf({
   limitBytes = 0,
   recommendedLimitBytes = limitBytes,
@@ -91,15 +87,13 @@ export function limitChangeOf({
   return recommendedLimitBytes - limitBytes;
 }
 
-/**
- * Whether a change is too small for a restart. It never is if pods are evicted early without it, or were killed at their limit.
- */
-export function isSmall(review: WorkloadReview, beforeBytes: number, afterBytes: number): boolean {
-  const { pods, hourly, oomKills = 0 } = review;
-  const canBeEvicted = !pods.some(({ pod }) => isCriticalPod(pod));
-  if (canBeEvicted && afterBytes > beforeBytes && (hourly?.peakBytes ?? 0) > beforeBytes) return false;
-  if (oomKills > 0 && sizedParts(review).some((one) => limitChangeOf(one) > 0)) return false;
-  return Math.abs(afterBytes - beforeBytes) < Math.max(WORTHWHILE_BYTES, beforeBytes * WORTHWHILE_RATIO);
+export function isSmall(review: WorkloadReview, fromBytes: number, toBytes: number): boolean {
+  return !isWorthRestart(review, {
+    fromBytes,
+    toBytes,
+    raisesLimit: sizedParts(review).some((part) => limitChangeOf(part) > 0),
+    isCritical: review.pods.some(({ pod }) => isCriticalPod(pod)),
+  });
 }
 
 function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {

@@ -1,12 +1,12 @@
 /** Has the plan's changes rehearsed, and finds out what would make room for those that are held back. */
-import { count, sentences } from '../advice/words/wording.ts';
+import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { rolloutModels } from '../placement/pool-model.ts';
 import { type RehearsedChanges, rehearseChanges, type Shortage } from '../rehearsal/changes.ts';
-import type { Changes } from '../rehearsal/model.ts';
+import { type Changes, changesIn, type PoolModel } from '../rehearsal/model.ts';
 import type { Offer } from './offers.ts';
 import { highestBytes, type ReviewPatch } from './patch-plan.ts';
 import type { Review } from './review.ts';
@@ -20,7 +20,13 @@ export interface MissingRoom {
 /** What a change needs so that its pods start. */
 export interface RolloutNeeds {
   readonly needsCutsFirst: boolean;
+  /** These workloads have the cuts that make its room, the largest first. */
+  readonly cutNames?: readonly string[];
+  /** Its cut is safe only together with the raises of these workloads. */
+  readonly raiseNames?: readonly string[] | undefined;
   readonly lacksSurge: boolean;
+  /** It has one pod, which may have to stop before the new one finds room. `lacksSurge` is then false. */
+  readonly risksDowntime?: boolean;
 }
 
 export interface PlanRoom {
@@ -94,18 +100,53 @@ export function* findRoom(
     (change) => chosen.has(change.review) || (isRaise(change) && !missing.has(keyOf(change))),
   );
   const withFixes = killFixes.length > 0 ? yield* rehearse(withMore(certain, killFixes)) : whole;
+  const made = counted.filter((change) => chosen.has(change.review) && !missing.has(keyOf(change)));
+  const cutNames = cutsNextTo(made, rehearsed.afterCuts.size > 0 ? pools : []);
   return {
     shortageOfKillFix: (fix) => withFixes.heldBack.get(keyOf(fix)),
     missingFor: (change) => missing.get(keyOf(change)),
-    needsOf: (change) => ({
-      needsCutsFirst: rehearsed.afterCuts.has(keyOf(change)),
-      lacksSurge: rehearsed.withoutSurge.has(keyOf(change)),
-    }),
+    needsOf(change) {
+      const key = keyOf(change);
+      const needsCutsFirst = rehearsed.afterCuts.has(key);
+      const lacksSurge = rehearsed.withoutSurge.has(key);
+      const risksDowntime = lacksSurge && change.pods.length === 1;
+      return {
+        needsCutsFirst,
+        cutNames: (needsCutsFirst && cutNames.get(key)) || [],
+        lacksSurge: lacksSurge && !risksDowntime,
+        risksDowntime,
+      };
+    },
   };
 }
 
-export function missingRoomNote(change: ReviewPatch, { shortage, cuts }: MissingRoom): string {
-  const amount = formatMebibytes(highestBytes(change));
+/** Returns, for each workload with a change, the names of those that are cut in its pools. */
+function cutsNextTo(
+  patches: readonly ReviewPatch[],
+  pools: readonly PoolModel[],
+): ReadonlyMap<string, readonly string[]> {
+  const changes = changesOf(patches);
+  const cuts = sortBy(
+    patches.filter((patch) => !isRaise(patch)),
+    (patch) => patch.patchedChangeBytes,
+  );
+  const found = new Map<string, readonly string[]>();
+  for (const pool of pools) {
+    const inPool = changesIn(pool, changes);
+    const names = cuts
+      .filter((cut) => inPool.has(keyOf(cut)))
+      .map(({ review: { workload } }) => `${workload.namespace}/${workload.name}`);
+    for (const key of inPool.keys()) {
+      const earlier = found.get(key);
+      found.set(key, earlier ? [...new Set([...earlier, ...names])] : names);
+    }
+  }
+  return found;
+}
+
+/** @param flag is named next to the amount, if the change needs one. */
+export function missingRoomNote(change: ReviewPatch, { shortage, cuts }: MissingRoom, flag?: string): string {
+  const amount = `${formatMebibytes(highestBytes(change))}${flag ? ` and ${flag}` : ''}`;
   const place = shortage.kind === 'full_node' ? `node ${shortage.node}` : `pool ${shortage.pool}`;
   const problem =
     shortage.kind === 'overload'
@@ -123,9 +164,22 @@ export function missingRoomNote(change: ReviewPatch, { shortage, cuts }: Missing
   return `${start}: add ${nodes > 1 ? count(nodes, 'node') : 'a node'}`;
 }
 
-export function rolloutNotes({ needsCutsFirst, lacksSurge }: RolloutNeeds): readonly string[] {
+export function rolloutNotes(needs: RolloutNeeds): readonly string[] {
+  const { needsCutsFirst, cutNames = [], raiseNames, lacksSurge, risksDowntime } = needs;
   return sentences(
-    needsCutsFirst && 'roll out the lower requests first, to make room',
+    needsCutsFirst && `roll out the lower requests of ${enumerate(cutNames, 2)} first, to make room`,
+    raiseNames && withRaisesNote(raiseNames),
     lacksSurge && 'its rollout may lack room for a surge pod: set maxUnavailable to 1',
+    risksDowntime && `its only pod may have to stop before the new one has room: ${downtimeRemedy}`,
   );
+}
+
+const downtimeRemedy = 'add a node first, or accept downtime and set maxUnavailable to 1 for this rollout';
+
+export function downtimeText(names: string): string {
+  return `The only pod of ${names} may have to stop before the new one has room: ${downtimeRemedy}.`;
+}
+
+export function withRaisesNote(raiseNames: readonly string[]): string {
+  return `this is safe only together with raising ${enumerate(raiseNames, 2)}`;
 }

@@ -7,9 +7,11 @@ import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../foundation/steps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
-import { fitsNodes } from '../sizing/gate.ts';
+import { fitsNodes, wasKilled } from '../sizing/gate.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';
 import { leastAdmittedBytes } from '../sizing/range-floors.ts';
+import { peaksOverRequest } from '../sizing/time-over.ts';
+import { findDependentCuts } from './dependent-cuts.ts';
 import { containerNeedText, keptLimitText } from './kill-findings.ts';
 import { killFixOf, planKillFix } from './kill-fix.ts';
 import { findCrowding, isFutile } from './new-requests.ts';
@@ -36,14 +38,14 @@ export type Obstacle =
   | { readonly kind: 'crowding'; readonly displaced: readonly RankedPod[] };
 
 export interface Decision {
-  /** Undefined if no amount can change. */
+  /** There is no change if every amount must stay. */
   readonly change: ReviewPatch | undefined;
   readonly obstacle: Obstacle | undefined;
-  /** Undefined unless the change is made. */
+  /** Only a change that is made has needs. */
   readonly needs: RolloutNeeds | undefined;
   /** A flag that would free more. */
   readonly offer: Offer | undefined;
-  /** Undefined if the workload can stay as it is. */
+  /** A workload that can stay as it is has no entry. */
   readonly entry: PlanEntry | undefined;
 }
 
@@ -53,7 +55,7 @@ const plans = new WeakMap<Review, Plan>();
 /** The reviews that have a plan, by their list of all workloads. */
 const plannedReviews = new WeakMap<Review['workloads'], Review[]>();
 
-/** Computed once for each review. Views copy a review to add their own facts, and those copies share its plan. */
+/** The plan is computed once for each review. Views copy a review to add their own facts, and those copies share its plan. */
 export function planOf(review: Review): Plan {
   return valueAt(plans, review, () => {
     const planned = valueAt(plannedReviews, review.all ?? review.workloads, () => []);
@@ -74,12 +76,12 @@ function haveSamePlan(a: Review, b: Review): boolean {
   );
 }
 
-/** Undefined also for the review of a snapshot, which has no containers to make a plan with. */
+/** Returns undefined also for the review of a snapshot, which has no containers to make a plan with. */
 export function entryOf(workload: WorkloadReview, review: Review): PlanEntry | undefined {
   return review.source === 'snapshot' ? undefined : planOf(review).get(workload)?.entry;
 }
 
-/** By `workloadText`. */
+/** Returns the entries by `workloadText`. */
 export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
   return new Map(
     [...plan].flatMap(([{ workload }, { entry, change }]) => {
@@ -115,16 +117,22 @@ export function* planInSteps(review: Review): Steps<Plan> {
   for (const one of findCrowdedOut(open(), rankedNodes)) obstacles.set(one, { kind: 'crowded_out' });
   yield;
   const rest = open();
-  /** Returns whether it refused any. */
-  function refuseCrowding(among: readonly ReviewPatch[]): boolean {
-    const crowding = findCrowding(among, rankedNodes);
-    for (const one of among) {
-      const displaced = crowding.get(one);
-      if (displaced !== undefined) obstacles.set(one, { kind: 'crowding', displaced });
-    }
-    return crowding.size > 0;
+  const chosen = new Set(workloads);
+  /** Returns whether it refused any cut. The cuts of a filtered review must also be safe without the raises outside it. */
+  function refuseCrowding(): boolean {
+    const before = obstacles.size;
+    refuseAmong(open());
+    if (chosen.size < all.length) refuseAmong(open().filter((change) => chosen.has(change.review)));
+    return obstacles.size > before;
   }
-  refuseCrowding(rest);
+  function refuseAmong(among: readonly ReviewPatch[]): void {
+    const crowding = findCrowding(among, rankedNodes);
+    for (const change of among) {
+      const displaced = crowding.get(change);
+      if (displaced !== undefined) obstacles.set(change, { kind: 'crowding', displaced });
+    }
+  }
+  refuseCrowding();
   yield;
   const offers = findOffers(review, rest);
   const killFixes = new Map<WorkloadReview, ReviewPatch>();
@@ -145,18 +153,24 @@ export function* planInSteps(review: Review): Steps<Plan> {
       const missing = room.missingFor(change);
       if (missing === undefined) continue;
       isRaiseHeld ||= isRaise(change);
+      const fix = killFixes.get(change.review);
+      const shortage = (fix && room.shortageOfKillFix(fix)) ?? missing.shortage;
       obstacles.set(change, {
         kind: 'no_room',
-        reason: missingRoomNote(change, missing),
+        reason: missingRoomNote(fix ?? change, { ...missing, shortage }, fix && '--raise-limits'),
         pool: missing.shortage.pool,
       });
     }
-  } while (isRaiseHeld && refuseCrowding(open()));
+  } while (isRaiseHeld && refuseCrowding());
+  const dependentCuts = findDependentCuts(open(), rankedNodes);
   return new Map(
     yield* mapInSteps([...changes], reviewedAtOnce, ([workload, change]): [WorkloadReview, Decision] => {
       const obstacle = change && obstacles.get(change);
       const offer = offers.get(workload);
-      const needs = change && obstacle === undefined ? room.needsOf(change) : undefined;
+      const needs =
+        change && obstacle === undefined
+          ? { ...room.needsOf(change), raiseNames: dependentCuts.get(change) }
+          : undefined;
       const choice = { change, obstacle, needs, offer };
       const verdict = verdictOn(workload, choice);
       const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
@@ -176,6 +190,7 @@ export function* planInSteps(review: Review): Steps<Plan> {
             ...roomFields(choice),
             ...(isRefused && { isRefused }),
             ...(killFix && { killFix }),
+            ...(outgrowsAutoscaler(workload) && { sizingFlag: autoscaledFlag }),
             ...(shortage && { heldRaiseNote: missingRoomNote(fix, { shortage }) }),
           },
         },
@@ -188,7 +203,7 @@ type Choice = Omit<Decision, 'entry'>;
 
 type RoomFields = Pick<
   PlanEntry,
-  'lacksRoomIn' | 'heldRaiseNote' | 'rolloutNotes' | 'raiseByHandBytes' | 'furtherCut'
+  'lacksRoomIn' | 'heldRaiseNote' | 'rolloutNotes' | 'raiseByHandBytes' | 'furtherCut' | 'needsOtherRaise'
 >;
 
 function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
@@ -197,6 +212,7 @@ function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
   return {
     ...(obstacle?.kind === 'no_room' && { lacksRoomIn: obstacle.pool }),
     ...(obstacle?.kind === 'no_room' && change && isRaise(change) && { heldRaiseNote: obstacle.reason }),
+    ...(needs?.raiseNames && { needsOtherRaise: true }),
     ...(notes.length > 0 && { rolloutNotes: notes }),
     ...(isByHand && isRaise(change) && { raiseByHandBytes: change.newRequestBytes }),
     ...(isByHand && !isRaise(change) && { furtherCut: { requestBytes: change.newRequestBytes } }),
@@ -227,7 +243,7 @@ function verdictOn(review: WorkloadReview, { change, obstacle, needs, offer }: C
   if (obstacle?.kind === 'crowding') return { status: 'unsafe', note: crowdingNote(obstacle.displaced) };
   if (obstacle?.kind === 'refused') return { status: 'needs_decision', note: obstacle.reason };
   const made = obstacle === undefined ? change : undefined;
-  const open = openLimitNote(review, made, offer);
+  const open = openLimitNote(review, made, offer) ?? autoscalerNote(review);
   if (made === undefined && open === undefined) return undefined;
   const place = made?.patch === undefined ? placeNote(review, made) : undefined;
   if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
@@ -239,6 +255,21 @@ function verdictOn(review: WorkloadReview, { change, obstacle, needs, offer }: C
   }
   const notes = [...(needs ? rolloutNotes(needs) : []), ...correctionNotes(review)];
   return { status: 'ready', note: notes.join('; ') || undefined };
+}
+
+const autoscaledFlag = '--include-memory-autoscaled';
+
+/** More pods have not kept such a workload within its request, so its owner must decide. */
+function outgrowsAutoscaler(review: WorkloadReview): boolean {
+  return (
+    review.recommendation.abstention === 'memory_autoscaler' &&
+    (peaksOverRequest(review) || wasKilled(review))
+  );
+}
+
+function autoscalerNote(review: WorkloadReview): string | undefined {
+  if (!outgrowsAutoscaler(review)) return undefined;
+  return `it scales on memory, so a higher request may give it fewer pods; to size it anyway: add ${autoscaledFlag}`;
 }
 
 /** No patch shows the amount, so the note does. If only an injected container changes, it is that container's. */

@@ -42,6 +42,7 @@ import {
 export interface WorkloadReview extends SizedWorkload {
   readonly findings: readonly Finding<keyof typeof workloadFindings>[];
   readonly isInDanger: boolean;
+  readonly smallestNodeBytes?: number;
   readonly alternatives?: readonly Alternative[];
   readonly withRaisedLimits?: SizedWorkload | undefined;
   readonly reach: PatchReach;
@@ -122,6 +123,7 @@ export function* reviewInSteps(
   const podsOf = groupPods(nodes);
   const outliversOf = outlivers(nodes, unmapped);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
+  const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
   const resting = summarizeResting(snapshot, facts).map((one) =>
     isMixed ? { ...one, isDoubted: true } : one,
@@ -134,7 +136,7 @@ export function* reviewInSteps(
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
-      nodeSizes: needsByNodeSize(pods, ({ cluster, node }) => capacities.get(joinKey(cluster, node))),
+      nodeSizes: needsByNodeSize(pods, capacityOf),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
     });
     const findings =
@@ -143,6 +145,7 @@ export function* reviewInSteps(
     return extend(sized, {
       alternatives: alternativesOf(sized, facts, settings),
       withRaisedLimits: withRaisedLimits(sized, facts, settings),
+      smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),
       findings,
       isInDanger: canEnd && findings.some(isDanger),
     });

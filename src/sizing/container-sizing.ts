@@ -55,7 +55,7 @@ interface PodNeed {
   /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
   /**
-   * `limit`: each container requests its limit. `current_request`: no request changes. `cap`: the sum must stay within the need.
+   * `limit`: each container requests its limit. `cap`: the sum must stay within the need.
    */
   readonly setBy?: string | undefined;
 }
@@ -221,7 +221,7 @@ function sizeContainer(
     recommendedLimitBytes: undefined,
     isLimitHeld: false,
   };
-  if (need === undefined || shareBytes === undefined || need.setBy === 'current_request') return kept;
+  if (need === undefined || shareBytes === undefined) return kept;
   const wantedBytes =
     (need.setBy === 'limit' ? limitBytes : undefined) ??
     Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, MINIMUM_REQUEST_BYTES));

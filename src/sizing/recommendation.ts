@@ -22,8 +22,6 @@ const OOM_MARGIN_FACTOR = 2;
 const PLATEAU_RATIO = 0.9;
 /** Peaks are stable if the highest exceeds that of a typical day by at most this share of the margin. */
 const STABLE_SHARE_OF_MARGIN = 0.2;
-/** A request that is at least this share above stable peaks is kept, even if the automatic margin would be higher. */
-const LEAST_KEPT_MARGIN = 0.2;
 
 /** Why nothing is recommended. */
 export const abstentions = {
@@ -55,7 +53,6 @@ export const requestSetters = {
   init_container: 'init container',
   limit: 'its limit',
   one_spike: 'without one spike',
-  current_request: 'unchanged',
   oom_kill: 'kept after a kill',
   floor: 'floor',
   cap: 'cap',
@@ -121,8 +118,6 @@ export function limitAfterKill(limitBytes: number, margin: Margin): number {
 function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation {
   const margin = marginOf(facts, hourly);
   const needed = neededRequest(facts, hourly, margin);
-  const kept = needed.setBy === undefined ? keptRequest(facts, hourly, needed.bytes) : undefined;
-  if (kept !== undefined) return kept;
   const highest = [
     needed,
     { setBy: 'minimum', bytes: MINIMUM_REQUEST_BYTES } as const,
@@ -135,35 +130,6 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation
     margin,
     setBy: highest.setBy,
     confidence: confidenceOf(facts, hourly),
-    abstention: undefined,
-  };
-}
-
-/**
- * Keeps a request that is below the automatic margin but safe, with high confidence. That margin is generous for small pods and
- * daily swings, and raising all such requests would cost nodes.
- */
-function keptRequest(
-  facts: SizingFacts,
-  hourly: HourlyPeaks,
-  wantedBytes: number,
-): Recommendation | undefined {
-  const { requestBytes = 0, initNeedBytes = 0 } = facts;
-  if (facts.margin !== 'auto' || wasKilled(facts) || requestBytes >= wantedBytes) return undefined;
-  const leastBytes = Math.max(
-    withMargin(hourly.peakBytes, LEAST_KEPT_MARGIN),
-    MINIMUM_REQUEST_BYTES,
-    initNeedBytes,
-  );
-  const margin = requestBytes / hourly.peakBytes - 1;
-  const confidence = confidenceOf({ ...facts, margin }, hourly);
-  if (requestBytes < leastBytes || confidence !== 'high') return undefined;
-  return {
-    requestBytes,
-    neededBytes: requestBytes,
-    margin,
-    setBy: 'current_request',
-    confidence,
     abstention: undefined,
   };
 }

@@ -77,7 +77,7 @@ test('lower requests come first if a raise needs their room', () => {
   const { entry, review } = sample(twoNodes({ ...api, peak: 2 }));
   expect(entry('db')).toMatchObject({
     status: 'ready',
-    note: 'roll out the lower requests first, to make room',
+    note: 'roll out the lower requests of shop/api first, to make room',
   });
   const dbFirst = chooseWorkloads(review, {
     namespaces: [],
@@ -115,10 +115,10 @@ test.each<[string, SamplePod, SamplePod]>([
   });
 });
 
-test('says if only the surge pod lacks room', () => {
+test('names the downtime if the surge pod of a single replica lacks room', () => {
   expect(sample([{ pods: [{ ...api, request: 5, peak: 6 }] }]).entry('api')).toMatchObject({
     status: 'ready',
-    note: expect.stringContaining('surge pod'),
+    note: expect.stringMatching(/its only pod may have to stop.*downtime/),
   });
 });
 

@@ -47,7 +47,7 @@ test('a higher limit needs room too, because its command also raises the request
 test('the command says if lower requests must make room first', () => {
   const idle = { ...api, peak: 2 };
   const { snapshot } = sample([{ pods: [idle, db, bystander] }, { pods: [idle] }]);
-  expect(stepsIn(snapshot).actions[0]?.effect).toContain('Roll out the lower requests first');
+  expect(stepsIn(snapshot).actions[0]?.effect).toContain('Roll out the lower requests of shop/api first');
 });
 
 test('without a plan, a larger node elsewhere is no room', () => {

@@ -15,7 +15,7 @@ it('says why a raise is held back', () => {
 });
 
 it("keeps what the rollout of a ready raise needs, and leaves the plan's other notes to the workload's view", () => {
-  const notes = rolloutNotes({ needsCutsFirst: true, lacksSurge: true });
+  const notes = rolloutNotes({ needsCutsFirst: true, cutNames: ['shop/idle'], lacksSurge: true });
   for (const note of notes)
     expect(noteFor('ready', `check the sidecar; ${note}`, [note])?.slice(1)).toBe(`${note.slice(1)}.`);
   expect(notes).toHaveLength(2);

@@ -78,12 +78,11 @@ describe('a recommended request', () => {
       'one_spike',
     ],
     [
-      'stays if it is well above stable peaks',
+      'has the whole margin, even if the request works',
       { margin: 'auto', requestBytes: mi(120) },
-      mi(120),
-      'current_request',
+      mi(128),
+      undefined,
     ],
-    ['is raised if it is close to them', { margin: 'auto', requestBytes: mi(119) }, mi(128), undefined],
     ['is raised to an explicit margin', { margin: 0.5, requestBytes: mi(120) }, mi(150), undefined],
     [
       'is raised if peaks vary',

@@ -127,13 +127,6 @@ describe('the containers of a pod', () => {
     test('get limits with the margin for their own size', () => {
       expect(sizeContainers(spec, hours, need)[1]?.recommendedLimitBytes).toBe(mi(46));
     });
-
-    test('do not change if the request of the pod stays', () => {
-      expect(sizeContainers(spec, hours, { ...need, setBy: 'current_request' })).toMatchObject([
-        { recommendedRequestBytes: mi(70_000), recommendedLimitBytes: undefined, isLimitHeld: false },
-        { recommendedRequestBytes: mi(40), recommendedLimitBytes: undefined, isLimitHeld: false },
-      ]);
-    });
   });
 
   test('share the need by request if a peak is unknown', () => {

@@ -13,7 +13,7 @@ export function reviewStep(
 ): readonly Action[] {
   if (![namespace, name].every((word) => workloadName.test(word))) return [];
   const change = entry && advisedChange(entry);
-  const flag = entry?.killFix ? '--raise-limits' : entry?.furtherCut?.flag;
+  const flag = entry?.killFix ? '--raise-limits' : (entry?.sizingFlag ?? entry?.furtherCut?.flag);
   const flags = flag && (entry?.killFix || change?.patchJson === undefined) ? [flag] : [];
   const isCut = change?.changeBytes ? change.changeBytes < 0 : entry?.furtherCut !== undefined;
   const check = `checks that ${isCut ? 'a lower request is safe' : 'the pool has room'}`;

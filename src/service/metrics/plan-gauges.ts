@@ -6,6 +6,7 @@ import { mebibyte } from '../../foundation/byte-units.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { advisedChange, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
 import { leastUnusedMib } from './workload-gauges.ts';
 
@@ -40,13 +41,13 @@ export function plannedWorkloads({
 
 /** The request that alerts advise. Undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
+  if (entry?.needsOtherRaise) return undefined;
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const isBetweenRuns = summary.replicas === 0 && entry?.status !== 'unsafe';
   if (isBetweenRuns && entry?.raiseByHandBytes !== undefined) return entry.raiseByHandBytes;
   if (entry === undefined || isBetweenRuns || (isOpen && entry.isRefused)) {
     // A cut needs a plan that finds it safe and admitted.
-    const { leak, recommendedRequestBytes = 0, requestBytes = 0 } = summary;
-    return leak === undefined && recommendedRequestBytes > requestBytes ? recommendedRequestBytes : undefined;
+    return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
   }
   return isOpen ? (advisedChange(entry).requestBytes ?? summary.recommendedRequestBytes) : undefined;
 }

@@ -2,8 +2,10 @@
 
 import { workloadText } from '../../cluster/workload.ts';
 import { finishInBackground } from '../../foundation/background.ts';
+import { groupBy } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
-import { hasAnyLimit } from '../../inputs/queries/any-limit.ts';
+import { clustersWithLimits } from '../../inputs/queries/any-limit.ts';
+import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { allWorkloads, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { buildFacts } from '../../review/facts.ts';
@@ -72,7 +74,7 @@ function withoutRoom(narrow: (review: Review) => Review): SnapshotExtra<MadePlan
 
 function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['run'] {
   return async (question, { snapshot, runner, ledger, podSpecs }) => {
-    const lacksLimits = mayLackLimits(snapshot) && !(await hasAnyLimit('any_limit', question));
+    const withoutLimits = await clustersWithoutLimits(snapshot, question);
     const queried = runner.resultOf(policies);
     const owners = snapshot.resting?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
     const restingWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
@@ -86,7 +88,7 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
         snapshot,
         ofWorkload,
         podSpecs,
-        lacksLimits,
+        withoutLimits,
         queried: { ...queried, restingWorkloads },
       });
       return finishInBackground(
@@ -102,8 +104,19 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
   };
 }
 
-/** It matters only for a patch. Kubernetes copies a limit to a missing request, so a workload without a request has no limit. */
-function mayLackLimits({ workloads }: Snapshot): boolean {
+async function clustersWithoutLimits(
+  { workloads }: Snapshot,
+  question: Question,
+): Promise<ReadonlySet<string>> {
+  const byCluster = groupBy(workloads, ({ workload }) => workload.cluster ?? '');
+  const doubted = [...byCluster].flatMap(([cluster, own]) => (mayLackLimits(own) ? [cluster] : []));
+  if (doubted.length === 0) return new Set();
+  const known = await clustersWithLimits('any_limit', question);
+  return new Set(doubted.filter((cluster) => !known.has(cluster)));
+}
+
+/** Limits matter only for a patch. Kubernetes copies a limit to a missing request, so a workload without a request has no limit. */
+function mayLackLimits(workloads: readonly WorkloadSummary[]): boolean {
   return (
     workloads.some(({ requestBytes, recommendedRequestBytes }) => requestBytes && recommendedRequestBytes) &&
     !workloads.some(({ limitBytes }) => limitBytes)

@@ -1,6 +1,6 @@
 /** What a pool can give up or needs, in words. */
 
-import { count, sentences, size } from '../advice/words/wording.ts';
+import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
 import type { ClusterCapacity, FailureRemedy, PoolCapacity, SpareLimit } from '../cluster/pool-figures.ts';
 import { removalAdvice } from './pool-removal.ts';
 import { dayAndTime, isNearlyUsedUp } from './pool-wording.ts';
@@ -12,11 +12,11 @@ export function poolAdvice(
   cluster: ClusterCapacity,
 ): string | undefined {
   if (pool.verdict === 'reserved') return evictionText(pool);
-  const { cordonedNodes, sinceMs } = pool;
+  const { sinceMs } = pool;
   const parts = sentences(
     !pool.removal?.nodes.length && failureText(pool, windowSeconds),
+    ...cordonText(pool),
     ...removalAdvice(pool),
-    !!cordonedNodes && `Its ${count(cordonedNodes, 'cordoned node')} cannot take pods.`,
     requestsText(pool),
     !cluster.fullNodes?.length && evictionText(pool),
     sinceMs !== undefined &&
@@ -24,6 +24,20 @@ export function poolAdvice(
       `Its history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`,
   );
   return parts.join(' ') || undefined;
+}
+
+/** Nodes are also drained for repairs, so a drain alone is no evidence that they can be deleted. */
+function cordonText({ cordonedNodes = 0, drainedNodes = [], spareNodes }: PoolCapacity): readonly string[] {
+  const [verb, them] = drainedNodes.length > 1 ? ['are', 'them'] : ['is', 'it'];
+  const withPods = cordonedNodes - drainedNodes.length;
+  return sentences(
+    drainedNodes.length > 0 && `${enumerate(drainedNodes, 3)} ${verb} cordoned and drained.`,
+    drainedNodes.length > 0 &&
+      !!spareNodes &&
+      `Uncordon ${them} if a pod waits. If a review named ${them}, delete ${them} a week after the drain.`,
+    withPods > 0 &&
+      `Its ${count(withPods, drainedNodes.length > 0 ? 'other cordoned node' : 'cordoned node')} cannot take pods.`,
+  );
 }
 
 const fillingResources = {
@@ -95,6 +109,9 @@ function effectOf(
   }
 }
 
+/** Pods that peak at different times leave a pool far below its requests even if each is right, so the plan must free this share. */
+const minFreedShare = 0.1;
+
 function requestsText(pool: PoolCapacity): string | undefined {
   const {
     verdict,
@@ -117,15 +134,9 @@ function requestsText(pool: PoolCapacity): string | undefined {
       step,
     ).join(' ');
   }
-  if (verdict === 'over_requested')
-    return sentences(
-      'Pods request much more than they use.',
-      lowering ??
-        (plannedBytes !== undefined &&
-          pool.failureRemedy?.kind !== 'lower_requests' &&
-          pool.removal?.limit.kind !== 'late_samples' &&
-          'The plan lowers none of their requests.'),
-    ).join(' ');
+  const freesMuch = plannedBytes !== undefined && plannedBytes <= (1 - minFreedShare) * pool.requestedBytes;
+  if (verdict === 'over_requested' && freesMuch)
+    return sentences('Pods request much more than they use.', lowering).join(' ');
   const isBoundByRequests = pool.isAutoscaled
     ? pool.fillsFirst === 'memory'
     : verdict === 'full' && pool.spareLimit?.kind === 'memory';
@@ -145,9 +156,11 @@ function remedyText(remedy: FailureRemedy): string {
     case 'other_pools':
       return 'Its pods would move to a pool that scales, unless a node selector keeps them here.';
     case 'uncordon':
-      return 'To survive a failure, uncordon or add a node.';
+      return 'To survive a failure, uncordon or add nodes.';
     case 'add_node':
       return 'To survive a failure, add a node.';
+    case 'add_nodes':
+      return 'To survive a failure, add nodes.';
   }
 }
 

@@ -1,8 +1,6 @@
 /** The nodes that a pool can give up, or why it keeps them, in words. */
-import { kubectl } from '../advice/remedies/commands.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import {
-  type ClusterCapacity,
   isEvidenceMissing,
   type KeptNode,
   keepReasons,
@@ -11,34 +9,43 @@ import {
   type RemovalLimit,
 } from '../cluster/pool-figures.ts';
 import { seemsRoomy } from './pool-wording.ts';
-
-/** More would fill the screen. */
-const mostNamedNodes = 20;
-
-/** With this flag, a review reads the cluster's objects even if it was given the URL of a Prometheus. */
-const reviewWithApi = 'review --kubernetes.pod-specs';
+import { apiFlag, hasReadApi, maxNamedNodes } from './removal-steps.ts';
 
 /** If the review has already asked the cluster, the flag can't help. */
 function apiReview({ unlisted = [] }: Removal): string {
-  return unlisted.length > 0 ? `a review with permission to list ${enumerate(unlisted)}` : reviewWithApi;
+  return unlisted.length > 0
+    ? `a review with permission to list ${enumerate(unlisted)}`
+    : `review ${apiFlag}`;
 }
 
-/** Only a pool that seems to have nodes to give needs the reason why it keeps them. */
+/** A pool without a spare node is plainly full, unless the Kubernetes API shows a reason that the series didn't have. */
+function needsReason(pool: PoolCapacity, removal: Removal): boolean {
+  if (seemsRoomy(pool) || pool.spareNodes) return true;
+  const { kept = [], limit } = removal;
+  return hasReadApi(removal) && (kept.length > 0 || (limit.holder ?? limit.drivers) !== undefined);
+}
+
+function offerText(removal: Removal): string {
+  const { nodes, limit } = removal;
+  if (nodes.length === 0) return `No node can be removed before the changes, because ${keepReason(limit)}.`;
+  const offer = hasReadApi(removal)
+    ? `Drain ${enumerate(nodes, maxNamedNodes)}`
+    : `${count(nodes.length, 'node')} can go`;
+  return `${offer}, but no more, because ${keepReason(limit)}.`;
+}
+
 export function removalAdvice(pool: PoolCapacity): readonly string[] {
   const { removal, unknownRequests } = pool;
   if (removal === undefined) return [];
-  const { nodes, afterPlan, kept = [], gapHours, limit } = removal;
+  const { afterPlan, kept = [], gapHours, limit } = removal;
   if (afterPlan.length === 0) {
-    if (!seemsRoomy(pool)) return [];
-    const verdict = isEvidenceMissing(limit) ? 'No node is offered' : 'No node can be removed';
-    return sentences(`${verdict}, because ${keepReason(limit)}.`, evidenceStep(removal), ...keptText(kept));
+    if (!needsReason(pool, removal)) return [];
+    const subject = pool.drainedNodes?.length ? 'No other node' : 'No node';
+    const verdict = `${subject} ${isEvidenceMissing(limit) ? 'is offered' : 'can be removed'}`;
+    return sentences(`${verdict}, because ${keepReason(limit)}.`, ...keptText(kept), evidenceStep(removal));
   }
-  const names =
-    nodes.length > mostNamedNodes ? 'the removableNodes of review -o json' : enumerate(nodes, mostNamedNodes);
   return sentences(
-    nodes.length > 0 ? `Remove ${names}.` : `No node can be removed yet, because ${keepReason(limit)}.`,
-    afterPlan.length > nodes.length &&
-      `After the changes, a new review names the ${nodes.length > 0 ? 'others' : 'nodes to remove'}.`,
+    offerText(removal),
     ...keptText(kept),
     unknownRequests > 0 && `The unknown requests of ${count(unknownRequests, 'pod')} are estimated.`,
     gapHours !== undefined &&
@@ -76,47 +83,16 @@ function evidenceStep(removal: Removal): string | undefined {
   const { kind, days, drivers } = removal.limit;
   if (drivers)
     return `If that data is stored outside the cluster, add --review.off-node-drivers=${drivers.join(',')}.`;
-  if (kind === 'unknown_volume_node' && removal.unlisted?.length === 0)
+  if (kind === 'unknown_volume_node' && hasReadApi(removal))
     return 'Give that volume a node affinity for its node, or delete it if its data is not needed.';
   const run = `Run ${apiReview(removal)}`;
   if (kind === 'short_history' && days)
     return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
   if (kind === 'unknown_zones') return `${run}, or export the node labels that evictrank check lists.`;
-  return kind === 'unknown_volume_node' || kind === 'three_replicas'
+  const hasUnreadVolumes = removal.kept?.some(({ reason }) => reason === 'unknown_volume');
+  return hasUnreadVolumes || kind === 'unknown_volume_node' || kind === 'three_replicas'
     ? `${run}, which reads that from the cluster.`
     : undefined;
-}
-
-/** Says once for all pools what the rehearsal didn't know, and how to remove the nodes. */
-export function removalNote({ pools }: ClusterCapacity): string | undefined {
-  const offers = pools.flatMap(({ removal }) => (removal?.nodes.length ? removal : []));
-  const [first] = offers;
-  if (first === undefined) {
-    const { removal } =
-      pools.find(
-        (pool) => seemsRoomy(pool) && pool.removal?.kept?.some(({ reason }) => reason === 'unknown_volume'),
-      ) ?? {};
-    return removal && `To read the volumes from the cluster, run ${apiReview(removal)}.`;
-  }
-  const unread = sentences(
-    !first.knowsVolumes && 'volumes',
-    ...(first.knowsRules ? [] : ['node selectors', 'anti-affinity']),
-  );
-  return sentences(
-    unread.length > 0 &&
-      `Before you remove a node, run ${apiReview(first)}, which also checks ${enumerate(unread)}.`,
-    'No review checks topology spread or pod affinity.',
-    offers.some(({ nodes }) => nodes.length > 1) && 'Cordon the named nodes, then drain them in order.',
-    offers.length > 1 && 'Review again after each pool.',
-  ).join(' ');
-}
-
-/** Programs have this field. People get the note, because this command doesn't try a further failure. */
-export function checkCommandOf({ removal }: PoolCapacity): string | undefined {
-  if (!removal?.nodes.length) return undefined;
-  return kubectl(['evictrank', 'lose-node', ...removal.nodes.slice(0, mostNamedNodes)], {
-    kubectlFlags: removal.kubectlFlags ?? [],
-  });
 }
 
 const resourceNames: Readonly<Record<string, string>> = { cpu: 'CPU', pods: 'a place within the pod limit' };
@@ -136,9 +112,10 @@ export function keepReason({
     overload: `${step} overload ${node}`,
     stateful_set: `the StatefulSet ${holder} runs each pod on a node of its own, and needs another node after a failure`,
     placement: `${step} leave ${holder} without a node that its volumes and placement rules allow`,
-    last_nodes: 'it needs two nodes to survive a failure',
+    last_nodes: 'the pool needs two nodes to survive a failure',
     three_replicas: `the three replicas of ${holder} may each require a node of their own`,
-    needed_nodes: 'each node is the last of its zone, runs the control plane, or has a pod that must stay',
+    needed_nodes:
+      'each remaining node is the last of its zone, runs the control plane, or has data or a pod that must stay',
     control_plane: 'its nodes run the control plane',
     reserved: 'its nodes are reserved',
     scales: 'it scales by itself',

@@ -3,9 +3,10 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { Capacity, ClusterCapacity, RemovalLimit } from '../cluster/pool-figures.ts';
 import { poolAdvice } from './pool-advice.ts';
-import { checkCommandOf, keepReason, removalNote } from './pool-removal.ts';
+import { keepReason } from './pool-removal.ts';
 import { capacitySummary, type PriceText } from './pool-summary.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
+import { checkCommandOf, removalSteps } from './removal-steps.ts';
 import { clusterField, type Unwritten } from './schema.ts';
 
 export function capacityRows(
@@ -16,9 +17,10 @@ export function capacityRows(
   return clusters.map((cluster) => ({
     ...clusterField(cluster.cluster),
     summary: capacitySummary(cluster, windowSeconds, priceText),
-    removalNote: removalNote(cluster),
+    ...removalSteps(cluster, clusters.length > 1),
     tightestPool: cluster.tightestPool,
-    podsWaitingForMemory: cluster.waitingPods?.length,
+    podsWaitingForMemory: cluster.waitingPods?.filter(({ lacks }) => lacks !== 'unknown').length,
+    waitingPods: cluster.waitingPods?.map(({ name }) => name),
     ...fieldsOf(cluster),
     pools: cluster.pools.map((pool) => ({
       pool: pool.pool,
@@ -27,6 +29,7 @@ export function capacityRows(
       ...fieldsOf(pool),
       removableNodes: pool.removal?.nodes ?? [],
       removableNodesAfterPlan: pool.removal?.afterPlan ?? [],
+      drainedNodes: pool.drainedNodes ?? [],
       keptNodes: pool.removal?.kept ?? [],
       removalLimit: limitFields(pool.removal?.limit),
       checkCommand: checkCommandOf(pool),

@@ -4,21 +4,21 @@ import {
   type ClusterCapacity,
   type FullNode,
   isEvidenceMissing,
-  type PodWithoutRoom,
   type PoolCapacity,
   type Removal,
+  type UnscheduledPod,
 } from '../cluster/pool-figures.ts';
 import { dayAndTime, isNearlyUsedUp, seemsRoomy, wholePercent } from './pool-wording.ts';
 
 /** Returns the price of so much memory, such as `508 EUR a month`. */
 export type PriceText = (bytes: number) => string;
 
-const mostNames = 3;
+export const maxNames = 3;
 
 const namesOf = (pools: readonly PoolCapacity[]): string =>
   enumerate(
     pools.map(({ pool }) => pool),
-    mostNames,
+    maxNames,
   );
 
 /** Clauses have lists of their own, so semicolons separate more than two. */
@@ -37,23 +37,25 @@ export function capacitySummary(
   const short = pools.filter((pool) => needsMoreNodes(pool, filledByPods));
   const shortNodes = new Set(short.flatMap(({ nodeNames = [] }) => nodeNames));
   const signs = sentences(
-    waitingText(waitingPods.filter(({ isTooLarge }) => !isTooLarge)),
+    waitingText(waitingPods, 'memory'),
     fullNodesText(filledByPods.filter(({ name }) => shortNodes.has(name))),
   );
   const filledBySystem = fullNodes.filter(({ isFilledBySystem }) => isFilledBySystem).map(({ name }) => name);
   const uneven = fullNodesText(filledByPods.filter(({ name }) => !shortNodes.has(name)));
   const others = sentences(
-    filledBySystem.length > 0 && `system services fill ${enumerate(filledBySystem.sort(), mostNames)}`,
+    filledBySystem.length > 0 && `system services fill ${enumerate(filledBySystem.sort(), maxNames)}`,
     uneven && `${uneven} while other nodes had room`,
-    waitingText(waitingPods.filter(({ isTooLarge }) => isTooLarge)),
+    waitingText(waitingPods, 'larger_node'),
   );
   const start =
     cluster.sinceMs === undefined || cluster.busiest === undefined
       ? ''
       : ` The history only begins on ${dayAndTime(cluster.sinceMs, windowSeconds)}.`;
+  const unexplained = waitingText(waitingPods, 'unknown');
+  const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
   return sentences(
-    verdictText(cluster, short, joinClauses(signs)) + start,
-    removalText(cluster, offerText(cluster, short.length > 0, priceText)),
+    verdictText(cluster, short, joinClauses(signs)) + start + waiting,
+    ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
     others.length > 0 &&
       `More nodes would not fix ${others.length > 1 ? 'these' : 'this'}: ${joinClauses(others)}.`,
   );
@@ -62,7 +64,7 @@ export function capacitySummary(
 /** A full node next to one with room needs higher requests, not another node. */
 function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): boolean {
   const full = new Set(filledByPods.map(({ name }) => name));
-  const lacksRoom = pool.removal?.limit.kind === 'held_raises' && pool.failureRemedy?.kind === 'add_node';
+  const lacksRoom = pool.removal?.limit.kind === 'held_raises' && pool.failureRemedy?.kind === 'add_nodes';
   return isNearlyUsedUp(pool) || lacksRoom || pool.nodeNames?.every((name) => full.has(name)) === true;
 }
 
@@ -75,7 +77,8 @@ function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], s
     return 'Whether there is enough memory is unknown, because the history of the nodes is missing.';
   if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
   const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
-  return `Enough memory${isPartial ? ' as far as is known' : ''}: ${figures}`;
+  const scope = waitingPods?.some(({ lacks }) => lacks === 'unknown') ? ' for the pods that run' : '';
+  return `Enough memory${scope}${isPartial ? ' as far as is known' : ''}: ${figures}`;
 }
 
 /** These are the peaks that the table has for each pool. */
@@ -92,10 +95,18 @@ function figuresText(cluster: ClusterCapacity): string | undefined {
   return `pods used ${bounds[peakAccuracy]} ${wholePercent(peakRatio)} of ${whole}, and requested ${wholePercent(peakRequestedRatio)}.`;
 }
 
-function waitingText([first, ...others]: readonly PodWithoutRoom[]): string | undefined {
+const awaited = { memory: 'memory', larger_node: 'a larger node', unknown: 'a node' } as const;
+
+function waitingText(all: readonly UnscheduledPod[], lacks: UnscheduledPod['lacks']): string | undefined {
+  const pods = all.filter((pod) => pod.lacks === lacks);
+  const [first] = pods;
   if (first === undefined) return undefined;
-  if (others.length === 0) return `${first.name} waits for ${size(first.requestBytes)}`;
-  return `${first.name} and ${count(others.length, 'other pod')} wait for ${first.isTooLarge ? 'a larger node' : 'memory'}`;
+  const names = enumerate(
+    pods.map(({ name }) => name),
+    maxNames,
+  );
+  if (pods.length > 1) return `${names} wait for ${awaited[lacks]}`;
+  return `${names} waits for ${lacks === 'unknown' ? awaited[lacks] : size(first.requestBytes)}`;
 }
 
 function fullNodesText(nodes: readonly FullNode[]): string | undefined {
@@ -122,31 +133,44 @@ function offerText(
   const later = sumOf(({ afterPlan }) => afterPlan.length);
   if (later === 0) return undefined;
   const bytes = sumOf(({ afterPlanBytes }) => afterPlanBytes);
-  const saving = `(${sentences(size(bytes), priceText?.(bytes)).join(', ')})`;
+  const cost = priceText ? `, which costs ${priceText(bytes)}` : '';
+  const saving = `${later > 1 ? `The ${later} nodes have` : 'That node has'} ${size(bytes)}${cost}.`;
   const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
   const offer = namesPools
     ? `You can remove ${count(now || later, 'node')} from ${namesOf(shrinking)}`
-    : `You can remove ${now || later} of ${nodes} nodes`;
-  if (now === 0) return `${offer} after the recommended changes ${saving}, but none before.`;
-  return `${offer} now${later > now ? `, and ${later} after the recommended changes` : ''} ${saving}.`;
+    : `You can remove ${now || later} of ${nodes - drainedCount(pools)} nodes`;
+  if (now === 0) return `${offer} after the changes, but none before. ${saving}`;
+  const more = later - now;
+  return `${offer} now${more > 0 ? `, and ${more === 1 ? 'one' : more} more after the changes` : ''}. ${saving}`;
 }
 
-function removalText({ pools, nodes }: ClusterCapacity, offer: string | undefined): string | undefined {
-  if (nodes === 1) return undefined;
+const drainedCount = (pools: readonly PoolCapacity[]): number =>
+  pools.flatMap(({ drainedNodes = [] }) => drainedNodes).length;
+
+/** An offer ends its line, because views put the command that names the nodes after it. */
+function removalLines({ pools, nodes }: ClusterCapacity, offer: string | undefined): readonly string[] {
+  if (nodes === 1) return [];
   const full = pools.filter(
     ({ spareNodes, failureRemedy, removal }) =>
       spareNodes === 0 && failureRemedy?.kind !== 'other_pools' && !removal?.afterPlan.length,
   );
-  const warning = full.length === 0 ? '' : ` There is no room for a node failure in ${namesOf(full)}.`;
-  if (offer !== undefined) return offer + warning;
+  const warning = full.length > 0 && `There is no room for a node failure in ${namesOf(full)}.`;
+  const drained = drainedCount(pools);
+  const done = drained > 0 && `${drained} of ${nodes} nodes ${drained > 1 ? 'are' : 'is'} drained.`;
+  if (offer !== undefined) return sentences(sentences(done, offer).join(' '), warning);
+  const parts = sentences(done, noOfferText(pools, full.length > 0), warning);
+  return parts.length > 0 ? [parts.join(' ')] : [];
+}
+
+function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): string | undefined {
   const unknown = pools.filter(
     (pool) => seemsRoomy(pool) && (!pool.removal || isEvidenceMissing(pool.removal.limit)),
   );
-  if (unknown.length > 0)
-    return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.${warning}`;
+  if (unknown.length > 0) return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.`;
   const idle = pools.filter(({ idleMinimum }) => idleMinimum);
-  if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.${warning}`;
-  if (pools.some(({ spareNodes }) => spareNodes) || full.length > 0) return `Keep all nodes.${warning}`;
+  if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.`;
+  if (pools.some(({ spareNodes }) => spareNodes) || hasFullPool)
+    return drainedCount(pools) > 0 ? 'Keep the others.' : 'Keep all nodes.';
   return pools.some(({ isAutoscaled }) => isAutoscaled)
     ? 'There are no nodes to remove by hand: the autoscaler removes them when pods request less.'
     : undefined;

@@ -1,5 +1,6 @@
 /** What the sentences and tables about pools share. */
 import type { Capacity, PoolCapacity } from '../cluster/pool-figures.ts';
+import type { Clusters } from './pools.ts';
 
 export const wholePercent = (ratio: number): string => `${Math.round(100 * ratio)}%`;
 
@@ -27,4 +28,20 @@ export function seemsRoomy({
 }: PoolCapacity): boolean {
   const isOpen = spareLimit?.kind === 'unknown' || removal?.limit.kind === 'late_samples';
   return Math.max(spareNodes, plannedSpareNodes) > 1 || isOpen;
+}
+
+export interface SummaryLine {
+  readonly text: string;
+  /** The command that ends the line. A view must keep it fit for copying. */
+  readonly command?: string;
+}
+
+/** Several clusters get a line each. For one cluster, the command that names nodes follows the offer, which is its second line. */
+export function summaryLines(clusters: Clusters): readonly SummaryLine[] {
+  return clusters.flatMap(({ cluster, summary, namingCommand: command }) => {
+    if (clusters.length > 1) return { text: `Cluster ${cluster}: ${summary.join(' ')}` };
+    const lines = summary.map((text): SummaryLine => ({ text }));
+    if (command) lines.splice(2, 0, { text: 'To see which, run:', command });
+    return lines;
+  });
 }

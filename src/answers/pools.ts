@@ -74,11 +74,16 @@ const pool = capacity.extend({
   removableNodes: z
     .array(z.string())
     .describe(
-      'Nodes that can be removed before or after the plan, so that the pool still survives a failure. Cordon them all, and drain them in this order.',
+      "Nodes that can be removed before or after the plan, so that the pool still survives a failure. Drain them, in this order, only if the cluster has `drainCommands`. Otherwise they may hold data that series don't show, so use only their number.",
     ),
   removableNodesAfterPlan: z
     .array(z.string())
     .describe('The whole list once the plan is rolled out, including `removableNodes`.'),
+  drainedNodes: z
+    .array(z.string())
+    .describe(
+      'The cordoned nodes of a fixed pool that have only DaemonSets and static pods. They are no room, and are not offered again.',
+    ),
   keptNodes: z
     .array(
       z.object({
@@ -110,11 +115,24 @@ const clusterCapacity = capacity.extend({
     .string()
     .nullable()
     .describe('What was not checked about the removable nodes, and how to remove them, for people.'),
+  namingCommand: z
+    .string()
+    .nullable()
+    .describe('The review that names the removable nodes, if this answer has not read the Kubernetes API.'),
+  drainCommands: z
+    .array(z.string())
+    .describe(
+      'Commands that cordon up to 20 removable nodes of one pool, and drain the first. Empty without the Kubernetes API.',
+    ),
   tightestPool: z.string().nullable().describe('The pool that limits `spareNodes`.'),
   podsWaitingForMemory: z
     .int()
     .nullable()
     .describe('Pods that have been Pending for ten minutes, and request more than any node has left.'),
+  waitingPods: z
+    .array(z.string())
+    .nullable()
+    .describe('All pods that have had no node for ten minutes, as `namespace/name`.'),
   pools: z.array(pool),
 });
 

@@ -184,23 +184,20 @@ export interface Removal {
   readonly afterPlan: readonly string[];
   readonly afterPlanBytes: number;
   readonly kept?: readonly KeptNode[];
-  /** Whether the trials knew the placement rules in the specs of pods, and the kind of every volume. */
-  readonly knowsRules?: boolean;
-  readonly knowsVolumes?: boolean;
-  /** The resources that the Kubernetes API did not list, although the review asked it. */
+  /** The resources that the Kubernetes API did not list. Undefined if it was not asked. */
   readonly unlisted?: readonly string[] | undefined;
   /** The longest gap in the history, if other days had to stand in for it. */
   readonly gapHours?: number | undefined;
-  /** How many nodes the pool had in the rehearsal. */
+  /** How many nodes the pool had in the rehearsal, without the drained ones. */
   readonly ofNodes: number;
   readonly limit: RemovalLimit;
   /** These options direct a command to the pool's cluster. */
-  readonly kubectlFlags?: readonly string[] | undefined;
+  readonly kubectlFlags?: readonly string[];
 }
 
 /** What gives a pool without a spare node room for a failure. */
 export type FailureRemedy =
-  | { readonly kind: 'plan' | 'repair' | 'other_pools' | 'uncordon' | 'add_node' }
+  | { readonly kind: 'plan' | 'repair' | 'other_pools' | 'uncordon' | 'add_node' | 'add_nodes' }
   /** Without flags, these requests are set elsewhere. */
   | { readonly kind: 'lower_requests'; readonly flags: readonly string[] };
 
@@ -211,12 +208,12 @@ export interface FullNode {
   readonly isFilledBySystem?: boolean;
 }
 
-export interface PodWithoutRoom {
+export interface UnscheduledPod {
   /** The name starts with the namespace. */
   readonly name: string;
   readonly requestBytes: number;
-  /** True if it would not even fit on an empty node. */
-  readonly isTooLarge: boolean;
+  /** A pod lacks `memory` if no node has enough left, and a `larger_node` if even an empty one would be too small. */
+  readonly lacks: 'memory' | 'larger_node' | 'unknown';
 }
 
 export interface PoolCapacity extends Capacity, LargestChanges {
@@ -224,6 +221,8 @@ export interface PoolCapacity extends Capacity, LargestChanges {
   /** True if no label names it, so that it may be several pools of similar nodes. */
   readonly isGuessed?: boolean | undefined;
   readonly nodeNames?: readonly string[] | undefined;
+  /** The cordoned nodes of a fixed pool that have no pod left to move. */
+  readonly drainedNodes?: readonly string[];
   /** True if its nodes run the control plane, whose quorum no count considers. */
   readonly isControlPlane?: boolean;
   readonly failureRemedy?: FailureRemedy | undefined;
@@ -243,8 +242,8 @@ export interface ClusterCapacity extends Capacity {
   /** The pool that limits `spareNodes`. */
   readonly tightestPool?: string | undefined;
   readonly fullNodes?: readonly FullNode[];
-  /** The pods that wait for memory. Undefined = unknown. */
-  readonly waitingPods?: readonly PodWithoutRoom[] | undefined;
+  /** The pods that have waited ten minutes for a node. Undefined = unknown. */
+  readonly waitingPods?: readonly UnscheduledPod[] | undefined;
   /** The largest first. */
   readonly pools: readonly PoolCapacity[];
 }

@@ -10,7 +10,7 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 import { clusterPools, machinesByCluster, type Pool } from './cluster-pools.ts';
 import { failureRemedies, withPlannedRequests } from './failure-remedy.ts';
 import { largestChanges } from './largest-changes.ts';
-import { isCordoned } from './node-pools.ts';
+import { isCordoned, isDrained } from './node-pools.ts';
 import { type PoolSnapshot, runsControlPlane } from './pool-model.ts';
 import {
   hourlyWeek,
@@ -22,7 +22,7 @@ import {
 } from './pool-moments.ts';
 import { countSpares, type Spares, uncounted } from './pool-spares.ts';
 import { allocatableOf, firstToFill, requestsOf, total } from './pool-sums.ts';
-import { fullNodes, waitingForMemory } from './shortage.ts';
+import { fullNodes, unscheduledPods } from './shortage.ts';
 import { areRestrictionsRead } from './spare-nodes.ts';
 
 export interface NodeEvictions {
@@ -65,7 +65,8 @@ function* clusterCapacity(
   const planned = plan && (yield* withPlannedRequests(all, plan));
   const spares = areRestrictionsRead(inputs) ? yield* countSpares(pools) : undefined;
   const plannedSpares = spares && planned && (yield* countSpares(pools, planned));
-  const remedies = plannedSpares && (yield* failureRemedies(pools, { spares, plannedSpares, plan }));
+  const waiting = waitingPods && unscheduledPods(pools, waitingPods);
+  const remedies = plannedSpares && (yield* failureRemedies(pools, { spares, plannedSpares, plan, waiting }));
   const evicted = evictions?.filter((eviction) => eviction.cluster === cluster);
   const open = pools.every(({ isReserved }) => isReserved)
     ? pools
@@ -108,6 +109,7 @@ function* clusterCapacity(
       pool: pool.name,
       isGuessed: pool.isGuessed,
       nodeNames: pool.nodes.map(({ node }) => node.name),
+      drainedNodes: pool.isAutoscaled ? [] : pool.nodes.filter(isDrained).map(({ node }) => node.name),
       isControlPlane: pool.nodes.every((node) => runsControlPlane(node, snapshot)),
       failureRemedy: remedies?.get(pool),
       idleMinimum: idleMinimumOf(pool),
@@ -131,7 +133,7 @@ function* clusterCapacity(
       ({ spareNodes }) => spareNodes !== undefined && spareNodes === spares?.always.count,
     )?.pool,
     fullNodes: fullNodes(all),
-    waitingPods: waitingPods && waitingForMemory(pools, waitingPods),
+    waitingPods: waiting,
     pools: sortBy(rows, ({ allocatableBytes = 0, verdict }) =>
       verdict === 'reserved' ? 1 : -allocatableBytes,
     ),
@@ -171,28 +173,28 @@ const scaleDownRatio = 0.5;
 function idleMinimumOf({ isAutoscaled, isOfKarpenter, past, nodes }: Pool): number | undefined {
   if (!isAutoscaled || isOfKarpenter) return undefined;
   const sampled = past.filter(({ requests }) => requests);
-  const fewest = sampled.reduce((least, moment) => Math.min(least, moment.nodes), nodes.length);
+  const minNodes = sampled.reduce((min, moment) => Math.min(min, moment.nodes), nodes.length);
   const sizes = new Map<string, number>();
   const sizeOf = (resource: string): number =>
     valueAt(sizes, resource, () => total(nodes, (node) => allocatableOf(node, resource)) / nodes.length);
   const idle = sampled.filter(
     ({ nodes: count, requests = {} }) =>
-      count === fewest &&
+      count === minNodes &&
       Object.entries(requests).every(
-        ([resource, amount]) => amount <= scaleDownRatio * fewest * sizeOf(resource),
+        ([resource, amount]) => amount <= scaleDownRatio * minNodes * sizeOf(resource),
       ),
   );
-  return fewest > 2 && 2 * idle.length > sampled.length ? fewest : undefined;
+  return minNodes > 2 && 2 * idle.length > sampled.length ? minNodes : undefined;
 }
 
 /** Recommended requests have a margin, and pods don't peak together, so a well-sized pool uses less than it requests. */
-const leastUsedShare = 0.6;
+const minUsedShare = 0.6;
 
 function verdictOn(figures: Omit<Capacity, 'verdict'>, { isFull }: Spares): PoolVerdict | undefined {
   const { unknownRequests, peakRatio, peakAccuracy, peakRequestedRatio: requested } = figures;
   const full = isFull ? 'full' : undefined;
   if (figures.mostOverRequests !== undefined) return unknownRequests > 0 ? full : 'under_requested';
   if (peakRatio === undefined || requested === undefined || peakAccuracy === 'at_least') return full;
-  if (peakRatio < Math.min(leastUsedShare * requested, requested - toleratedRatio)) return 'over_requested';
+  if (peakRatio < Math.min(minUsedShare * requested, requested - toleratedRatio)) return 'over_requested';
   return full ?? 'balanced';
 }

@@ -1,14 +1,15 @@
 /** Decides what would give a pool without a spare node room for a failure. Another node is the last choice. */
-import type { FailureRemedy } from '../cluster/pool-figures.ts';
+import type { FailureRemedy, UnscheduledPod } from '../cluster/pool-figures.ts';
 import { ownerTextLookup } from '../cluster/workload.ts';
 import type { PlanEntry } from '../cluster/workload-figures.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { Pool } from './cluster-pools.ts';
 import { isCordoned } from './node-pools.ts';
 import { type ClusterSpares, countSpares } from './pool-spares.ts';
-import { requestsOf } from './pool-sums.ts';
+import { requestsOf, spareBySums, total } from './pool-sums.ts';
 
 type Entries = ReadonlyMap<string, PlanEntry>;
 
@@ -40,11 +41,12 @@ export interface CountedSpares {
   readonly spares: ClusterSpares;
   readonly plannedSpares: ClusterSpares;
   readonly plan: Entries;
+  readonly waiting: readonly UnscheduledPod[] | undefined;
 }
 
 export function* failureRemedies(
   pools: readonly Pool[],
-  { spares, plannedSpares, plan }: CountedSpares,
+  { spares, plannedSpares, plan, waiting }: CountedSpares,
 ): Steps<ReadonlyMap<Pool, FailureRemedy>> {
   const nodes = pools.flatMap((pool) => pool.nodes);
   const isFullWith = (counts: ClusterSpares, pool: Pool): boolean =>
@@ -60,6 +62,19 @@ export function* failureRemedies(
     ? yield* countSpares(pools, yield* withPlannedRequests(nodes, plan, lowestBytes))
     : plannedSpares;
   const keyOf = ownerTextLookup();
+  /** A copy of the largest node can take the pods of any other, unless waiting pods, raises or the busiest time fill it first. */
+  function isOneNodeEnough({ nodes: own, inherited, past, now }: Pool): boolean {
+    if (!waiting?.every(({ lacks }) => lacks === 'larger_node')) return false;
+    const pods = own.flatMap((node) => node.pods).map(({ pod }) => ({ pod, entry: plan.get(keyOf(pod)) }));
+    if (pods.some(({ entry }) => entry?.lacksRoomIn !== undefined)) return false;
+    const plannedBytes = total(
+      pods,
+      ({ pod, entry }) => (entry && patchedBytes(entry)) ?? pod.requestBytes ?? 0,
+    );
+    const largest = sortBy(own, ({ node }) => -(node.allocatableBytes ?? 0)).slice(0, 1);
+    const demand = { past: [...inherited, ...past], now, addedBytes: plannedBytes - requestsOf(own) };
+    return spareBySums(own, demand, largest).count !== 0;
+  }
   function remedyFor(pool: Pool): FailureRemedy {
     const { now, always } = plannedSpares.ofPools.get(pool) ?? plannedSpares;
     if (always.count !== 0) return { kind: 'plan' };
@@ -74,7 +89,7 @@ export function* failureRemedies(
       return { kind: 'lower_requests', flags: [...new Set(flags)].sort(compareText) };
     }
     if (pool.nodes.some(isCordoned)) return { kind: 'uncordon' };
-    return { kind: 'add_node' };
+    return { kind: always.limit.kind !== 'overload' && isOneNodeEnough(pool) ? 'add_node' : 'add_nodes' };
   }
   return new Map(full.map((pool) => [pool, remedyFor(pool)]));
 }

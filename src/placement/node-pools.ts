@@ -54,6 +54,10 @@ export function isCordoned({ node: { restrictions } }: RankedNode): boolean {
   return restrictions?.isCordoned === true;
 }
 
+export function isDrained(ranked: RankedNode): boolean {
+  return isCordoned(ranked) && ranked.pods.every(({ pod }) => isOfNode(pod));
+}
+
 function lastingTaints({ node }: RankedNode): readonly Taint[] {
   return poolTaints(node.restrictions?.taints);
 }

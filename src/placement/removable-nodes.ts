@@ -10,11 +10,11 @@ import { rehearseRemoval } from '../rehearsal/removal.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
 import type { Pool } from './cluster-pools.ts';
 import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
-import { isOfNode } from './node-pools.ts';
+import { isDrained, isOfNode } from './node-pools.ts';
 import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane, tiesOf } from './pool-model.ts';
 import { total } from './pool-sums.ts';
 import { awaitsSamples, longestGapHours, missingEvidence } from './removal-evidence.ts';
-import { waitingForMemory } from './shortage.ts';
+import { lacksMemory, unscheduledPods } from './shortage.ts';
 
 /** By cluster and pool. */
 export type Removals = ReadonlyMap<string, Removal>;
@@ -24,16 +24,17 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
   const changes = changesOf(snapshot);
   for (const pools of poolsOf(snapshot)) {
     const modelOf = modelMaker(snapshot, pools);
-    const hasWaitingPods = waitingForMemory(pools, snapshot.waitingPods).some(
-      ({ isTooLarge }) => !isTooLarge,
-    );
+    const hasWaitingPods = unscheduledPods(pools, snapshot.waitingPods).some(lacksMemory);
     const { ties, facts } = tiesOf(snapshot, pools);
     const allNodes = pools.flatMap(({ nodes }) => nodes);
     const keptByName = keptNodes(allNodes, ties, facts, snapshot.poolTraits);
     const unplaced = unplacedData(allNodes, ties);
     for (const pool of pools) {
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
-      const about = { ofNodes: pool.nodes.length, unlisted: ties.unlisted };
+      const about = {
+        ofNodes: pool.nodes.filter((node) => !isDrained(node)).length,
+        unlisted: ties.unlisted,
+      };
       const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
       const obstacle = kind
         ? { kind }
@@ -45,7 +46,9 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
       const staying = pool.nodes
         .filter((ranked) => keptByName.has(ranked.node.name) || runsControlPlane(ranked, snapshot))
         .map(({ node }) => node.name);
-      const model = yield* modelOf([pool], 'removal');
+      const whole = yield* modelOf([pool], 'removal');
+      const drained = new Set(pool.nodes.filter(isDrained).map(({ node }) => node.name));
+      const model = { ...whole, nodes: whole.nodes.filter(({ name }) => !drained.has(name)) };
       const { nodes, afterPlan, limit } = yield* rehearseRemoval(
         model,
         changesIn(model, changes),
@@ -58,13 +61,8 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         ...about,
         limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : limit,
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
-        knowsRules: ties.podRules !== undefined,
-        knowsVolumes:
-          ties.unlisted?.length === 0 ||
-          ties.volumes.size > 0 ||
-          (!ties.podRules && ties.claims !== undefined),
         gapHours: longestGapHours(pool, snapshot),
-        kubectlFlags: snapshot.kubectlFlags,
+        kubectlFlags: snapshot.kubectlFlags ?? [],
       });
     }
   }
@@ -81,8 +79,8 @@ export function withRemovals(
     pools: cluster.pools.map((pool) => {
       const removal = removals.get(joinKey(cluster.cluster, pool.pool));
       const names = new Set(pool.nodeNames);
-      const isSame =
-        removal?.ofNodes === pool.nodes && !cluster.waitingPods?.some(({ isTooLarge }) => !isTooLarge);
+      const usedNodes = pool.nodes - (pool.drainedNodes?.length ?? 0);
+      const isSame = removal?.ofNodes === usedNodes && !cluster.waitingPods?.some(lacksMemory);
       const holds = removal?.afterPlan.every((name) => names.has(name) && isSame);
       return holds ? { ...pool, removal } : pool;
     }),
@@ -112,7 +110,7 @@ function reasonToKeep(
   if (isAutoscaled) return 'scales';
   if (nodes.every((node) => runsControlPlane(node, snapshot))) return 'control_plane';
   if (isReserved) return 'reserved';
-  if (nodes.length <= 2) return 'last_nodes';
+  if (nodes.filter((node) => !isDrained(node)).length <= 2) return 'last_nodes';
   const keyOf = ownerTextLookup();
   function isHeldBack({ pod }: RankedPod): boolean {
     const { lacksRoomIn } = snapshot.plan?.get(keyOf(pod)) ?? {};

@@ -1,7 +1,7 @@
 /** The shortages that a pool's sums don't show: pods that wait for memory, and single nodes that fill up. */
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { largestLike } from '../cluster/node-supply.ts';
-import type { FullNode, PodWithoutRoom } from '../cluster/pool-figures.ts';
+import type { FullNode, UnscheduledPod } from '../cluster/pool-figures.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
@@ -11,38 +11,42 @@ import type { Pool } from './cluster-pools.ts';
 import { isCordoned } from './node-pools.ts';
 
 /**
- * Returns the pods that request more than any open node has left. Other pods may wait for a volume or a quota. Tolerations are
- * unknown, so tainted pools count only if there are no others.
+ * Says what each waiting pod of a cluster lacks. If an open node has room for it, it may wait for its own pool, CPU or a volume.
+ * Tolerations are unknown, so tainted pools count only if there are no others.
  * @param pools those of one cluster.
  */
-export function waitingForMemory(
+export function unscheduledPods(
   pools: readonly Pool[],
   waiting: readonly WaitingPod[] = [],
-): readonly PodWithoutRoom[] {
+): readonly UnscheduledPod[] {
   const untainted = pools.filter(({ isTainted }) => !isTainted);
   const nodesOf = (chosen: readonly Pool[]): RankedNode[] => chosen.flatMap(({ nodes }) => nodes);
   const freeBytes = nodesOf(untainted.length > 0 ? untainted : pools)
     .filter((ranked) => !isCordoned(ranked) && ranked.node.notReady === undefined)
     .reduce(
-      (most, { node, requestsBytes = 0 }) =>
-        Math.max(most, (node.allocatableBytes ?? Infinity) - requestsBytes),
+      (max, { node, requestsBytes = 0 }) =>
+        Math.max(max, (node.allocatableBytes ?? Infinity) - requestsBytes),
       0,
     );
   const largestBytes = nodesOf(pools).reduce(
-    (most, { node }) => Math.max(most, largestLike(node) ?? Infinity),
+    (max, { node }) => Math.max(max, largestLike(node) ?? Infinity),
     0,
   );
+  function lackOf(requestBytes: number): UnscheduledPod['lacks'] {
+    if (requestBytes > largestBytes) return 'larger_node';
+    return requestBytes > freeBytes ? 'memory' : 'unknown';
+  }
   const pods = waiting
-    .filter(
-      ({ cluster, requestBytes }) => cluster === pools[0]?.nodes[0]?.node.cluster && requestBytes > freeBytes,
-    )
+    .filter(({ cluster }) => cluster === pools[0]?.nodes[0]?.node.cluster)
     .map(({ namespace, name, requestBytes }) => ({
       name: `${namespace}/${name}`,
       requestBytes,
-      isTooLarge: requestBytes > largestBytes,
+      lacks: lackOf(requestBytes),
     }));
   return sortBy(pods, ({ name }) => name);
 }
+
+export const lacksMemory = ({ lacks }: UnscheduledPod): boolean => lacks === 'memory';
 
 /** Returns the nodes that were tight at some time of the window, the fullest first. */
 export function fullNodes(nodes: readonly RankedNode[]): readonly FullNode[] {

@@ -6,7 +6,6 @@ import { mostSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { schedulingInputs } from '../inputs/catalogue/scheduling-inputs.ts';
-import { isCriticalPod } from '../kubelet/critical.ts';
 import { keptScheduling } from '../ranking/kept-scheduling.ts';
 import type { InputState, RankedNode } from '../ranking/snapshot.ts';
 import { movePods, movingPods } from './node-loss.ts';
@@ -51,18 +50,16 @@ function limitOfObstacles(obstacles: readonly Obstacle[]): SpareLimit {
 /** A large cluster is tried with this many of its emptiest nodes first, which the scheduler prefers anyway. */
 const likelyHosts = 150;
 
+/** A negative priority marks a pod that is meant to give way, such as a placeholder. */
+const isAtStake = ({ priority }: Pick<Pod, 'priority'>): boolean => priority >= 0;
+
 /**
- * Counts until a pod with a priority above 0 is evicted or fits on no node. If only critical pods have one, every pod counts.
- * Nodes whose pods request the most are lost first.
+ * Counts until a pod is evicted or fits on no node. Nodes whose pods request the most are lost first.
  * @param all the nodes that the pods may move to.
  */
 export function spareCounter(all: readonly RankedNode[]): SpareCounter {
   const nodes = all.filter(isCounted);
   const facts = keptScheduling(nodes);
-  const hasPriorities = nodes.some(({ pods }) =>
-    pods.some(({ pod }) => pod.priority > 0 && !isCriticalPod(pod)),
-  );
-  const isAtStake = ({ priority }: Pick<Pod, 'priority'>): boolean => priority >= (hasPriorities ? 1 : 0);
   const emptiestOfAll = emptiest(nodes);
   /** Undefined if the nodes can be lost. */
   function limitOn(others: readonly RankedNode[], lost: readonly RankedNode[]): SpareLimit | undefined {

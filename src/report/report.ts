@@ -32,13 +32,6 @@ export function openingCapacity({ filters, capacity = [], windowSeconds = 0, pri
     : [];
 }
 
-/** Several clusters get a line each. */
-export function summaryLines(clusters: Clusters): readonly string[] {
-  return clusters.flatMap(({ cluster, summary }) =>
-    clusters.length > 1 ? `Cluster ${cluster}: ${summary.join(' ')}` : summary,
-  );
-}
-
 /** Clusters with the same note share it. */
 export function removalNotes(clusters: Clusters): readonly string[] {
   return [...new Set(clusters.flatMap(({ removalNote }) => removalNote ?? []))];

@@ -51,7 +51,8 @@ test('opens with whether there is enough, and names a full pool next to a roomy 
   const removal = { ...none, nodes: ['n1'], afterPlan: ['n1', 'n2'], afterPlanBytes: 20 * gibibyte };
   expect(answerFor({ removal }, { pool: 'db', spareNodes: 0 })[0]?.summary).toEqual([
     'Enough memory: pods used at most 44% of 100 GiB, and requested 63%.',
-    'You can remove 1 of 10 nodes now, and 2 after the recommended changes (20 GiB). There is no room for a node failure in db.',
+    'You can remove 1 of 10 nodes now, and one more after the changes. The 2 nodes have 20 GiB.',
+    'There is no room for a node failure in db.',
   ]);
 });
 
@@ -91,11 +92,15 @@ test.each<[string, Change]>([
     'Cannot lose a node: that would leave too few devices (gpu)',
     { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
   ],
-  ['uncordon or add a node', { spareNodes: 0, failureRemedy: { kind: 'uncordon' } }],
+  ['uncordon or add nodes', { spareNodes: 0, failureRemedy: { kind: 'uncordon' } }],
   ['11 evictions, because single nodes ran out of memory', { evictions: 11 }],
   [
     'Lowering shop/api frees 7 GiB',
-    { verdict: 'over_requested', largestDecrease: { ...workload, changeBytes: -7 * gibibyte } },
+    {
+      verdict: 'over_requested',
+      plannedBytes: 56 * gibibyte,
+      largestDecrease: { ...workload, changeBytes: -7 * gibibyte },
+    },
   ],
   ["The plan doesn't close that gap", underRequested],
   ['The plan raises their requests', { ...underRequested, plannedBytes: 75 * gibibyte }],
@@ -117,8 +122,18 @@ test('has exactly the fields of the schema', () => {
   expect(poolList.shape.capacity.parse(answer)).toEqual(answer);
 });
 
-test('says nothing about failures if the pool survives one', () => {
-  expect(answerFor({ spareNodes: 1, spareLimit: { kind: 'memory' } })[0]?.pools[0]?.advice).toBeUndefined();
+test('a pool that survives a failure says only why it keeps its nodes', () => {
+  expect(answerFor({ spareNodes: 1, spareLimit: { kind: 'memory' } })[0]?.pools[0]?.advice).toBe(
+    'No node can be removed, because the pool needs two nodes to survive a failure.',
+  );
+});
+
+test.each([
+  [40, true],
+  [61, false],
+])('if the plan leaves %i of 63 GiB, pods are said to request too much: %s', (planned, isSaid) => {
+  const [cluster] = answerFor({ verdict: 'over_requested', plannedBytes: planned * gibibyte });
+  expect(cluster?.pools[0]?.advice?.includes('request much more')).toBe(isSaid);
 });
 
 test.each([
@@ -136,6 +151,6 @@ test('the price is that of the nodes', () => {
   const pools = [{ ...general, removal: { ...none, afterPlan: ['n1'], afterPlanBytes: 10 * gibibyte } }];
   const [cluster] = capacityRows([{ ...general, pools }], 86_400, (bytes) => `${bytes / gibibyte} EUR`);
   expect(cluster?.summary[1]).toBe(
-    'You can remove 1 of 10 nodes after the recommended changes (10 GiB, 10 EUR), but none before.',
+    'You can remove 1 of 10 nodes after the changes, but none before. That node has 10 GiB, which costs 10 EUR.',
   );
 });

@@ -1,20 +1,28 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { zoneOf } from '../../src/cluster/node-traits.ts';
+import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { hourAt } from '../../src/inputs/queries/hours.ts';
+import { spareCounter } from '../../src/placement/spare-nodes.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };
 const light = { pods: [api] };
 
-test('names the nodes and the check', () => {
-  const { pool, summary } = sample(nodesOf(4, { pods: [{ ...api, cpu: 500 }] }));
-  expect(summary).toMatch(/^Enough memory: .* You can remove 2 of 4 nodes now \(20 GiB\)\.$/);
+test('series give people a number and a command, and programs the names', () => {
+  const { pool, summary, cluster } = sample(nodesOf(4, { pods: [{ ...api, cpu: 500 }] }));
+  expect(summary).toMatch(/^Enough memory: .* You can remove 2 of 4 nodes now\. The 2 nodes have 20 GiB\.$/);
   expect(pool).toMatchObject({
     removableNodes: ['n0', 'n1'],
     checkCommand: 'kubectl evictrank lose-node n0 n1',
   });
-  expect(pool?.advice).toMatch(/^Remove n0 and n1\./);
+  expect(pool?.advice).toBe(
+    '2 nodes can go, but no more, because the pool needs two nodes to survive a failure.',
+  );
+  expect(cluster).toMatchObject({
+    namingCommand: 'kubectl evictrank review --kubernetes.pod-specs',
+    drainCommands: [],
+  });
 });
 
 test('does not stop at ten nodes', () => {
@@ -118,7 +126,8 @@ test('pods without requests spread over the other nodes', () => {
 });
 
 test.each([
-  [1, 'Enough memory', 2],
+  [1, 'Enough memory for the pods that run: ', 2],
+  [1, 'shop/job waits for a node', 2],
   [9, 'Memory is short: shop/job waits for 9 GiB', 0],
   [90, 'More nodes would not fix this: shop/job waits for 90 GiB', 2],
 ])('a Pending pod of %i GiB: %s', (size, words, removable) => {
@@ -148,7 +157,7 @@ test.each<[string, SampleNode[]]>([
 ])('does not advise another node: %s', (words, nodes) => {
   const { pool } = sample(nodes);
   expect(pool?.advice).toContain(words);
-  expect(pool?.advice).not.toContain('add a node');
+  expect(pool?.advice).not.toMatch(/add (a node|nodes)/);
 });
 
 test('advises another node if nothing else helps', () => {
@@ -170,7 +179,7 @@ test('a gap whose hours other days show is a caution', () => {
   const { pool } = sample(nodesOf(4, light), (today, hoursAgo) =>
     hoursAgo < 48 || hoursAgo > 52 ? today : undefined,
   );
-  expect(pool?.advice).toMatch(/^Remove n0 and n1\. Its history has a gap of 4 hours/);
+  expect(pool?.advice).toMatch(/^2 nodes can go.* Its history has a gap of 4 hours/);
 });
 
 test('a short history names the flag that gives an answer', () => {
@@ -222,4 +231,76 @@ test('does not say to keep all nodes while late samples hold the lower requests 
   const { pool, summary } = sample(nodes, undefined, { workloads });
   expect(summary).toContain('Whether nodes can be removed from main is unknown.');
   expect(pool?.advice).toContain('the newest samples are late');
+});
+
+test('does not promise that one node is enough if waiting pods or the busiest time would fill it', () => {
+  const nodes = nodesOf(3, { pods: [{ ...api, request: 8 }] });
+  const waitingPods = ['a', 'b'].map((name) => ({
+    cluster: undefined,
+    namespace: 'shop',
+    name,
+    requestBytes: gi(4),
+  }));
+  const { pool, summary } = sample(nodes, undefined, { waitingPods });
+  expect(summary).toContain('Memory is short: shop/a and shop/b wait for memory.');
+  expect(pool?.advice).toContain('add nodes');
+  expect(sample(nodes, busier({ memory: gi(8), pods: 1 })).pool?.advice).toContain('add nodes');
+});
+
+test.each([
+  [0, 0],
+  [-1, 3],
+])(
+  'next to one pod with a high priority, nodes that are full of priority %i leave %i spare',
+  (priority, spare) => {
+    const full = { pods: [{ ...api, request: 9 }] };
+    const { snapshot } = sample([
+      ...nodesOf(3, full),
+      { pods: [...full.pods, { name: 'monitor', request: 0.25 }] },
+    ]);
+    const nodes = snapshot.nodes.map((node) => ({
+      ...node,
+      pods: node.pods.map(({ pod, ...rest }) => ({
+        ...rest,
+        pod: { ...pod, priority: pod.workload.name === 'monitor' ? 1000 : priority },
+      })),
+    }));
+    expect(finishAtOnce(spareCounter(nodes)(nodes)).count).toBe(spare);
+  },
+);
+
+const drained = { pods: [{ name: 'agent', kind: 'DaemonSet', request: 0.125 }], isCordoned: true };
+
+test.each([
+  [nodesOf(2, { pods: [api, api] }), [], '2 of 4 nodes are drained. Keep the others.'],
+  [nodesOf(3, { pods: [api, api] }), [], '2 of 5 nodes are drained. Keep the others.'],
+  [nodesOf(4, light), ['n2', 'n3'], '2 of 6 nodes are drained. You can remove 2 of 4 nodes now.'],
+])('drained nodes are neither room nor offered again (%#)', (open, removableNodes, words) => {
+  const { pool, summary } = sample([drained, drained, ...open]);
+  expect(pool).toMatchObject({ drainedNodes: ['n0', 'n1'], removableNodes });
+  expect(summary).toContain(words);
+  expect(pool?.advice).toContain('Uncordon them if a pod waits');
+});
+
+test('does not advise deleting a drained node that the pool needs', () => {
+  const { pool } = sample([drained, ...nodesOf(3, { pods: [{ ...api, request: 8 }] })]);
+  expect(pool?.advice).toContain('To survive a failure, uncordon');
+  expect(pool?.advice).not.toContain('delete');
+});
+
+test('a node that must stay also stays after the plan', () => {
+  const nodes = [
+    { pods: [{ name: 'shell', kind: 'Pod', request: 0.25 }] },
+    ...nodesOf(6, { pods: [{ ...api, request: 9, peak: 2 }] }),
+  ];
+  const { pool } = sample(nodes);
+  expect([pool?.removableNodes, pool?.removableNodesAfterPlan]).toEqual([[], ['n1', 'n2', 'n3', 'n4']]);
+});
+
+test('replicas that keep apart need a spare node even if theirs are not the fullest', () => {
+  const member = { pods: [{ name: 'db', kind: 'StatefulSet', request: 0.5 }] };
+  // No replica fits on the fullest node, and its own pod fits on any other.
+  const fullest = { pods: [{ name: 'shell', kind: 'Pod', request: 5, cpu: 1000 }], maxPods: 1 };
+  const { pool } = sample([fullest, member, member, ...nodesOf(2, { pods: [] })]);
+  expect(pool).toMatchObject({ removableNodes: ['n3'], removalLimit: { kind: 'stateful_set' } });
 });

@@ -78,7 +78,7 @@ test('without series about storage, a StatefulSet may have a local volume', () =
   const nodes = six.with(0, { pods: [{ ...db, kind: 'StatefulSet' }] });
   const { pool, cluster } = review(nodes, unknownTies);
   expect(pool?.keptNodes).toEqual([{ node: 'n0', holder: 'shop/db-0-0', reason: 'unknown_volume' }]);
-  expect(cluster?.removalNote).toContain('also checks volumes');
+  expect(cluster?.namingCommand).toContain('--kubernetes.pod-specs');
   expect(review(nodes, inSeries({ tie: 'storage_class' })).pool?.keptNodes).toEqual([]);
 });
 
@@ -176,7 +176,8 @@ test.each<[string, Record<string, object>, string[]]>([
 ])('with the Kubernetes API and %s', async (_, specs, removable) => {
   const { pool, cluster } = await inApi(specs);
   expect(pool?.removableNodes).toEqual(removable);
-  expect(cluster?.removalNote ?? '').not.toContain('--kubernetes.pod-specs');
+  expect(cluster?.namingCommand).toBeUndefined();
+  expect(pool?.advice).toContain(pool?.removalLimit.reason);
 });
 
 test('replicas that keep apart by another label stay where they are', async () => {
@@ -228,20 +229,32 @@ test('a released local volume keeps its node', async () => {
   ]);
 });
 
-test('asks for the permission if neither the API nor the series show the volumes', async () => {
-  const forbidden = { persistentvolumes: null };
-  expect((await inApi({}, forbidden)).cluster?.removalNote).toContain('permission to list persistentvolumes');
-  expect((await inApi({}, forbidden, local)).cluster?.removalNote).not.toContain('Before you remove');
-});
-
-test.each(['nodes', 'pods'])(
-  'asks for the permission to list %s, not for the flag again',
+test.each(['nodes', 'pods', 'persistentvolumes'])(
+  'names no node without the permission to list %s',
   async (resource) => {
-    expect((await inApi({}, { [resource]: null }, local)).cluster?.removalNote).toContain(
-      `run a review with permission to list ${resource}, which also checks node selectors`,
+    const { cluster, pool } = await inApi({}, { [resource]: null }, local);
+    expect(cluster).toMatchObject({
+      removalNote: `To name the nodes, the review needs permission to list ${resource}.`,
+      namingCommand: undefined,
+      drainCommands: [],
+    });
+    expect(pool?.advice).toMatch(
+      /^4 nodes can go.* Keep n0, because the data of shop\/db-0-0 is on a local volume/,
     );
   },
 );
+
+test('with the Kubernetes API, names the nodes, the commands and the way back', async () => {
+  const { cluster, pool } = await inApi({});
+  expect(pool?.advice).toMatch(/^Drain n0, n1, n2 and n3,/);
+  expect(cluster?.drainCommands).toEqual([
+    'kubectl cordon n0 n1 n2 n3',
+    'kubectl drain n0 --ignore-daemonsets --delete-emptydir-data',
+  ]);
+  expect(cluster?.removalNote).toMatch(
+    /deletes .* emptyDir .* a week, and uncordon .* only the rules of pods that run now/,
+  );
+});
 
 const listed = (source: object) => ({
   persistentvolumes: [{ spec: { claimRef: { namespace: 'shop', name: 'data' }, capacity: {}, ...source } }],

@@ -1,6 +1,7 @@
 /** The opening of a review in a terminal: the answer, the table of pools, and what each pool needs. */
 
 import { sentences } from '../../advice/words/wording.ts';
+import { maxNames } from '../../answers/pool-summary.ts';
 import {
   clusterTable,
   legendOf,
@@ -9,14 +10,15 @@ import {
   tableNotes,
   widePoolTable,
 } from '../../answers/pool-table.ts';
+import { summaryLines } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
-import { openingCapacity, type Report, removalNotes, summaryLines } from '../../report/report.ts';
+import { openingCapacity, type Report, removalNotes } from '../../report/report.ts';
 import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 /** More would push the plan off the screen. */
-const mostRows = 8;
+const maxRows = 8;
 /** A longer name gets its own line. */
 const longestName = 20;
 
@@ -25,19 +27,30 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   if (clusters.length === 0) return [];
   const all = poolTable(clusters);
   const wrapped = (lines: readonly string[]): string[] => lines.flatMap((line) => wrap(line, layout));
+  const commandText = (command: string): string => layout.colors.cyan(printable(command));
+  const summary = summaryLines(clusters).flatMap(({ text, command }) =>
+    command ? `${text} ${commandText(command)}` : wrap(text, layout).map(layout.colors.bold),
+  );
+  const waiting = clusters.flatMap(({ waitingPods }) => waitingPods ?? []);
+  if (showsDetails(layout) && waiting.length > maxNames)
+    summary.push(...wrap(`These pods wait for a node: ${waiting.join(', ')}.`, layout));
+  const steps = [
+    ...wrapped(removalNotes(clusters)),
+    ...clusters.flatMap(({ drainCommands }) => drainCommands.map((command) => `  ${commandText(command)}`)),
+  ];
   // Programs find the released table by its header, and a row by its first word.
   if (!layout.isFolded) {
     const ofPools = wrapped(all.rows.flatMap(({ name, advice }) => (advice ? `- ${name}: ${advice}` : [])));
-    const notes = wrapped([...removalNotes(clusters), ...tableNotes({ ...all, columns: [] })]);
-    return [poolDetails(report, layout), [...wrapped(summaryLines(clusters)), ...ofPools, ...notes]];
+    const notes = wrapped(tableNotes({ ...all, columns: [] }));
+    return [poolDetails(report, layout), [...summary, ...ofPools, ...steps, ...notes]];
   }
-  const isCut = !showsDetails(layout) && all.rows.length > mostRows;
+  const isCut = !showsDetails(layout) && all.rows.length > maxRows;
   const isByCluster = isCut && clusters.length > 1;
   const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
   const shown = rows.filter(
     ({ spareNodes, pools }, i) =>
       !isCut ||
-      i < mostRows ||
+      i < maxRows ||
       (!isByCluster && (spareNodes === 0 || pools[0]?.removableNodesAfterPlan.length)),
   );
   const notes = sentences(
@@ -50,13 +63,13 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   );
   const gap = advice.length > 0 ? [''] : [];
   return [
-    isByCluster ? [] : summaryLines(clusters).flatMap((line) => wrap(line, layout).map(layout.colors.bold)),
+    isByCluster ? [] : summary,
     [
       ...screenTable(columns, shown, layout),
       ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : gap),
       ...advice,
     ],
-    isByCluster ? [] : wrapped(removalNotes(clusters)),
+    steps,
   ];
 }
 

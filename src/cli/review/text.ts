@@ -2,6 +2,7 @@
 
 import { count, sentences } from '../../advice/words/wording.ts';
 import { poolTable, tableNotes } from '../../answers/pool-table.ts';
+import { summaryLines } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
 import { inWindow } from '../../report/change-list.ts';
 import {
@@ -15,13 +16,7 @@ import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
 import { periodText, reviewTitle } from '../../report/heading.ts';
 import { notReadySection } from '../../report/plan-section.ts';
-import {
-  openingCapacity,
-  type Report,
-  removalNotes,
-  type Section,
-  summaryLines,
-} from '../../report/report.ts';
+import { openingCapacity, type Report, removalNotes, type Section } from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import type { WorkloadReview } from '../../review/review.ts';
@@ -108,6 +103,8 @@ function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: Workl
   return !isInDanger && effect?.changeBytes === 0 && recommendation.requestBytes === requestBytes;
 }
 
+const codeLine = (command: string): string => `    ${printable(command)}`;
+
 /** For a ticket, a merge request or a chat. */
 export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const { gain, state, gaps, sections } = reviewHead(report);
@@ -126,11 +123,14 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
     [`${periodText(report, evaluatedAtMs)}.`],
-    ...summaryLines(clusters).map((line) => [`**${escapeMarkdown(line)}**`]),
+    ...summaryLines(clusters).map(({ text, command }) =>
+      command ? [text, '', codeLine(command)] : [`**${escapeMarkdown(text)}**`],
+    ),
     pools.rows.length === 0 ? [] : markdownTable(pools.columns, pools.rows),
     tableNotes(pools).map(escapeMarkdown),
     items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
     removalNotes(clusters).map(escapeMarkdown),
+    clusters.flatMap(({ drainCommands }) => drainCommands.map(codeLine)),
     [`**${escapeMarkdown(gain)}**`],
     items(state),
     ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),

@@ -6,7 +6,9 @@ import {
   poolTable,
   tableNotes,
 } from '../../answers/pool-table.ts';
+import { summaryLines } from '../../answers/pool-wording.ts';
 import type { Clusters } from '../../answers/pools.ts';
+import { Command } from './command.tsx';
 import { PoolChart } from './pool-chart.tsx';
 import { type Column, Table } from './table.tsx';
 
@@ -46,9 +48,9 @@ function ClusterPools({
   return (
     <div class="pools">
       <div>
-        {cluster.summary.map((line) => (
-          <p key={line} class="lead">
-            {line}
+        {summaryLines([cluster]).map(({ text, command }) => (
+          <p key={text} class={command ? undefined : 'lead'}>
+            {text} {command && <Command text={command} />}
           </p>
         ))}
       </div>
@@ -70,6 +72,11 @@ function ClusterPools({
         ))}
       </div>
       {cluster.removalNote && <p>{cluster.removalNote}</p>}
+      {cluster.drainCommands.map((command) => (
+        <p key={command}>
+          <Command text={command} />
+        </p>
+      ))}
     </div>
   );
 }

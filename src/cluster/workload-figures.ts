@@ -189,10 +189,3 @@ export interface PlanEntry {
   /** Only in a snapshot's plan. As text, a patch takes a fraction of the memory. */
   readonly patchJson?: string;
 }
-
-/** From the first to the last of these hours, a pod of the workload requested so much more than today. */
-export interface RequestCut {
-  readonly first: number;
-  readonly last: number;
-  readonly bytes: number;
-}

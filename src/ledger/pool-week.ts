@@ -36,6 +36,17 @@ export interface PastPool {
   readonly moments: Map<number, PoolMoment>;
 }
 
+/** How the requests of nodes were read. */
+export interface WeekSampling {
+  /** The shortest step of any hour. */
+  readonly requestsMs: number;
+  /** The time of the last read of each hour. */
+  readonly readTimesMs: ReadonlyMap<number, number>;
+}
+
+/** What today's memory requests add to those of the past, by cluster and pool, and then by time. A cut is negative. */
+export type AddedRequests = ReadonlyMap<string, ReadonlyMap<number, number>>;
+
 export interface PoolWeek {
   readonly startMs: number;
   readonly endMs: number;
@@ -43,6 +54,10 @@ export interface PoolWeek {
   readonly pools: ReadonlyMap<string, ReadonlyMap<string, PastPool>>;
   /** The pool of each node of the window, by cluster and name. */
   readonly poolOfNode: ReadonlyMap<string, string>;
+  readonly sampling: WeekSampling;
+  readonly addedBytes?: AddedRequests | undefined;
+  /** True if a request has been raised, and `addedBytes` doesn't have that raise. */
+  readonly lacksRaises?: boolean;
 }
 
 interface Member {
@@ -96,7 +111,17 @@ export function* poolWeekOf(
       if (timeMs > startMs && timeMs <= endMs) addMoment(values, own, timeMs);
     }
   }
-  return { startMs, endMs, pools, poolOfNode };
+  return { startMs, endMs, pools, poolOfNode, sampling: samplingOf(week.hours.moments) };
+}
+
+function samplingOf(hours: ReadonlyMap<number, NodeHour>): WeekSampling {
+  let maxSteps = 1;
+  for (const { ids, columns } of hours.values()) {
+    const slots = columns.get(`${momentColumns.requests}memory`);
+    if (slots?.length) maxSteps = Math.max(maxSteps, slots.length / ids.length);
+  }
+  const readTimesMs = new Map(Array.from(hours, ([hour, { readAtMs }]) => [hour, readAtMs]));
+  return { requestsMs: hourMs / maxSteps, readTimesMs };
 }
 
 /** A column's value at one time, by the place of the node. NaN if the column has no step that ends then. */

@@ -53,7 +53,8 @@ export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose)
   const known = jobsOf(week.resting, runs);
   const jobs = jobPods(extra, known);
   const rest = extra.map((amount, i) => Math.max(0, amount - total(jobs, ({ requests }) => requests[i])));
-  const busyPods = sortBy([...jobs, ...guessedPods(rest, today)], ({ requests }) => -memoryIn(requests));
+  const guessed = guessedPods(rest, today, { jobs: known, maxAbsentPods: maxAbsentPods(week) });
+  const busyPods = sortBy([...jobs, ...guessed], ({ requests }) => -memoryIn(requests));
   const placed = new Set(jobs.map(({ workload }) => workload.key));
   const idlePods = known
     .map((job) => podOfJob(job, extra))
@@ -137,8 +138,19 @@ function podOfJob({ key, requestBytes, peakBytes }: Job, extra: Amounts): ModelP
   return { workload: { key }, requests, peakBytes };
 }
 
+/** Returns how many of today's pods the pool lacked at its quietest time. */
+function maxAbsentPods({ past, now }: PoolPast): number {
+  const todaysPods = now.requests?.pods ?? 0;
+  return past.reduce((max, { requests }) => Math.max(max, todaysPods - (requests?.pods || todaysPods)), 0);
+}
+
+interface SizeHints {
+  readonly jobs: readonly Job[];
+  readonly maxAbsentPods: number;
+}
+
 /** Splits the amounts evenly. The pods count as replicas of today's workloads of that size, or else of all workloads. */
-function guessedPods(extra: Amounts, today: PoolModel): readonly ModelPod[] {
+function guessedPods(extra: Amounts, today: PoolModel, hints: SizeHints): readonly ModelPod[] {
   if (extra.every((amount) => amount === 0)) return [];
   const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.rivals);
   const largestOf = (sizes: readonly Amounts[], i: number): number =>
@@ -152,7 +164,12 @@ function guessedPods(extra: Amounts, today: PoolModel): readonly ModelPod[] {
   const counts = extra.map(
     (amount, i) => amount / (Math.max(largestOf(podSizes, i), largestOf(nodeSizes, i) / 10) || Infinity),
   );
-  const count = Math.ceil(isCounted ? extraPods : Math.max(1, extraPods, ...counts));
+  const minCount = Math.ceil(isCounted ? extraPods : Math.max(1, extraPods, ...counts));
+  // Jobs may have run while replicas were scaled down. The rise in the number of pods then shows too few and too large ones.
+  const knownBytes = hints.jobs.reduce((max, job) => Math.max(max, job.requestBytes), largestOf(podSizes, 0));
+  const ofKnownSize = Math.ceil((memoryIn(extra) * (1 - noiseRatio)) / knownBytes);
+  const isExplained = hints.jobs.length > 0 && ofKnownSize <= extraPods + hints.maxAbsentPods;
+  const count = isExplained ? Math.max(minCount, ofKnownSize) : minCount;
   const requests = extra.map((amount) => amount / count);
   const bytes = memoryIn(requests);
   const alike = movable.filter((pod) => Math.abs(memoryIn(pod.requests) - bytes) <= bytes / 10);

@@ -1,19 +1,19 @@
 /** The pools of one cluster with their past, and what kind of pool each is. */
 
+import { joinKey } from '../cluster/keys.ts';
 import { isAddedOnDemand } from '../cluster/node-supply.ts';
 import { taintText } from '../cluster/pools.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { hourMs } from '../inputs/queries/hours.ts';
 import type { PastPool } from '../ledger/pool-week.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { withTodaysRequests } from './lowered-requests.ts';
 import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
-import { isUnbroken, type Moment, momentsOf, sumMoments } from './pool-moments.ts';
+import { isUnbroken, type Moment, momentsOf, sumMoments, withAddedRequests } from './pool-moments.ts';
 import { presentOf, total } from './pool-sums.ts';
 
 export interface Pool extends NodePool {
   readonly now: Moment;
-  /** Requests that have been lowered count with today's amount. */
+  /** Memory requests that have changed count with today's amount. */
   readonly past: readonly Moment[];
   /** The same moments as they were. */
   readonly measured: readonly Moment[];
@@ -45,19 +45,20 @@ export function machinesByCluster(nodes: readonly RankedNode[]): readonly (reado
   return [...groupBy(machines, ({ node }) => node.cluster ?? '').values()];
 }
 
-export type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'evaluatedAtMs' | 'workloads'>>;
+export type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'evaluatedAtMs'>>;
 
 export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): ClusterPools {
   const { poolTraits, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
   const known = week?.pools.get(all[0]?.node.cluster ?? '');
-  const restate = withTodaysRequests(facts.workloads);
+  const restate = (moments: readonly Moment[], pool: string): readonly Moment[] =>
+    withAddedRequests(moments, week?.addedBytes?.get(joinKey(all[0]?.node.cluster, pool)));
   const current = nodePools(all, poolTraits).map((pool) => {
     const measured = momentsOf(known?.get(pool.name), pool.nodes);
-    return { ...pool, measured, past: restate(measured, pool.nodes) };
+    return { ...pool, measured, past: restate(measured, pool.name) };
   });
   const gone = [...(known ?? [])]
     .filter(([name]) => !current.some((pool) => pool.name === name))
-    .map(([, pool]) => ({ taints: pool.taints, past: momentsOf(pool, all) }));
+    .map(([name, pool]) => ({ taints: pool.taints, past: restate(momentsOf(pool, all), name) }));
   const clusterSinceMs = Math.min(...[...current, ...gone].map(({ past }) => past[0]?.atMs ?? nowMs));
   const emptied = [...(known ?? [])].filter(([name, past]) =>
     wasEmptied(

@@ -5,7 +5,7 @@ import { hourMs } from '../inputs/queries/hours.ts';
 import { emptyMoment, type PastPool, type PoolMoment, type PoolWeek } from '../ledger/pool-week.ts';
 import { enoughRatio, type RankedNode } from '../ranking/snapshot.ts';
 
-/** Its usage is that of pods alone. */
+/** A moment's usage is that of pods alone. */
 export interface Moment extends PoolMoment {
   readonly atMs: number;
 }
@@ -32,7 +32,20 @@ export function momentsOf(past: PastPool | undefined, nodes: readonly RankedNode
   }));
 }
 
-/** Oldest first. */
+/** @param addedBytes the change of the memory requests at each time. */
+export function withAddedRequests(
+  moments: readonly Moment[],
+  addedBytes: ReadonlyMap<number, number> | undefined,
+): readonly Moment[] {
+  if (addedBytes === undefined) return moments;
+  return moments.map((moment) => {
+    const bytes = addedBytes.get(moment.atMs);
+    if (!bytes || !moment.requests) return moment;
+    return { ...moment, requests: { ...moment.requests, memory: Math.max(0, requestedOf(moment) + bytes) } };
+  });
+}
+
+/** Returns the sums, oldest first. */
 export function sumMoments(pools: readonly (readonly Moment[])[]): readonly Moment[] {
   if (pools.length <= 1) return pools[0] ?? [];
   const sums = new Map<number, Moment>();
@@ -76,12 +89,12 @@ const requestedOf = (moment: Moment | undefined): number => moment?.requests?.me
 const loadOf = (moment: Moment): number => requestedOf(moment) + moment.usedBytes;
 
 /** Whether moments cover at least a day, with few gaps since the first. */
-export function isUnbroken(moments: readonly Moment[], endMs: number, leastHours = 24): boolean {
+export function isUnbroken(moments: readonly Moment[], endMs: number, minHours = 24): boolean {
   const hours = new Set(moments.map(({ atMs }) => hourOf(atMs)));
-  return hours.size >= enoughRatio * Math.max(leastHours, (endMs - (moments[0]?.atMs ?? endMs)) / hourMs);
+  return hours.size >= enoughRatio * Math.max(minHours, (endMs - (moments[0]?.atMs ?? endMs)) / hourMs);
 }
 
-/** Of equal ones, the last. */
+/** Returns the last of the moments with the highest amount. */
 function highestBy(
   moments: readonly Moment[],
   amountOf: (moment: Moment, i: number) => number,

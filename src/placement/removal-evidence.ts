@@ -29,6 +29,7 @@ export function missingEvidence(
   );
   if (!isKnown || !week || !plan || !waitingPods || !ties || !areRestrictionsRead(inputs))
     return { kind: 'missing_data' };
+  if (week.lacksRaises) return { kind: 'missing_data' };
   if (tookOver) return { kind: 'took_over' };
   const sinceMs = past[0]?.atMs ?? week.endMs;
   if (sinceMs > week.startMs + hourMs || week.endMs - week.startMs < dayMs)

@@ -15,7 +15,6 @@ import type {
   LeakTrend,
   Margin,
   PlanEntry,
-  RequestCut,
   SizingFacts,
 } from '../cluster/workload-figures.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
@@ -23,6 +22,7 @@ import type { ExtraState } from '../inputs/refresh/extras.ts';
 import type { Headroom } from '../kubelet/headroom.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ComparatorGroup, Standing } from '../kubelet/rank.ts';
+import type { ChangedRequest } from '../ledger/changed-requests.ts';
 import type { Coverage } from '../ledger/pod-history.ts';
 import type { PoolWeek } from '../ledger/pool-week.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
@@ -133,8 +133,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly killProof?: KillProof | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
-  /** Set if its request was higher in the window. Never stored. */
-  readonly cuts?: readonly RequestCut[] | undefined;
+  /** Set if the workload's request changed in the window. Never stored. */
+  readonly changedRequests?: readonly ChangedRequest[] | undefined;
   readonly recommendedRequestBytes: number | undefined;
   readonly confidence: Confidence | undefined;
   readonly abstention: Abstention | undefined;

@@ -18,7 +18,6 @@ import {
   type ModelPod,
   memoryIn,
   type PoolModel,
-  podsOf,
   type Tie,
 } from './model.ts';
 import { rollOut } from './rollout.ts';
@@ -39,7 +38,7 @@ export interface Failure {
   readonly tie?: Tie | undefined;
 }
 
-/** Undefined if all is well. */
+/** The outcome is undefined if the trial passes. */
 type Outcome = Steps<Failure | undefined>;
 
 export type DrainJudge = (drained: ReadonlySet<ModelNode>) => Outcome;
@@ -49,7 +48,7 @@ export type PlanTime = 'never' | 'before_drain' | 'after_drain';
 
 const podsAtOnce = 2_000;
 /** Pods that only avoid each other run short of nodes if they are on most of them, so in a large pool, the fullest nodes stand for all. */
-const mostLostWithRivals = 20;
+const maxAntiAffinityNodesToLose = 20;
 
 /** A node's pods are hard to move if they request much, or if they use much, so both count. */
 export const memoryLoad = ({ node, free, peakBytes }: Host): number =>
@@ -58,7 +57,7 @@ const cpuLoad = ({ pods }: Host): number => pods.reduce((sum, { requests }) => s
 
 export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonly PlanTime[]): DrainJudge {
   const stuck = stuckToday(pool);
-  const [holder] = podsOf(pool).flatMap(({ workload }) => workload.possibleQuorum ?? []);
+  const holder = quorumIn(pool);
   return function* (drained) {
     if (holder !== undefined && pool.nodes.length - drained.size < 3)
       return { limit: { kind: 'three_replicas', holder } };
@@ -72,6 +71,13 @@ export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonl
     }
     return undefined;
   };
+}
+
+/** Returns a workload whose three replicas may need three nodes of this pool. Replicas in other pools need none here. */
+function quorumIn({ nodes }: PoolModel): string | undefined {
+  const names = nodes.flatMap(({ pods }) => pods.flatMap(({ workload }) => workload.possibleQuorum ?? []));
+  for (const [name, replicas] of groupBy(names, String)) if (replicas.length >= 3) return name;
+  return undefined;
 }
 
 function stuckToday({ nodes }: PoolModel): ReadonlySet<Tie | undefined> {
@@ -103,7 +109,7 @@ function* play(trial: Trial): Outcome {
     if (time !== planTime) return undefined;
     const limits = left.map(({ node, peakBytes }) => Math.max(node.usableBytes, peakBytes));
     const result = yield* rollOut(among, changes, 'cuts_first', luck, pool.idlePods);
-    const [[stranded] = []] = result.pending.values();
+    const [stranded] = [...result.pending.values()].flat();
     // The plan changes only memory, so that is what a restarted pod lacks.
     if (stranded !== undefined)
       return { limit: { kind: 'requests', resource: 'memory' }, tie: stranded.pod.tie };
@@ -123,7 +129,9 @@ function* loseEach(hosts: readonly Host[], trial: Trial): Outcome {
     hosts.reduce((a, b) => (loadOf(b) > loadOf(a) ? b : a)),
   );
   const restricted = hosts.filter(({ pods }) => pods.some(isRestricted));
-  const mostLoaded = new Set(sortBy(restricted, (host) => -memoryLoad(host)).slice(0, mostLostWithRivals));
+  const mostLoaded = new Set(
+    sortBy(restricted, (host) => -memoryLoad(host)).slice(0, maxAntiAffinityNodesToLose),
+  );
   const tried = restricted.filter((host) => mostLoaded.has(host) || host.pods.some(({ tie }) => tie));
   for (const lost of new Set([...fullest, ...tried])) {
     yield;
@@ -163,7 +171,7 @@ function failureOf(pod: ModelPod, hosts: readonly Host[], { resources }: PoolMod
   const { tie, workload } = pod;
   const open = hosts.filter(({ node }) => node.accepts === 'all');
   const byResource = groupBy(open, (host) => resources[lackingResource(pod, host)] ?? '');
-  const [[resource] = []] = sortBy([...byResource], ([, { length }]) => -length);
+  const [resource] = sortBy([...byResource.keys()], (name) => -(byResource.get(name)?.length ?? 0));
   if (resource === undefined) return { limit: { kind: 'last_nodes' } };
   if (!byResource.has('')) return { limit: { kind: 'requests', resource }, tie };
   if (tie !== undefined) return { limit: { kind: 'placement', holder: tie.pod }, tie };

@@ -3,7 +3,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { type Luck, unluckyOrder } from './luck.ts';
-import { type Change, type Changes, changedPod, type ModelPod, raisedPods } from './model.ts';
+import { type Change, type Changes, changedPod, type ModelPod, memoryIn, raisedPods } from './model.ts';
 import { type BoundPod, bind, fitsNowhere, type Host, schedule, unbind } from './scheduler.ts';
 
 export interface PendingPod {
@@ -88,6 +88,13 @@ function replacePods(
   }
   if (pending.length === 0) return;
   for (const { pod, host } of started) unbind(pod, host);
-  for (const { pod, host } of oldPods) bind(pod, host);
-  result.pending.set(key, pending);
+  // A cut needs no room, because each smaller pod fits where the old one ran, unless that node is cordoned.
+  const fitsInPlace = oldPods.every(
+    ({ pod, host }) =>
+      !change.isRaise &&
+      host.node.accepts !== 'none' &&
+      memoryIn(changedPod(pod, change).requests) <= memoryIn(pod.requests),
+  );
+  for (const { pod, host } of oldPods) bind(fitsInPlace ? changedPod(pod, change) : pod, host);
+  if (!fitsInPlace) result.pending.set(key, pending);
 }

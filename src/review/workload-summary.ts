@@ -213,7 +213,7 @@ function summarize(
     hasMemoryAutoscaler: facts.hasMemoryAutoscaler,
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: facts.leak,
-    ...(facts.cuts && { cuts: facts.cuts }),
+    ...(facts.changedRequests && { changedRequests: facts.changedRequests }),
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes: undefined,
     confidence: undefined,

@@ -1,8 +1,9 @@
 /** The view of the ledger at one point in time, from which recommended requests are computed. */
 
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import type { KilledContainer, RequestCut } from '../cluster/workload-figures.ts';
+import type { KilledContainer } from '../cluster/workload-figures.ts';
 import type { KillProof } from '../kubelet/kill-cause.ts';
+import type { ChangedRequest } from '../ledger/changed-requests.ts';
 import type { TemplateSpec } from '../ledger/ledger.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';
 import type { GateFacts } from './gate.ts';
@@ -19,8 +20,8 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly killProof?: KillProof | undefined;
   /** Containers that were killed at a limit come first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
-  /** Undefined unless its request was higher in the window. */
-  readonly cuts?: readonly RequestCut[] | undefined;
+  /** Set if the workload's request changed in the window. */
+  readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales it by memory. */
   readonly hasMemoryAutoscaler?: boolean | undefined;
   /** The worst leak among its pods; undefined = none found. */

@@ -4,6 +4,7 @@ import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
+import { changedRequests } from '../ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../ledger/hour-states.ts';
 import { killKey, killsByTemplate } from '../ledger/kills.ts';
@@ -17,7 +18,7 @@ import type { MissingEvidence } from './gate.ts';
 import type { History, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
-import { isPeakAboveLimit, lowestLimitOf, requestCuts, requestRatios } from './past-amounts.ts';
+import { isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
 import { releasesOf } from './rollbacks.ts';
 import {
@@ -159,7 +160,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       missingEvidence:
         doubtAbout(workload, hours, reading) ??
         missingEvidence(counted, current, { neededHours: hours, window }),
-      cuts: requestCuts(templates),
+      changedRequests: changedRequests(templates, running, window),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
       leak: fix.wasLeak ? undefined : worstLeak(running, reading),
     },

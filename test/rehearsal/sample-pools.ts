@@ -106,6 +106,7 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
     workloads: ranked.workloads.map((workload) => ({ ...workload, oomKills: 0 })),
     poolTraits,
     poolWeek: {
+      sampling: { requestsMs: 300_000, readTimesMs: new Map() },
       startMs: endMs - 168 * hourMs,
       endMs,
       pools: new Map([['', new Map(weeks)]]),

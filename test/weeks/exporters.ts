@@ -30,7 +30,7 @@ export const clusterSeries: readonly Exposed[] = [
   lasting('kube_pod_container_status_last_terminated_reason', { ...crashed, reason: 'Error' }),
 ];
 
-export function poolSeries(pool: Pool, { series, hasLimits }: Week): Exposed[] {
+export function poolSeries(pool: Pool, { series, hasLimits }: Pick<Week, 'series' | 'hasLimits'>): Exposed[] {
   return [
     ...pool.nodes.flatMap((node) => [...nodeState(node, pool), ...nodeUsage(node, pool, series)]),
     ...pool.workloads.flatMap((workload) => [...workloadState(workload), ...ownerState(workload, pool)]),

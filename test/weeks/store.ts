@@ -26,7 +26,9 @@ export interface Store {
   stop(): Promise<void>;
 }
 
-export async function openStore(week: Week): Promise<Store> {
+type StoredWeek = Omit<Week, 'seed' | 'endMs' | 'refreshMs' | 'refreshesMs' | 'reviewsMs'>;
+
+export async function openStore(week: StoredWeek): Promise<Store> {
   const { url, stop } = await startPrometheusWith([]);
   const { pools, alternative, backfill, firstMs } = week;
   const exposed = [

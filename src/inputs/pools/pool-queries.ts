@@ -1,8 +1,9 @@
-/** The queries about pools. Each has a series per node, so that nodes that are gone count too. */
+/** The queries about pools. Their series keep the node's name, so that nodes that are gone count too. */
 import { groupBy, labelList, maxBy, overRange, sumBy } from '../../prometheus/promql.ts';
 import { nodeUsageQueries } from '../catalogue/node-peaks.ts';
-import { type Exporter, type QueryScope, series } from '../queries/scope.ts';
+import { type Exporter, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { containerSeries } from '../queries/usage-sources.ts';
+import { withWorkloadLabels } from '../workloads/role-inputs.ts';
 
 export type TraitKind = 'capacity' | 'info' | 'labels' | 'role' | 'taint';
 
@@ -39,27 +40,60 @@ export interface NodeRequestSource {
   query(scope: QueryScope, onNodes: QueryScope): string;
 }
 
-/** A pod holds the sum of its containers and sidecars, or the request of its largest init container, until it has finished. The resource `pods` counts the pods. */
-function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
+/** The parts of a query for the requests that pods hold on their nodes. */
+interface HeldRequests {
+  /** A pod holds the sum of its containers and sidecars, or the request of its largest init container. */
+  readonly amounts: string;
+  /** This selector has the pods that are on a node. */
+  readonly listed: string;
+  /** This clause drops the pods that have finished or were deleted. */
+  readonly unlessEnded: string;
+}
+
+/** @param ofPods matchers that every series of a pod can take. */
+function heldRequests(
+  scope: QueryScope,
+  onNodes: QueryScope,
+  resources: string,
+  ofPods: readonly string[] = [],
+): HeldRequests {
   const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
   const ofPod = [cluster, namespace, pod, uid];
   const ofAmount = [...ofPod, node, 'resource'];
   const [main, init] = ['container', 'init_container'].map((kind) =>
-    series(onNodes, `kube_pod_${kind}_resource_requests`, 'resource!~".*storage|hugepages.*"', `${node}!=""`),
+    series(onNodes, `kube_pod_${kind}_resource_requests`, resources, `${node}!=""`, ...ofPods),
   );
-  const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"');
+  const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"', ...ofPods);
   const sidecars = `${init} and on (${labelList([...ofPod, container])}) ${isSidecar}`;
   const running = sumBy(ofAmount, maxBy([...ofAmount, container], `${main} or ${sidecars}`));
-  const hasFinished = `${series(scope, 'kube_pod_status_phase', 'phase=~"Succeeded|Failed"')} == 1`;
-  const listed = series(onNodes, 'kube_pod_info', `${node}!=""`);
-  const pods = `label_replace(${groupBy([...ofPod, node], listed)}, "resource", "pods", "", "")`;
+  const hasFinished = `${series(scope, 'kube_pod_status_phase', 'phase=~"Succeeded|Failed"', ...ofPods)} == 1`;
+  const listed = series(onNodes, 'kube_pod_info', `${node}!=""`, ...ofPods);
   // A store without staleness markers still returns a deleted pod, but that pod has missed the last scrape of its node.
   const isScraped = `count_over_time(${series(onNodes, 'kube_node_info')}[2m]) > 1`;
   const isDeleted = `${listed} unless on (${labelList(ofPod)}) ${overRange(listed, '1m')} and on (${labelList([cluster, node])}) ${isScraped}`;
-  return sumBy(
-    [cluster, node, 'resource'],
-    `(${maxBy(ofAmount, `${running} or ${init}`)} or ${pods}) unless on (${labelList(ofPod)}) (${hasFinished} or (${isDeleted}))`,
-  );
+  return {
+    amounts: maxBy(ofAmount, `${running} or ${init}`),
+    listed,
+    unlessEnded: `unless on (${labelList(ofPod)}) (${hasFinished} or (${isDeleted}))`,
+  };
+}
+
+/** Sums the requests on each node. The resource `pods` counts the pods. */
+function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
+  const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
+  const { amounts, listed, unlessEnded } = heldRequests(scope, onNodes, 'resource!~".*storage|hugepages.*"');
+  const pods = `label_replace(${groupBy([cluster, namespace, pod, uid, node], listed)}, "resource", "pods", "", "")`;
+  return sumBy([cluster, node, 'resource'], `(${amounts} or ${pods}) ${unlessEnded}`);
+}
+
+/** Returns the memory request of each matching pod, with its node and controller. A pod without a request has 0. */
+export function podRequestsQuery(scope: QueryScope, ofPods: readonly string[]): string {
+  const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
+  const onNode = labelList([cluster, namespace, pod, uid, node]);
+  const { amounts, listed, unlessEnded } = heldRequests(scope, scope, 'resource="memory"', ofPods);
+  const pods = groupBy([onNode, 'created_by_kind', 'created_by_name'], listed);
+  const requests = `(${pods} * on (${onNode}) group_left () ${amounts} or 0 * ${pods}) ${unlessEnded}`;
+  return withWorkloadLabels(narrow(scope, ofPods), `(${requests})`);
 }
 
 /** The memory requests of pods that have had no node for ten minutes, which is longer than an autoscaler needs to add one. */

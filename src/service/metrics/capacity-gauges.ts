@@ -37,7 +37,7 @@ export const capacityGauges = {
   }),
   clusterPeakRequests: cluster({
     name: 'evictrank_cluster_memory_peak_requests_ratio',
-    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. A request that has been lowered counts with today's amount. Pools with the verdict reserved are left out.",
+    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. A request that has changed counts with today's amount. Pools with the verdict reserved are left out.",
     samples: ({ peakRequestedRatio }, add) => add(shortened(peakRequestedRatio)),
   }),
   clusterPeak: cluster({
@@ -102,7 +102,7 @@ export const capacityGauges = {
   ),
   poolPeakRequests: ofPools(
     'evictrank_pool_memory_peak_requests_ratio',
-    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row. A request that has been lowered counts with today's amount.",
+    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row. A request that has changed counts with today's amount.",
     (pool) => shortened(pool.peakRequestedRatio),
   ),
   poolSpareInfo: cluster({

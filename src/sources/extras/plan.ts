@@ -15,6 +15,7 @@ import { type Review, reviewInSteps } from '../../review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import type { History } from '../../sizing/history.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
+import { todaysRequests } from '../pools/todays-requests.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';
@@ -36,7 +37,7 @@ export const plan: SnapshotExtra<MadePlan> = {
   what: 'the plan of changes',
   cost: 'Workloads have no status, and no cut is advised.',
   keptMinutes: 30,
-  needs: [sizing, policies, cpu, growth, poolNames, poolWeek, volumes],
+  needs: [sizing, policies, cpu, growth, poolNames, poolWeek, todaysRequests, volumes],
   // Headroom changes all the time, and decides whether a cut is safe.
   interval: every(5, 'The plan', 'a workload, a policy or the state of a node changes'),
   // On a large cluster something changes at every refresh. Up to 3,300 pods, this is less than a minute.
@@ -147,7 +148,7 @@ function circumstancesOf({ nodes, poolTraits, poolWeek: week, ties }: Snapshot):
   const states = nodes.map(
     ({ requestsBytes, signals }) => `${requestsBytes} ${signals['memory.available'].state}`,
   );
-  return [states, poolTraits?.size, week?.endMs, ties?.size].join();
+  return [states, poolTraits?.size, week?.endMs, week?.lacksRaises, ties?.size].join();
 }
 
 function premiseOf({

@@ -39,10 +39,10 @@ interface SizedNode extends NodeSeries {
 
 const minuteMs = 60_000;
 /** One query of requests evaluates at most this many pods times steps. */
-const mostPodSteps = 72_000;
+const maxPodSteps = 72_000;
 const requestQueriesAtOnce = 2;
 /** Requests have series for each container, so a larger cluster has fewer steps. Its sums are also smoother. */
-const mostPodStepsPerHour = 4_000;
+const maxPodStepsPerHour = 4_000;
 
 export interface MomentSteps {
   readonly usageMs: number;
@@ -51,7 +51,7 @@ export interface MomentSteps {
 
 export function momentSteps({ nodes, pods }: ClusterSize): MomentSteps {
   const usageMinutes = nodes > 1_000 ? 30 : 5;
-  const requestMinutes = [5, 15, 30].find((minutes) => (pods * 60) / minutes <= mostPodStepsPerHour) ?? 60;
+  const requestMinutes = [5, 15, 30].find((minutes) => (pods * 60) / minutes <= maxPodStepsPerHour) ?? 60;
   return { usageMs: usageMinutes * minuteMs, requestsMs: Math.max(usageMinutes, requestMinutes) * minuteMs };
 }
 
@@ -63,11 +63,11 @@ export async function readPoolWeek(
 ): Promise<PoolWeek> {
   const { week, timeMs, windowMs } = question;
   const { usageMs, requestsMs } = momentSteps({ nodes, pods });
-  const requestHours = (mostPodSteps / pods) * (requestsMs / hourMs);
+  const requestHours = (maxPodSteps / pods) * (requestsMs / hourMs);
   await readNodeLives(question, nodes);
   await readPart(question, {
     part: 'moments',
-    hoursAtOnce: Math.min(8 * 24, mostNodeHours / nodes, mostPodSteps / pods),
+    hoursAtOnce: Math.min(8 * 24, mostNodeHours / nodes, maxPodSteps / pods),
     async ask(hours) {
       const own = { ...question, hours, stepMs: usageMs };
       const sizes = await askSizes(own);
@@ -87,9 +87,10 @@ export async function readPoolWeek(
   return finishInBackground(poolWeekOf(week, current, { startMs: timeMs - windowMs, endMs: timeMs }));
 }
 
-async function askSteps(
+/** @throws PrometheusError */
+export async function askSteps(
   query: string,
-  { client, hours, timeMs, stepMs }: StepsQuestion,
+  { client, hours, timeMs, stepMs }: Omit<StepsQuestion, 'week' | 'windowMs'>,
 ): Promise<readonly Series[]> {
   const startMs = (hours.first - 1) * hourMs + stepMs;
   const endMs = Math.min(hours.last * hourMs, timeMs - (timeMs % stepMs));

@@ -71,7 +71,7 @@ function circumstancesOf({
     0,
   );
   const volumes = ties && [ties.size, ...[...ties.values()].map((own) => own.volumes.size)];
-  return [states, entries && requests, week?.endMs, waiting?.length, volumes].join();
+  return [states, entries && requests, week?.endMs, week?.lacksRaises, waiting?.length, volumes].join();
 }
 
 export const removableNodes: SnapshotExtra<RehearsedRemovals, object> = {

@@ -15,6 +15,7 @@ import type { CoreFacts, SnapshotExtra } from '../extras/snapshot-extra.ts';
 import { timeOver } from '../extras/time-over.ts';
 import { ledgerExtras } from '../ledger/history-at.ts';
 import { poolEvictions, pools, removableNodes } from '../pools/capacity-extras.ts';
+import { todaysRequests } from '../pools/todays-requests.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
 import { basicExtras } from '../refresh.ts';
 import { earlierAlerts } from './earlier-alerts.ts';
@@ -28,6 +29,7 @@ export const ratioAlertExtras: readonly SnapshotExtra[] = [
   cpu,
   poolNames,
   poolWeek,
+  todaysRequests,
   volumes,
   plan,
 ];

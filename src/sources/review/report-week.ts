@@ -10,6 +10,7 @@ import { cpu } from '../extras/cpu.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';
 import { findEndHistory } from '../history/series-ends.ts';
+import { todaysRequests } from '../pools/todays-requests.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
 
 export interface ReportWeek {
@@ -59,11 +60,12 @@ export async function withPools(
   { runner }: ReportWeek,
   backend: Backend,
 ): Promise<Snapshot> {
-  return {
-    ...(await applyExtras<object>([cpu], backend, { snapshot, runner })),
+  const known = {
+    ...snapshot,
     poolTraits: runner.resultOf(poolNames)?.traits,
     poolWeek: runner.resultOf(poolWeek),
     ties: runner.resultOf(volumes),
     waitingPods: runner.resultOf(waitingPods),
   };
+  return applyExtras<object>([cpu, todaysRequests], backend, { snapshot: known, runner });
 }

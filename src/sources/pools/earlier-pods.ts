@@ -1,0 +1,162 @@
+/**
+ * Reads when and where pods ran with a request that has changed since. It samples the same moments as the week of nodes, with the
+ * same expression, so each amount is a part of its node's sum. An hour is read again whenever that sum was.
+ */
+import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { controllerOf, topController } from '../../cluster/owner.ts';
+import { nameStem } from '../../cluster/role.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { podRequestsQuery } from '../../inputs/pools/pool-queries.ts';
+import {
+  askHistoryInParts,
+  chunksOf,
+  namesBytesFor,
+  type Question,
+} from '../../inputs/queries/ask-in-parts.ts';
+import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
+import type { LabelKeys, QueryScope } from '../../inputs/queries/scope.ts';
+import { addedLabels } from '../../inputs/workloads/role-inputs.ts';
+import { type ChangedRequest, creatorKey } from '../../ledger/changed-requests.ts';
+import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import type { WeekSampling } from '../../ledger/pool-week.ts';
+import type { Series } from '../../prometheus/client.ts';
+import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
+import { askSteps } from '../nodes/moments.ts';
+
+/** One pod held this request in every sample from the first to the last. */
+export interface PodSpan {
+  /** The node's cluster and name. */
+  readonly node: string;
+  readonly requestBytes: number;
+  readonly firstMs: number;
+  lastMs: number;
+}
+
+export interface EarlierPods {
+  readonly hours: HourRange;
+  readonly readAtMs: number;
+  readonly spans: readonly PodSpan[];
+}
+
+/** The keys are those of `ChangedRequest`. */
+export type KnownPods = Map<string, EarlierPods>;
+
+/** One query selects the pods of these creators. */
+interface Batch {
+  readonly matcher: string;
+  readonly changes: readonly ChangedRequest[];
+}
+
+/** Kubernetes shortens a long name to make room for a suffix, but keeps at least this many characters. */
+const keptNameLength = 50;
+/** A query covers at most this many steps, which bounds the size of its answer. */
+const maxSteps = 576;
+
+/** Updates `known`. After a failure, the next call continues. @throws PrometheusError */
+export async function readEarlierPods(
+  question: Question,
+  all: readonly ChangedRequest[],
+  { requestsMs: stepMs, readTimesMs }: WeekSampling,
+  known: KnownPods,
+): Promise<void> {
+  const { scope, timeMs } = question;
+  const wanted = new Set(all.map(({ key }) => key));
+  for (const key of known.keys()) if (!wanted.has(key)) known.delete(key);
+  const firstHour = Math.min(...readTimesMs.keys());
+  function dueHours({ key, hours }: ChangedRequest): number[] {
+    const read = known.get(key);
+    return hoursIn({ first: Math.max(firstHour, hours.first), last: hours.last }).filter((hour) => {
+      const sumReadAtMs = readTimesMs.get(hour);
+      if (sumReadAtMs === undefined) return false;
+      return !read || hour < read.hours.first || hour > read.hours.last || sumReadAtMs > read.readAtMs;
+    });
+  }
+  const hoursAtOnce = (maxSteps * stepMs) / hourMs;
+  const due = all.filter((change) => dueHours(change).length > 0);
+  for (const { matcher, changes } of batchesOf(due, scope)) {
+    const keyOf = creatorLookup(changes, scope.labels.ksm);
+    const spans = new Map(changes.map(({ key }) => [key, known.get(key)?.spans ?? []]));
+    for (const hours of rangesOf(new Set(changes.flatMap(dueHours)), hoursAtOnce)) {
+      const pods = await askHistoryInParts(scope.labels.ksm.pod, (matchers) =>
+        askSteps(podRequestsQuery(scope, [matcher, ...matchers]), { ...question, hours, stepMs }),
+      );
+      const byCreator = groupBy(pods, keyOf);
+      for (const [key, old] of spans) {
+        const found = (byCreator.get(key) ?? []).flatMap((pod) => spansOf(pod, scope.labels.ksm, stepMs));
+        spans.set(key, [...outside(old, hours, stepMs), ...found]);
+      }
+    }
+    for (const { key, hours } of changes) {
+      const inWindow = spans.get(key)?.filter(({ lastMs }) => lastMs > (firstHour - 1) * hourMs) ?? [];
+      known.set(key, { hours, readAtMs: timeMs, spans: inWindow });
+    }
+  }
+}
+
+/** An operator may give its pods any name, so those are selected by their namespace. */
+function batchesOf(changes: readonly ChangedRequest[], scope: QueryScope): readonly Batch[] {
+  const { pod, namespace } = scope.labels.ksm;
+  const maxBytes = namesBytesFor((matcher) => podRequestsQuery(scope, [matcher]));
+  const byPrefix = groupBy(
+    changes.filter(({ isBuiltIn }) => isBuiltIn),
+    ({ creator }) => creator.name.slice(0, keptNameLength),
+  );
+  const byNamespace = groupBy(
+    changes.filter(({ isBuiltIn }) => !isBuiltIn),
+    ({ creator }) => creator.namespace,
+  );
+  return [
+    ...chunksOf([...byPrefix.keys()], maxBytes).map((prefixes) => ({
+      matcher: labelMatcher(pod, '=~', `(${prefixes.map(quoteRegex).join('|')}).*`),
+      changes: prefixes.flatMap((prefix) => byPrefix.get(prefix) ?? []),
+    })),
+    ...Array.from(byNamespace, ([name, own]) => ({ matcher: oneOf(namespace, [name]), changes: own })),
+  ];
+}
+
+/** The ledger forgets the owners of Jobs. A CronJob names a Job after the minute of its run, and other owners add a random suffix. */
+function creatorLookup(changes: readonly ChangedRequest[], keys: LabelKeys): (pod: Series) => string {
+  const byName = groupBy(changes, ({ creator }) => joinKey(creator.cluster, creator.namespace, creator.name));
+  return (pod) => {
+    const { [keys.pod]: podName = '', [keys.namespace]: namespace = '' } = pod.labels;
+    const cluster = clusterOf(pod, keys);
+    function ownerOfJob(job: string): ChangedRequest | undefined {
+      const [, name, suffix = ''] = /^(.*)-(\w+)$/.exec(job) ?? [];
+      const isScheduled = /^\d{8,}$/.test(suffix);
+      return byName
+        .get(joinKey(cluster, namespace, name))
+        ?.find(({ creator, isBuiltIn }) => (isScheduled ? creator.kind === 'CronJob' : !isBuiltIn));
+    }
+    const controller = controllerOf(pod);
+    const creator = topController(
+      podName,
+      controller,
+      (kind, name) => (kind === 'Job' ? ownerOfJob(name)?.creator : undefined),
+      { groupLabels: addedLabels(pod, 'pod_group'), roleLabels: addedLabels(pod, 'pod_role') },
+    );
+    const stem = controller && nameStem(podName, controller.kind, controller.name);
+    return creatorKey({ cluster, namespace, ...creator }, stem);
+  };
+}
+
+function spansOf(pod: Series, keys: LabelKeys, stepMs: number): readonly PodSpan[] {
+  const node = joinKey(clusterOf(pod, keys), pod.labels[keys.node]);
+  const spans: PodSpan[] = [];
+  for (const [i, atMs] of pod.timesMs.entries()) {
+    const requestBytes = pod.values[i] ?? Number.NaN;
+    const last = spans.at(-1);
+    if (last?.requestBytes === requestBytes && atMs - last.lastMs <= stepMs) last.lastMs = atMs;
+    else if (requestBytes >= 0) spans.push({ node, requestBytes, firstMs: atMs, lastMs: atMs });
+  }
+  return spans;
+}
+
+/** Returns the parts of the spans that lie before or after the hours. */
+function outside(spans: readonly PodSpan[], { first, last }: HourRange, stepMs: number): readonly PodSpan[] {
+  return spans
+    .flatMap((span) => [
+      { ...span, lastMs: Math.min(span.lastMs, (first - 1) * hourMs) },
+      { ...span, firstMs: Math.max(span.firstMs, last * hourMs + stepMs) },
+    ])
+    .filter(({ firstMs, lastMs }) => firstMs <= lastMs);
+}

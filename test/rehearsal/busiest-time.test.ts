@@ -1,0 +1,82 @@
+import { expect, test } from 'vitest';
+import { gi } from '../../demo/cluster/units.ts';
+import { joinKey } from '../../src/cluster/keys.ts';
+import type { PoolWeek } from '../../src/ledger/pool-week.ts';
+import { todaysRequests } from '../../src/sources/pools/todays-requests.ts';
+import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
+
+const api = { name: 'api', request: 2 };
+const nodes = nodesOf(4, { pods: [api] });
+
+test.each([
+  ['the same pods', { memory: gi(28) }, 4, 2],
+  ['a job next to them', { memory: gi(28 + 4), pods: 1 }, 4, 1],
+  ['fewer pods, one of them a job', { memory: gi(28), pods: -1 }, 3, 1],
+])('a lowered request counts with its new amount; the week had %s', (_, added, cutPods, removable) => {
+  const { snapshot, pool } = sample(nodes, busier(added, 120));
+  expect(pool?.removableNodes).toEqual([]);
+  const week = snapshot.poolWeek as PoolWeek;
+  const moments = [...(week.pools.get('')?.get('main')?.moments ?? [])];
+  const cuts = moments.map(
+    ([atMs, { requests }]) => [atMs, requests?.memory === gi(8) ? 0 : -gi(7) * cutPods] as const,
+  );
+  const poolWeek = { ...week, addedBytes: new Map([[joinKey('', 'main'), new Map(cuts)]]) };
+  expect(sample(nodes, undefined, { poolWeek }).pool?.removableNodes).toHaveLength(removable);
+});
+
+test.each([
+  ['a raise', true, 0],
+  ['a cut', false, 2],
+])('if the pods of %s could not be read, only the cut leaves the offer standing', (_, isRaise, removable) => {
+  const { snapshot } = sample(nodes);
+  const change = {
+    key: 'api',
+    isBuiltIn: true,
+    hours: { first: 0, last: 1 },
+    todayBytes: gi(2),
+    lastCutHour: 1,
+  };
+  const workloads = snapshot.workloads.map((one) => ({
+    ...one,
+    changedRequests: [{ ...change, creator: one.workload, isRaise }],
+  }));
+  const poolWeek = todaysRequests.applyMissing?.({ ...snapshot, workloads }).poolWeek;
+  expect(sample(nodes, undefined, { poolWeek }).pool?.removableNodes).toHaveLength(removable);
+});
+
+test('a cut needs no room, even next to a few huge pods of the busiest time', () => {
+  const oversized = nodesOf(8, {
+    size: 16,
+    pods: [
+      { ...api, peak: 1 },
+      { ...api, peak: 1 },
+    ],
+  });
+  expect(sample(oversized, busier({ memory: gi(84), pods: 7 })).entry('api')?.status).toBe('ready');
+});
+
+test('the pods of a job that runs while replicas are scaled down keep their size', () => {
+  const byDay = nodesOf(8, {
+    pods: [
+      { ...api, request: 0.5 },
+      { ...api, request: 0.5 },
+    ],
+  });
+  const past: Past = (today, hoursAgo) =>
+    busier(hoursAgo < 52 ? { memory: gi(28 - 6), pods: 14 - 12 } : { memory: -gi(6), pods: -12 }, 8)(
+      today,
+      hoursAgo,
+    );
+  const resting = sample(
+    nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 2 }] }),
+  ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
+  expect(sample(byDay, past, { resting }).pool?.removableNodes).toHaveLength(3);
+});
+
+test('three replicas in three pools keep no third node in any', () => {
+  const spread = Array.from({ length: 9 }, (_, i) => ({
+    label: `zone-${i % 3}`,
+    pods: [{ name: 'web', request: 1 }, ...(i < 3 ? [api] : [])],
+  }));
+  expect(sample(spread).cluster?.pools.map(({ removableNodes }) => removableNodes.length)).toEqual([1, 1, 1]);
+});

@@ -1,0 +1,3 @@
+import { testFollowedWeeks } from './followed.ts';
+
+testFollowedWeeks([1]);

@@ -1,6 +1,7 @@
 /** What the review advises for one workload, for the screens of that workload and of its pods. */
 
 import { z } from 'zod';
+import { noteFor } from '../advice/remedies/review-step.ts';
 import { peakName } from '../advice/words/peak-name.ts';
 import { sentences } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
@@ -9,7 +10,7 @@ import { percentText } from '../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import { advisedChange, noteSentence, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import { advisedChange, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
 import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { bytesOrNull, type Unwritten } from './schema.ts';
@@ -41,7 +42,7 @@ export function requestAdviceOf(
   // The plan lacks some kinds of workloads while they have no pods.
   const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
-  const note = entry && notesOf(entry);
+  const note = entry && notesOf(entry, snapshot);
   const bytes = amountOf(summary, entry);
   const { requestBytes: nowBytes } = summary;
   if (bytes === undefined || nowBytes === undefined || bytes === nowBytes)
@@ -65,8 +66,12 @@ export function requestAdviceOf(
   };
 }
 
-function notesOf({ note, heldRaiseNote, reachNotes = [] }: PlanEntry): string | undefined {
-  return [...new Set(sentences(note, heldRaiseNote, ...reachNotes))].map(noteSentence).join(' ') || undefined;
+function notesOf(
+  { note, heldRaiseNote, reachNotes = [] }: PlanEntry,
+  snapshot: Snapshot,
+): string | undefined {
+  const notes = new Set(sentences(note, heldRaiseNote, ...reachNotes));
+  return [...notes].map((text) => noteFor(text, snapshot)).join(' ') || undefined;
 }
 
 function stepWithoutAmount({ status }: PlanEntry): string {

@@ -24,6 +24,7 @@ export function usageText({
   requestBytes,
   excessTimeRatio,
   timeOverRequestRatio,
+  hadOtherRequests,
 }: LeadFigures): string {
   if (typeof peakBytes !== 'number') return 'Its peak is unknown.';
   const peak = formatAmount(peakBytes);
@@ -34,5 +35,9 @@ export function usageText({
       excessTimeRatio: excessTimeRatio ?? undefined,
       timeOverRequestRatio: timeOverRequestRatio ?? undefined,
     });
-  return `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request${over ? `, and was over it ${over}` : ''}.`;
+  const start = `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request`;
+  if (!over) return `${start}.`;
+  return hadOtherRequests
+    ? `${start}, and was over it ${over}, not counting the hours that an earlier request covered.`
+    : `${start}, and was over it ${over}.`;
 }

@@ -41,6 +41,10 @@ const workloadRow = z.object({
   p99Bytes: bytesOrNull,
   p95Bytes: bytesOrNull,
   timeOverRequestRatio: z.number().nullable(),
+  hadOtherRequests: z
+    .literal(true)
+    .optional()
+    .describe('Its request changed in the window. Each hour counts with the request of that time.'),
   observedHours: z.int().nullable(),
   oomKills: z.number().nullable().describe('In the window.'),
   noRecommendation: z.string().nullable(),
@@ -239,6 +243,7 @@ export function workloadFigures(
     p99Bytes: hourly?.p99Bytes,
     p95Bytes: hourly?.p95Bytes,
     timeOverRequestRatio: hourly?.timeOverRequestRatio,
+    ...(hourly?.uncoveredRatio !== undefined && { hadOtherRequests: true }),
     observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
     oomKills: summary.oomKills,
     noRecommendation:

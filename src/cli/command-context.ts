@@ -13,8 +13,8 @@ export interface CommandContext {
   readonly clock: Clock;
   /** The current time. Only set with --at. */
   readonly presentMs?: number;
-  /** The options of this command line that name its Prometheus. */
-  readonly sourceFlags?: readonly string[];
+  /** These are the options of this command line. */
+  readonly given?: Readonly<Record<string, unknown>>;
   /** Adds a line to standard error, printed after the answer. */
   note(text: string): void;
   /** Prints the notes so far, for commands with several answers. */

@@ -1,6 +1,7 @@
-import type { Target } from '../advice/remedies/commands.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
 import type { Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
+import { repeatedSettings } from './source-options.ts';
 
 /** The options of kubectl that printed commands repeat, so that they reach the cluster that was read. Without secrets. */
 export function printedFlags(source: Source): readonly string[] {
@@ -9,21 +10,14 @@ export function printedFlags(source: Source): readonly string[] {
     .map((flag) => flag.replace(/^(--server=(?:\w+:\/\/)?)[^/]*@/, '$1'));
 }
 
-/** The options that choose a Prometheus. A URL loses its user, password and query. */
-export function sourceFlagsOf(given: Readonly<Record<string, unknown>>): readonly string[] {
-  return ['config.file', 'prometheus.url', 'prometheus.service', 'prometheus.selector'].flatMap((name) => {
-    const value = given[name];
-    if (typeof value !== 'string') return [];
-    return `--${name}=${name === 'prometheus.url' ? value.replace(/^(\w+:\/\/)?.*@/s, '$1').replace(/[?#].*/s, '') : value}`;
-  });
-}
-
-/** For a command of evictrank itself, which must read the same Prometheus. */
-export function ownTarget(
-  { kubectlFlags = [] }: Target,
-  { sourceFlags = [] }: Pick<CommandContext, 'sourceFlags'>,
-): Target {
-  return { kubectlFlags: [...sourceFlags, ...kubectlFlags] };
+/** Adds the options that printed commands repeat. Files are not repeated, so their settings aren't either. */
+export function withTarget(snapshot: Snapshot, source: Source, { given = {} }: CommandContext): Snapshot {
+  const isRemote = source.kind === 'prometheus' || source.kind === 'live';
+  return {
+    ...snapshot,
+    kubectlFlags: printedFlags(source),
+    ownFlags: isRemote ? repeatedSettings(given) : [],
+  };
 }
 
 function givenFlags(source: Source): readonly string[] {

@@ -20,7 +20,6 @@ import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../so
 import { replicaNeeds } from '../sources/pods/replicas.ts';
 import type { Loaded, Source } from '../sources/source.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
-import { ownTarget } from './command-target.ts';
 import { historyContext, type LoadedSource, load, readKubeletConfig, sourceContext } from './load-source.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
@@ -118,7 +117,6 @@ export async function explainPod(
       ? history?.hoursOfPod(pod)
       : summary && history?.ofWorkload(summary.workload, [pod]).measuredHours,
     kills,
-    target: ownTarget(snapshot, context),
     evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
   };
   // Without a week and a plan, a workload has no answer of its own, and its pod stands for it.

@@ -7,7 +7,6 @@ import { restingPlan } from '../sources/extras/plan.ts';
 import { timeOver } from '../sources/extras/time-over.ts';
 import type { Needs, Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { ownTarget } from './command-target.ts';
 import { loadOwnPrometheus } from './load-pods.ts';
 import { load } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
@@ -42,7 +41,7 @@ export async function explainResting(
   const found = snapshot.resting?.filter(({ workload }) => isNamed({ namespace, workload })) ?? [];
   for (const summary of found) {
     const hours = history?.ofWorkload(summary.workload, []).measuredHours;
-    const facts = { summary, snapshot, hours, target: ownTarget(snapshot, context) };
+    const facts = { summary, snapshot, hours };
     const formats = withClusterHead(summary.workload.cluster, {
       table: (layout) => restingText(facts, layout),
     });

@@ -21,7 +21,7 @@ import type { HistoryContext } from '../sources/history/object-ends.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
-import { ownTarget, printedFlags } from './command-target.ts';
+import { printedFlags, withTarget } from './command-target.ts';
 import { withProgress } from './terminal/progress.ts';
 
 /** A source, and what was read from it. */
@@ -62,9 +62,8 @@ export async function load(source: Source, context: CommandContext, needs: Needs
     );
   }
   if (hasUnusableFiles) context.markFailed();
-  const kubectlFlags = printedFlags(source);
-  if (kubectlFlags.length > 0) checkOneCluster(loaded.snapshot, source, context);
-  return { ...loaded, snapshot: { ...loaded.snapshot, kubectlFlags } };
+  if (printedFlags(source).length > 0) checkOneCluster(loaded.snapshot, source, context);
+  return { ...loaded, snapshot: withTarget(loaded.snapshot, source, context) };
 }
 
 /** A printed command could reach a pod of the same name in the wrong cluster. @throws UsageError */
@@ -131,7 +130,9 @@ export function noteProblems(
   const gaps = count(more, lines.length === 0 ? 'data gap' : 'more data gap');
   if (more > 0 && isListed)
     context.note(
-      [...lines, `${gaps}: ${kubectl(['evictrank', 'check'], ownTarget(snapshot, context))}`].join('; '),
+      [...lines, `${gaps}: ${kubectl(['evictrank', 'check'], withTarget(snapshot, source, context))}`].join(
+        '; ',
+      ),
     );
   else sentences(...lines, more > 0 && `${gaps}: evictrank NODE shows those of a node`).forEach(context.note);
 }

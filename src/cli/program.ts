@@ -5,7 +5,6 @@ import { describeError, UsageError } from '../foundation/errors.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
-import { sourceFlagsOf } from './command-target.ts';
 import { checkNameLengths } from './name-length.ts';
 import { withSwitchValues } from './switches.ts';
 import { wrap } from './terminal/table.ts';
@@ -213,7 +212,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
     if (command.name() !== 'serve') notes.push(...(await variableWarnings(terminal)));
   });
   program.hook('preAction', (_program, command) => {
-    Object.assign(context, { sourceFlags: sourceFlagsOf(command.opts()) });
+    Object.assign(context, { given: command.opts() });
     const { at } = command.opts<{ at?: string }>();
     if (at === undefined) return;
     const presentMs = clock();

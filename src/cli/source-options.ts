@@ -138,6 +138,19 @@ export function fileFlags(given: SourceOptions): readonly string[] {
   );
 }
 
+/** Returns the given settings that all commands share, so that a printed command gives the same answer. Secrets are left out. */
+export function repeatedSettings(given: SettingOptions): readonly string[] {
+  return [serviceOption, ...settingOptions(readingSettings), priorityClassOption].flatMap((option) => {
+    const row = readingSettings.find(({ flag }) => flag === option.name());
+    const clean = row?.withoutSecret ?? (row?.value === 'URL' ? urlWithoutSecret : String);
+    return [optionValue(given, option) ?? []].flat().map((text) => `${option.long}=${clean(text)}`);
+  });
+}
+
+function urlWithoutSecret(url: string): string {
+  return url.replace(/^(\w+:\/\/)?.*@/s, '$1').replace(/[?#].*/s, '');
+}
+
 export function kubectlFlags(given: SourceOptions): readonly string[] {
   return kubectlOptions.flatMap((option) =>
     [optionValue(given, option) ?? []].flat().map((value) => `${option.long}=${value}`),

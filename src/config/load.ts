@@ -17,6 +17,8 @@ export interface Option<Schema extends ZodType = ZodType> {
   readonly isList?: boolean;
   /** In the file, the entries of the list may be mappings. The schema gets each as JSON. */
   readonly hasMappings?: boolean;
+  /** Returns the value for a printed command, if the given one may hold a secret. */
+  readonly withoutSecret?: (text: string) => string;
 }
 
 export type OptionTable = Readonly<Record<string, Option>>;

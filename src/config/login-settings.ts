@@ -39,6 +39,7 @@ export const loginOptions = {
     flag: 'prometheus.sigv4.external-id',
     value: 'ID',
     help: 'External ID that the AWS role requires.',
+    withoutSecret: () => 'ID',
   }),
   prometheusOauth2TokenUrl: option({
     flag: 'prometheus.oauth2.token-url',

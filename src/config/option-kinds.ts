@@ -1,7 +1,9 @@
 import { type Option, option } from './load.ts';
 import * as schema from './schemas.ts';
 
-export function textOption(row: Pick<Option, 'flag' | 'value' | 'help'>): Option<typeof schema.optionalText> {
+export function textOption(
+  row: Pick<Option, 'flag' | 'value' | 'help' | 'withoutSecret'>,
+): Option<typeof schema.optionalText> {
   return option({ ...row, default: '', schema: schema.optionalText });
 }
 

@@ -73,6 +73,8 @@ export const prometheusOptions = {
     schema: schema.headers,
     help: 'Header for every query, such as "X-Scope-OrgID: team-a". Can be repeated. Put secrets in the settings file or the environment.',
     isList: true,
+    withoutSecret: (text) =>
+      /^x-scope-orgid:/i.test(text) ? text : `${/^[\w-]+(?=:)/.exec(text) ?? 'NAME'}: VALUE`,
   }),
   prometheusTenant: option({
     flag: 'prometheus.tenant',

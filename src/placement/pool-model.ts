@@ -42,6 +42,7 @@ export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
       | 'ties'
       | 'waitingPods'
       | 'kubectlFlags'
+      | 'ownFlags'
     >
   >;
 

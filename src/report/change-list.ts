@@ -48,23 +48,23 @@ const groupIds: readonly GroupId[] = [
   'unsafe',
 ];
 
-const mostPerDirection = 5;
+const maxPerDirection = 5;
 /** Changes that are held back get rows only in a list that is shorter than this, because their reasons are long. */
 const shortListRows = 8;
 
 /** Groups without a change are left out. */
-export function changeGroups(report: Report): readonly ChangeGroup[] {
-  const folded = new Set(ownerlessPods(report).flat());
+export function changeGroups(report: Report, { isWhole = false } = {}): readonly ChangeGroup[] {
+  const folded = new Set(isWhole ? [] : ownerlessPods(report).flat());
   const changes = mostUrgentFirst(report).filter(({ review }) => !folded.has(review));
   const groups = groupBy(changes, groupOf);
   const applicable = (['raise', 'lower'] as const).flatMap(
-    (id) => groups.get(id)?.slice(0, mostPerDirection) ?? [],
+    (id) => groups.get(id)?.slice(0, maxPerDirection) ?? [],
   );
   const held = changes.filter(({ entry }) => !isApplicable(entry));
   // The most urgent raise without room always has a row, because its note says what makes room.
   const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
   const shown = new Set([
-    ...applicable,
+    ...(isWhole ? changes : applicable),
     ...withoutRoom,
     ...held.slice(0, Math.max(0, shortListRows - applicable.length)),
   ]);
@@ -156,7 +156,11 @@ export function reasonText(change: Change, report: Report): string {
   const cache = cacheNote(review)
     ?.replace(/^./, (letter) => letter.toLowerCase())
     .replace(/\.$/, '');
-  if (entry.status !== 'ready') return sentences(entry.note, cache).join('; ');
+  if (entry.status !== 'ready') {
+    const { oomKills = 0 } = review;
+    const kills = oomKills > 0 && !entry.note?.includes('kill') && count(oomKills, 'OOM kill');
+    return [...new Set(sentences(kills, entry.note, entry.heldRaiseNote, cache))].join('; ');
+  }
   const reason = entry.changeBytes < 0 ? reductionReason(change, report) : raiseReason(change, report);
   return sentences(reason, ...correctionNotes(review), cache).join('; ');
 }
@@ -183,7 +187,7 @@ function raiseReason(
   return over ? `over its request ${over}` : 'too close to its peak';
 }
 
-/** Undefined if every change has a row. Leaks are named, because they end in OOM kills. */
+/** Returns undefined if every change has a row. Leaks are named, because they end in OOM kills. */
 export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
   const hiddenIn = (...ids: readonly GroupId[]): readonly Change[] =>
     groups.flatMap(({ id, hidden }) => (ids.includes(id) ? hidden : []));
@@ -208,7 +212,10 @@ export function rolloutRemarks(report: Report): readonly string[] {
   const afterCuts = namesWith('needsCutsFirst');
   const withoutSurge = namesWith('lacksSurge');
   const stopped = namesWith('risksDowntime');
+  const dependent = namesWith('raiseNames');
   return sentences(
+    dependent.length > 0 &&
+      `Lower ${enumerate(dependent, 2)} only together with the raises, which take the freed memory.`,
     afterCuts.length > 0 && `Roll out the lower requests first, to make room for ${enumerate(afterCuts, 2)}.`,
     withoutSurge.length > 0 &&
       `Set maxUnavailable to 1 for ${enumerate(withoutSurge, 2)}, because a surge pod may lack room.`,

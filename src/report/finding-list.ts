@@ -3,10 +3,11 @@
 import { count } from '../advice/words/wording.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { entryOf } from '../review/plan.ts';
-import { urgencyOf } from '../review/workload-findings.ts';
+import { nameOf } from '../review/review.ts';
+import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { statusName } from '../sizing/plan-entry.ts';
-import { inWindow } from './change-list.ts';
+import { changeGroups, inWindow, reasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
@@ -34,11 +35,14 @@ export const noChangeText = 'No finding calls for a change.';
 /** `--top` shortens only the list of the others. */
 export function findingList(report: Report): FindingList {
   const all = subjectsOf(report, report.matching);
-  const first = firstChanges(report).flatMap(({ subject: name, evictions }) => {
+  const first = leadingChanges(report).flatMap(({ subject: name, evictions, reason }) => {
     const subject = all.find((candidate) => candidate.name === name);
     const evicted =
       evictions > 0 ? [{ title: 'Evicted', text: `${count(evictions, 'pod')}${inWindow(report)}.` }] : [];
-    return subject ? { ...subject, statements: [...evicted, ...statementsOn(subject, report)] } : [];
+    if (subject === undefined) return [];
+    const statements = [...evicted, ...statementsOn(subject, report)];
+    const isExplained = subject.findings.some((finding) => isDanger(finding) || isWaste(finding));
+    return { ...subject, statements: reason && !isExplained ? [reason, ...statements] : statements };
   });
   const others = subjectsOf(report)
     .filter((subject) => !first.some(({ name }) => name === subject.name))
@@ -47,7 +51,33 @@ export function findingList(report: Report): FindingList {
   return { first, others: sortBy(others, ({ findings }) => sortBy(findings.map(urgencyOf), Number)[0]) };
 }
 
-/** Its findings, and then the plan's note, unless a finding says the same. */
+interface LeadingChange {
+  readonly subject: string;
+  readonly evictions: number;
+  readonly reason?: Statement | undefined;
+}
+
+const maxFirst = 5;
+const placesForCuts = 2;
+
+/** Returns the top of the terminal's list. A snapshot has no plan, so its findings decide. */
+function leadingChanges(report: Report): readonly LeadingChange[] {
+  const groups = changeGroups({ ...report, workloads: report.matching ?? report.workloads });
+  if (groups.length === 0) return firstChanges(report);
+  const cuts = groups.find(({ id }) => id === 'lower')?.shown.length ?? 0;
+  const maxRaises = maxFirst - Math.min(cuts, placesForCuts);
+  const changes = groups.flatMap(({ id, shown }) => (id === 'raise' ? shown.slice(0, maxRaises) : shown));
+  return changes.slice(0, maxFirst).map((change) => ({
+    subject: nameOf(change.review),
+    evictions: change.evictions,
+    reason:
+      change.entry.status === 'ready'
+        ? { title: statusName(change.entry), text: `${reasonText(change, report)}.` }
+        : undefined,
+  }));
+}
+
+/** Returns its findings, and then the plan's note, unless a finding says the same. */
 function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
   const entry = workload && entryOf(workload, report);
   const freedBytes = -((entry ?? workload?.effect)?.changeBytes ?? 0);

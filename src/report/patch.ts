@@ -1,13 +1,10 @@
-import { lossText } from '../advice/planner/short-node.ts';
-import { insteadText, noRoomText, podNames } from '../advice/planner/trial.ts';
+import { podNames } from '../advice/planner/trial.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
-import type { RankedPod } from '../ranking/snapshot.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
-import type { RequestsPlan } from '../review/new-requests.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
 import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
 import {
@@ -17,7 +14,7 @@ import {
   reachNotes,
   withoutPodNote,
 } from '../review/plan-notes.ts';
-import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
+import { downtimeText, type RolloutNeeds, withRaisesNote } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { nameOf } from '../review/review.ts';
 import type { ContainerSizing } from '../sizing/container-sizing.ts';
@@ -25,6 +22,7 @@ import { injectorOf } from '../sizing/injected-containers.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { isPatchable } from '../sizing/workload-patch.ts';
 import { type PatchSection, patchFile } from './patch-file.ts';
+import { patchReason } from './patch-reason.ts';
 import { exceptionNotes, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
@@ -40,8 +38,7 @@ export interface PatchSections {
 
 export function patchSections(review: ScopedReview, choice: PatchChoice): PatchSections {
   const set = planPatchSet(review, choice);
-  const { plan, doubted, impossible, tooLarge } = set;
-  const changed = plan.accepted;
+  const { accepted: changed, doubted, impossible, tooLarge } = set;
   const notes = withheldNotes(review, set);
   const isWithheld =
     doubted.length +
@@ -54,14 +51,31 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
     0;
   if (changed.length === 0)
     return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [] };
-  const exposed = new Set(plan.evictedInstead);
-  return {
-    head: [...totalsOf(changed), ...trialNotes(plan), ...notes],
-    sections: changed.map((one) => ({
-      notes: [...notesOf(one), ...reachNotes(one), ...confidenceNotes(one), ...riskNotes(one, exposed)],
-      patch: one.patch,
-    })),
-  };
+  const sections = changed.map((change) => ({
+    notes: [
+      ...notesOf(change, set.needs.get(change)),
+      ...reachNotes(change),
+      ...confidenceNotes(change),
+      ...riskNotes(change),
+    ],
+    patch: change.patch,
+  }));
+  const [first] = sections;
+  if (changed.length === 1 && first?.patch !== undefined)
+    return {
+      head: notes,
+      sections: [
+        {
+          ...first,
+          notes: [...first.notes, 'Merge this into its manifest, or use it as a patch for kustomize.'],
+        },
+      ],
+    };
+  const usage = sentences(
+    changed.some(({ patch }) => patch) &&
+      'Merge each patch into its manifest, or use them as patches for kustomize.',
+  );
+  return { head: [...totalsOf(changed), ...usage, ...notes], sections };
 }
 
 /** What is left out, and the risks of the rest. */
@@ -152,12 +166,12 @@ function confidenceNotes({ review }: ReviewPatch): readonly string[] {
   );
 }
 
-export function riskNotes(change: ReviewPatch, exposed: ReadonlySet<RankedPod>): readonly string[] {
+export function riskNotes(change: ReviewPatch): readonly string[] {
   return [
     ...sentences(cacheNote(change.review)),
     ...revisionNotes(change),
     ...capNotes(change),
-    ...exposureNotes(change, exposed),
+    ...limitNotes(change),
   ];
 }
 
@@ -173,40 +187,13 @@ function revisionNotes({ review: { revisions } }: ReviewPatch): readonly string[
   );
 }
 
-export function trialNotes({
-  accepted,
-  simulatedNodes,
-  uncheckedNodes,
-  saved,
-  withoutRoom,
-  evictedInstead,
-}: RequestsPlan<ReviewPatch>): readonly string[] {
-  const isSame = saved.length + withoutRoom.length + evictedInstead.length === 0;
-  const outcome = isSame
-    ? 'the same pods are evicted with and without these patches'
-    : `these patches save ${saved.length === 0 ? 'no pod' : podNames(saved)}`;
-  const manual = accepted.filter(({ patch, injected }) => patch === undefined || injected.length > 0);
+/** On spiky usage, nearly all lowered limits that were crossed later had less than high confidence. */
+function limitNotes({ own, review: { confidence } }: ReviewPatch): readonly string[] {
+  const lowered = own.filter((part) => limitChangeOf(part) < 0).map(({ name }) => name);
   return sentences(
-    simulatedNodes > 0 &&
-      `Simulated on ${count(simulatedNodes, 'node')}: if one loses ${lossText()}, ${outcome}.`,
-    insteadText(evictedInstead),
-    withoutRoom.length > 0 && noRoomText(podNames(withoutRoom)),
-    manual.length > 0 && `Not simulated: the changes by hand to ${namesOf(manual)}.`,
-    uncheckedNodes.length > 0 &&
-      `Not simulated, because memory data or a hard threshold is missing: ${enumerate(uncheckedNodes)}.`,
-  );
-}
-
-/** Among pods of one priority, a lower request moves a pod forward in the eviction order. */
-function exposureNotes(
-  { pods, patchedChangeBytes }: ReviewPatch,
-  exposed: ReadonlySet<RankedPod>,
-): readonly string[] {
-  const { length } = pods.filter((ranked) => exposed.has(ranked));
-  return sentences(
-    patchedChangeBytes < 0 &&
-      length > 0 &&
-      `eviction order: the simulated loss evicts ${length} of its pods that would survive it today`,
+    lowered.length > 0 &&
+      confidence !== 'high' &&
+      `risk: the lower limit of ${enumerate(lowered)} has only ${confidence} confidence, because its peaks vary or its history is short`,
   );
 }
 
@@ -235,10 +222,10 @@ export function titleOfChange({ review, requestBytes, newRequestBytes }: ReviewP
   return `${nameOf(review)}: ${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)} per pod`;
 }
 
-export function notesOf(change: ReviewPatch): readonly string[] {
+function notesOf(change: ReviewPatch, needs: RolloutNeeds | undefined): readonly string[] {
   const { review, own, injected } = change;
   const { workload } = review;
-  const title = titleOfChange(change);
+  const title = change.patch ? patchReason(change, needs) : titleOfChange(change);
   const place = placeNote(review);
   if (
     place !== undefined &&
@@ -251,7 +238,11 @@ export function notesOf(change: ReviewPatch): readonly string[] {
       title,
       'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
-  return sentences(title, ...changeNotes(change), place);
+  const [only] = own;
+  const isInTitle =
+    change.patch && review.containers.length === 1 && only && !only.isLimitHeld && limitChangeOf(only) === 0;
+  const details = changeNotes(isInTitle ? { ...change, own: [] } : change);
+  return sentences(title, ...details, needs?.raiseNames && withRaisesNote(needs.raiseNames), place);
 }
 
 export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {

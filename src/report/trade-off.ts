@@ -1,4 +1,5 @@
 /** What the patches of a team do in a shortage, next to what `protect` says about the same pods. */
+
 import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
 import { type Protection, planInSteps } from '../advice/planner/protection.ts';
 import { noRoomText } from '../advice/planner/trial.ts';
@@ -9,6 +10,7 @@ import type { Steps } from '../foundation/steps.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { clustersIn, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
 import type { ScopedReview } from '../review/choice.ts';
+import { tryNewRequests } from '../review/new-requests.ts';
 import { type PatchChoice, planPatchSet } from '../review/patch-set.ts';
 
 export interface TradeOff {
@@ -57,7 +59,8 @@ export function* tradeOffInSteps(
     snapshot,
     isChosen,
   );
-  const { plan } = planPatchSet({ ...review, workloads: matching }, choice);
+  const { accepted } = planPatchSet({ ...review, workloads: matching }, choice);
+  const plan = tryNewRequests(accepted, review.rankedNodes);
   const tried = (all: readonly RankedPod[]): readonly TriedPod[] =>
     all
       .toSorted((a, b) => b.pod.priority - a.pod.priority)

@@ -18,6 +18,7 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
+import { unknownClassesOn } from '../ranking/uncertain-order.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';
 import { peaksOverRequest } from '../sizing/time-over.ts';
 
@@ -70,7 +71,12 @@ export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWith
     if (isOptedOut(snapshot, workload)) return { summary, pods, exemption: 'label' };
     if (isRunOfFamily(summary)) return { summary, pods, exemption: 'sibling' };
     return peaksOverRequest(summary) && !exception?.isIgnored
-      ? { summary, pods, entry: snapshot.plan?.get(workloadText(workload)), ...exposureOf(pods, nodes) }
+      ? {
+          summary,
+          pods,
+          entry: snapshot.plan?.get(workloadText(workload)),
+          ...exposureOf(pods, nodes, snapshot),
+        }
       : { summary, pods };
   });
   joinSiblings(
@@ -89,6 +95,7 @@ const isAmongFirst = (rank = Infinity): boolean => rank <= firstPlaces.length;
 function exposureOf(
   pods: readonly RankedPod[],
   nodes: ReadonlyMap<string, RankedNode>,
+  snapshot: Snapshot,
 ): Pick<JudgedWorkload, 'isExposed' | 'place'> {
   const first = pods.flatMap(({ pod, now, peak }) => {
     const node =
@@ -96,6 +103,8 @@ function exposureOf(
     return node ? { node, rank: now.rank } : [];
   });
   const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, rank }) => {
+    // An alert states the place as a fact.
+    if (unknownClassesOn(node, snapshot).length > 0) return [];
     const { headroom } = node.signals['memory.available'];
     return rank && isAmongFirst(rank) && headroom !== undefined && !isEvictionOff(node)
       ? { rank, headroomBytes: Math.max(0, headroom) }

@@ -10,7 +10,7 @@ import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 
 export interface NewRequest {
   readonly pods: readonly RankedPod[];
-  /** Of one pod. */
+  /** Both requests are those of one pod. */
   readonly requestBytes: number;
   readonly newRequestBytes: number;
   /** The request of one pod with the patch, but without manual changes. Undefined if there is no patch. */
@@ -24,7 +24,6 @@ export interface RequestsPlan<Request> extends Trial {
   readonly withoutRoom: readonly RankedPod[];
   /** Nodes with patched pods. */
   readonly simulatedNodes: number;
-  readonly uncheckedNodes: readonly string[];
 }
 
 export function tryNewRequests<Request extends NewRequest>(
@@ -39,11 +38,10 @@ export function tryNewRequests<Request extends NewRequest>(
     ),
   );
   const trials: NodeTrial[] = [];
-  const uncheckedNodes: string[] = [];
   for (const node of nodes.filter(({ pods }) => pods.some((ranked) => changes.has(ranked)))) {
     const short = takeMemory(node, new Set(), { basis: 'peak' });
-    if (short === undefined) uncheckedNodes.push(node.node.name);
-    else trials.push(checkRoom(tryChanges(node, [shortageOf(short)], changes), node, changes));
+    if (short !== undefined)
+      trials.push(checkRoom(tryChanges(node, [shortageOf(short)], changes), node, changes));
   }
   return {
     accepted,
@@ -51,7 +49,6 @@ export function tryNewRequests<Request extends NewRequest>(
     withoutRoom: trials.flatMap(({ withoutRoom }) => withoutRoom),
     evictedInstead: trials.flatMap(({ evictedInstead }) => evictedInstead),
     simulatedNodes: trials.length,
-    uncheckedNodes,
   };
 }
 
@@ -124,7 +121,7 @@ export function findCrowding(
   return refused;
 }
 
-/** False if the node has memory for any cuts of its pods together. No request is cut below the current usage. */
+/** Returns false if the node has memory for any cuts of its pods together. No request is cut below the current usage. */
 export function mayCutsCompete(node: RankedNode): boolean {
   const bytes = node.pods.reduce(
     (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? 0) - (pod.usageBytes ?? 0)),
@@ -146,7 +143,7 @@ function lowestBytes({ newRequestBytes, patchedBytes = newRequestBytes }: NewReq
   return Math.min(newRequestBytes, patchedBytes);
 }
 
-/** Summed per pod, because requests differ during a rollout. */
+/** Sums over the pods, because requests differ during a rollout. */
 function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
   return pods.reduce(
     (sum, { pod }) => sum + Math.max(0, (pod.requestBytes ?? request.requestBytes) - lowestBytes(request)),
@@ -154,7 +151,7 @@ function freedBytes(request: NewRequest, pods: readonly RankedPod[]): number {
   );
 }
 
-/** True for an unknown headroom; such a node is reported as unchecked. */
+/** A node whose headroom is unknown passes. */
 function hasMemoryFor({ node, bytes }: Fill): boolean {
   const { state } = node.signals['memory.available'];
   if (state === 'evicting' || state === 'tight') return bytes < 0;

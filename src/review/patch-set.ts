@@ -8,7 +8,6 @@ import { sortBy } from '../foundation/sort.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { mayLowerLimits } from '../sizing/gate.ts';
 import type { Abstention } from '../sizing/recommendation.ts';
-import { type RequestsPlan, tryNewRequests } from './new-requests.ts';
 import type { Offer } from './offers.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import { type Obstacle, planOf } from './plan.ts';
@@ -22,7 +21,7 @@ export interface PatchChoice {
 }
 
 export interface PatchSet {
-  readonly plan: RequestsPlan<ReviewPatch>;
+  readonly accepted: readonly ReviewPatch[];
   /** Accepted patches that lower a limit. */
   readonly risky: readonly ReviewPatch[];
   /** Workloads whose limits keep a request from changing. */
@@ -56,7 +55,7 @@ export interface PatchSet {
 
 /** @throws UsageError if patches for several clusters would overwrite each other */
 export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}): PatchSet {
-  const { workloads, rankedNodes } = review;
+  const { workloads } = review;
   const whole = planOf(includesSmall && !review.includesSmall ? { ...review, includesSmall } : review);
   const decisions = workloads.flatMap((one) => whole.get(one) ?? []);
   const obstacles = decisions.flatMap(({ obstacle }) => obstacle ?? []);
@@ -73,11 +72,10 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
   );
   const isOrdered = [...needs.values()].some(({ needsCutsFirst }) => needsCutsFirst);
   const accepted = sortBy(stoppedBy(undefined), (change) => Number(isOrdered && isRaise(change)));
-  const plan = tryNewRequests(accepted, rankedNodes);
-  requireDistinctTargets([...plan.accepted, ...stoppedBy('no_room')]);
+  requireDistinctTargets([...accepted, ...stoppedBy('no_room')]);
   return {
-    plan,
-    risky: plan.accepted.filter(
+    accepted,
+    risky: accepted.filter(
       ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
     ),
     held: limited.filter((one) => !isHeldByGate(one)),

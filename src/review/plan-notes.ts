@@ -70,11 +70,18 @@ export function correctionNotes(review: WorkloadReview): readonly string[] {
   );
 }
 
-/** Names what could undo a patch, and what series alone cannot rule out. */
-export function reachNotes({ review: { reach }, own, patch }: ReviewPatch): readonly string[] {
+/** A StatefulSet stops a pod before it starts the new one. */
+export function onlyPodNote({ workload, replicas }: WorkloadReview): string | false {
+  return workload.kind === 'StatefulSet' && replicas === 1 && 'its only pod is down during the restart';
+}
+
+/** Names the downtime of a patch, what could undo it, and what series alone cannot rule out. */
+export function reachNotes({ review, own, patch }: ReviewPatch): readonly string[] {
+  const { reach } = review;
   const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
   if (patch === undefined) return [];
   return sentences(
+    onlyPodNote(review),
     reach.mayBeOwned &&
       reach.setter === undefined &&
       "if an operator owns it, set this in the operator's resource instead",

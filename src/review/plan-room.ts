@@ -6,7 +6,7 @@ import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { rolloutModels } from '../placement/pool-model.ts';
 import { type RehearsedChanges, rehearseChanges, type Shortage } from '../rehearsal/changes.ts';
-import { type Changes, changesIn, type PoolModel } from '../rehearsal/model.ts';
+import { type Changes, changesIn, type PoolModel, podsOf } from '../rehearsal/model.ts';
 import type { Offer } from './offers.ts';
 import { highestBytes, type ReviewPatch } from './patch-plan.ts';
 import type { Review } from './review.ts';
@@ -19,6 +19,8 @@ export interface MissingRoom {
 
 /** What a change needs so that its pods start. */
 export interface RolloutNeeds {
+  /** Its pods found room on today's nodes. In a pool that scales, they may need a new node instead. */
+  readonly isRehearsed?: boolean;
   readonly needsCutsFirst: boolean;
   /** These workloads have the cuts that make its room, the largest first. */
   readonly cutNames?: readonly string[];
@@ -101,6 +103,9 @@ export function* findRoom(
   );
   const withFixes = killFixes.length > 0 ? yield* rehearse(withMore(certain, killFixes)) : whole;
   const made = counted.filter((change) => chosen.has(change.review) && !missing.has(keyOf(change)));
+  const placed = new Set<string>();
+  for (const pool of pools)
+    for (const { workload } of podsOf(pool)) if (!workload.canLeave) placed.add(workload.key);
   const cutNames = cutsNextTo(made, rehearsed.afterCuts.size > 0 ? pools : []);
   return {
     shortageOfKillFix: (fix) => withFixes.heldBack.get(keyOf(fix)),
@@ -111,6 +116,7 @@ export function* findRoom(
       const lacksSurge = rehearsed.withoutSurge.has(key);
       const risksDowntime = lacksSurge && change.pods.length === 1;
       return {
+        isRehearsed: placed.has(key),
         needsCutsFirst,
         cutNames: (needsCutsFirst && cutNames.get(key)) || [],
         lacksSurge: lacksSurge && !risksDowntime,

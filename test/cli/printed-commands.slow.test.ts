@@ -4,7 +4,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
 import { cordon, shellWord } from '../../src/advice/remedies/commands.ts';
-import { printedFlags, sourceFlagsOf } from '../../src/cli/command-target.ts';
+import { printedFlags } from '../../src/cli/command-target.ts';
+import { repeatedSettings } from '../../src/cli/source-options.ts';
 import { patchFile } from '../../src/report/patch-file.ts';
 import { workloadPatch } from '../../src/sizing/workload-patch.ts';
 import type { Source } from '../../src/sources/source.ts';
@@ -83,7 +84,7 @@ describe.each([
 test.each(['https://me:p@ss/word@example.org/prom', 'https://example.org/prom?token=secret'])(
   'repeats the URL %s without its secret',
   (url) => {
-    expect(sourceFlagsOf({ 'prometheus.url': url, 'prometheus.password': 'secret' })).toEqual([
+    expect(repeatedSettings({ 'prometheus.url': url })).toEqual([
       '--prometheus.url=https://example.org/prom',
     ]);
   },

@@ -26,6 +26,7 @@ import {
 import { podActions, whyNoRequest } from '../planner/actions.ts';
 import { findCounterfactuals } from '../remedies/counterfactuals.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
+import { uncertainRankText } from '../words/uncertain-rank.ts';
 import { requestText, sentences } from '../words/wording.ts';
 import { explainDistance, pageCacheNote } from './distance.ts';
 import { explainResources, type MemoryQosChoice } from './resources.ts';
@@ -52,7 +53,10 @@ export function explainPod(
   const hasPeaks = isRanked(node) && arePeaksKnown(snapshot);
   const { isPast = false } = snapshot;
   return {
-    summary: summarize(ranked, node, now, { isPast }),
+    summary: sentences(
+      summarize(ranked, node, now, { isPast }),
+      ranked.now.rank !== undefined && uncertainRankText([node], snapshot),
+    ).join(' '),
     now: explainBasis(ranked, 'now', now, isPast),
     peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
     distance: explainDistance(ranked, node, now, isPast),

@@ -2,11 +2,11 @@
 
 import { ownerText } from '../../cluster/workload.ts';
 import type { FoundPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import { advisedChange, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { advisedChange, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
-import { reviewStep } from '../remedies/review-step.ts';
+import { noteFor, reviewStep } from '../remedies/review-step.ts';
 import { sentences } from '../words/wording.ts';
 
 export interface PlannedRaise {
@@ -37,7 +37,7 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   const reason = snapshot.unplanned?.has(key)
     ? 'its workload changed after the last plan, and the next one will have its request'
     : (entry?.heldRaiseNote ?? entry?.note ?? reasonToStay(summary));
-  return { entry, requestBytes: entry?.raiseByHandBytes, refusal: noteSentence(reason) };
+  return { entry, requestBytes: entry?.raiseByHandBytes, refusal: noteFor(reason, snapshot) };
 }
 
 function reasonToStay({ abstention }: WorkloadSummary): string {
@@ -48,7 +48,7 @@ function reasonToStay({ abstention }: WorkloadSummary): string {
 
 /** Returns the warning for a command whose new pods may find no node. */
 export function roomWarnings({ isRoomUnchecked }: Snapshot): readonly string[] {
-  return sentences(isRoomUnchecked && 'Only kubectl evictrank review checks that its pool has room.');
+  return sentences(isRoomUnchecked && 'Only the review checks that its pool has room.');
 }
 
 /** Returns the command that applies the plan's patch. If the room is unchecked, the review is offered before it. */
@@ -63,7 +63,7 @@ export function plannedActions(
   // The note of a ready patch includes those about its rollout.
   const rollout = entry.status === 'ready' ? [] : (entry.rolloutNotes ?? []);
   const notes = sentences(!entry.killFix && entry.note, ...rollout, ...(entry.reachNotes ?? []));
-  const warnings = [...notes.map(noteSentence), ...roomWarnings(snapshot)];
+  const warnings = [...notes.map((note) => noteFor(note, snapshot)), ...roomWarnings(snapshot)];
   const [instead] = snapshot.isRoomUnchecked ? reviewStep(pod, entry, snapshot) : [];
   return applyPatch(JSON.parse(patchJson), { effect, warnings }, snapshot).map((action) => ({
     ...action,

@@ -42,7 +42,7 @@ export const cautions = {
 } as const;
 
 /** The cluster that commands are for. */
-export type Target = Pick<Snapshot, 'kubectlFlags'>;
+export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags'>;
 
 /** RFC 1123 */
 const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
@@ -63,9 +63,14 @@ export function shellWord(word: string): string {
   return `$'${escaped}'`;
 }
 
-/** The options come last, because kubectl accepts none before the name of a plugin. */
-export function kubectl(words: readonly string[], { kubectlFlags = [] }: Target): string {
-  return ['kubectl', ...words, ...kubectlFlags].map(shellWord).join(' ');
+/**
+ * Writes a command for the target. A command of evictrank also gets the settings that its words don't have. The options come
+ * last, because kubectl accepts none before the name of a plugin.
+ */
+export function kubectl(words: readonly string[], { kubectlFlags = [], ownFlags = [] }: Target): string {
+  const isNew = (flag: string): boolean => !words.some((word) => word.split('=')[0] === flag.split('=')[0]);
+  const settings = words[0] === 'evictrank' ? ownFlags.filter(isNew) : [];
+  return ['kubectl', ...words, ...settings, ...kubectlFlags].map(shellWord).join(' ');
 }
 
 export type NodeName = Pick<Node, 'name' | 'conditions'>;

@@ -1,5 +1,5 @@
-import type { Pod } from '../../cluster/pod.ts';
-import { advisedChange, type PlanEntry } from '../../sizing/plan-entry.ts';
+import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
+import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { type Action, kubectl, type Target } from './commands.ts';
 
 /** Roles and groups add a few characters to the names that Kubernetes allows. */
@@ -22,4 +22,17 @@ export function reviewStep(
     return [{ command: kubectl(words, target), effect: check }];
   const effect = `${check}, and prints the change. --write FOLDER edits your files`;
   return [{ command: kubectl([...words, '--patch'], target), effect }];
+}
+
+/** Turns a note of the plan into a sentence. A short command in it would lose the target's options, so it then names only the flag. */
+export function noteFor(note: string, { kubectlFlags = [], ownFlags = [] }: Target): string {
+  if (kubectlFlags.length + ownFlags.length === 0) return noteSentence(note);
+  return noteSentence(note.replace(new RegExp(`^${flagNotePattern}$`), '$1: the review needs $2'));
+}
+
+/** Returns the command that explains the OOM kills of a workload whose request can stay. */
+export function killsStep({ namespace, name }: WorkloadKey, target: Target): readonly Action[] {
+  if (![namespace, name].every((word) => workloadName.test(word))) return [];
+  const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${name}`], target);
+  return [{ command, effect: 'shows the cause of each OOM kill' }];
 }

@@ -16,7 +16,6 @@ import { unusedExceptionText } from '../../sizing/exceptions.ts';
 import { readTemplates } from '../../sources/review/workload-templates.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { ownTarget } from '../command-target.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadPools } from '../load-pools.ts';
 import { loadReview } from '../load-review.ts';
@@ -166,7 +165,7 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
             reviewText(
               report,
               {
-                command: writeCommand(names, withKillFixes(given, report), snapshot, context),
+                command: writeCommand(names, withKillFixes(given, report), snapshot),
                 asked: partsAskedFor(given),
               },
               layout,
@@ -206,7 +205,6 @@ function writeCommand(
   names: readonly string[],
   given: ReviewOptions,
   snapshot: Snapshot,
-  context: CommandContext,
 ): string | undefined {
   if (clustersIn(snapshot.nodes).length > 1) return undefined;
   const flags = sentences(
@@ -225,10 +223,7 @@ function writeCommand(
     ...(given.team ? ['--team-label', given.teamLabel ?? ''] : []),
     ...(given.top === undefined ? [] : ['--top', String(given.top), '--sort', given.sort ?? 'danger']),
   ];
-  return kubectl(
-    ['evictrank', 'review', ...filters, ...names, ...flags, '--write', 'FOLDER'],
-    ownTarget(snapshot, context),
-  );
+  return kubectl(['evictrank', 'review', ...filters, ...names, ...flags, '--write', 'FOLDER'], snapshot);
 }
 
 /** With only the pods of these namespaces, because other pods don't change their recommendations. */

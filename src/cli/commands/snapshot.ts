@@ -29,7 +29,11 @@ export function define(command: Command, context: CommandContext): void {
     const loaded = await load(source, context, { needsWindow: true, needsNodeDays: true });
     const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.
-    const { kubectlFlags: _local, ...snapshot } = withScheduling(loaded.snapshot, scheduling);
+    const {
+      kubectlFlags: _local,
+      ownFlags: _settings,
+      ...snapshot
+    } = withScheduling(loaded.snapshot, scheduling);
     noteProblems({ snapshot, source }, context);
     const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
     const text = serializeSnapshot(written, packageFile.version);

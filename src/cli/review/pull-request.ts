@@ -7,15 +7,15 @@ import { sortBy } from '../../foundation/sort.ts';
 import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';
-import { changeNotes, riskNotes, titleOfChange, trialNotes } from '../../report/patch.ts';
+import { changeNotes, riskNotes, titleOfChange } from '../../report/patch.ts';
 import { sumsOf } from '../../report/text.ts';
 import type { Outcome } from '../../repository/edit.ts';
 import type { ScopedReview } from '../../review/choice.ts';
 import { percent } from '../../review/findings.ts';
 import { keptLimitText } from '../../review/kill-findings.ts';
-import { tryNewRequests } from '../../review/new-requests.ts';
 import type { ReviewPatch } from '../../review/patch-plan.ts';
 import { entryOf } from '../../review/plan.ts';
+import { onlyPodNote } from '../../review/plan-notes.ts';
 import { nameOf, type WorkloadReview } from '../../review/review.ts';
 import { type PlanStatus, statusName } from '../../sizing/plan-entry.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
@@ -58,12 +58,6 @@ export function pullRequestText(request: PullRequest): string {
   const { snapshot, review, edited } = request;
   if (edited.length === 0) return '';
   const changes = edited.map(({ change }) => change);
-  // Only what is in the pull request decides who is evicted instead.
-  const trial = tryNewRequests(
-    changes.filter(({ patch }) => patch !== undefined),
-    review.rankedNodes,
-  );
-  const exposed = new Set(trial.evictedInstead);
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const blocks = [
     ...benefitOf(edited),
@@ -71,15 +65,15 @@ export function pullRequestText(request: PullRequest): string {
       columnsFor(review),
       sortBy(changes, (one) => Number(entryOf(one.review, review)?.status === 'ready')),
     ).join('\n'),
-    list([...rolloutRemarks(review), ...trialNotes(trial)]),
+    list(rolloutRemarks(review)),
     `Based on the ${windowName(snapshot.windowSeconds)} window until ${time} UTC.`,
     ...edited.flatMap((one) => [
       `## ${escapeMarkdown(titleOfChange(one.change))}`,
       list([
         ...changeNotes(one.change).map((note) => note.trim()),
-        ...sentences(sidecarNote(one)),
+        ...sentences(sidecarNote(one), onlyPodNote(one.change.review)),
         ...evidenceOf(one.change, request),
-        ...riskNotes(one.change, exposed),
+        ...riskNotes(one.change),
         `${one.status === 'proven' ? 'Proven by rendering' : `Unproven, because ${one.reason}`}. Edited: ${one.files.join(', ')}`,
       ]),
     ]),

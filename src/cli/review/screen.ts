@@ -18,6 +18,7 @@ import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
+import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
 import { entryOf, planOf } from '../../review/plan.ts';
 import { needsHigherLimit } from '../../review/plan-notes.ts';
 import { advisedChange } from '../../sizing/plan-entry.ts';
@@ -31,7 +32,8 @@ import { poolBlocks } from './pools.ts';
 export function reviewBlocks(report: Report, command: string | undefined, layout: Layout): readonly Block[] {
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
   const { requestedBytes } = reviewTotals(report);
-  const groups = changeGroups(report);
+  const isWhole = listsAllChanges(report, layout);
+  const groups = changeGroups(report, { isWhole });
   const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
   const isBindingAsked =
@@ -47,12 +49,20 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
         : []),
       ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
     ],
-    planLines(groups, report, layout),
+    [
+      ...planLines(groups, report, layout),
+      ...unlistedAlerts(groups, report, isWhole).flatMap((text) => wrap(text, layout, { hang: 2 })),
+    ],
     [
       ...remarksOn(report, hiddenText(groups) === undefined).flatMap((text) => field('note', text, layout)),
       ...(command === undefined ? [] : applyLines(report, command, layout)),
     ],
   ];
+}
+
+/** A pipe and the wide output have a table of all workloads instead. */
+export function listsAllChanges({ source }: Report, { isFolded, isVerbose, isWide }: Layout): boolean {
+  return source !== 'snapshot' && isFolded === true && isVerbose === true && !isWide;
 }
 
 /** The flag that ends OOM kills also applies to other workloads, whose rows don't show that. */
@@ -74,7 +84,7 @@ function applyLines(report: Report, command: string, layout: Layout): Block {
 }
 
 /** A reason gets its own line if it would have fewer characters next to its row. */
-const leastReasonWidth = 22;
+const minReasonWidth = 22;
 
 /** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
 function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layout): Block {
@@ -82,7 +92,7 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   const shown = groups.flatMap(({ title, shown: changes }) =>
     changes.map((change, i) => ({ ...change, heading: i === 0 ? title : undefined })),
   );
-  const room = Math.min(width, 100) - leastReasonWidth;
+  const room = Math.min(width, 100) - minReasonWidth;
   const [titles, ...cells] = screenTable(columnsFor(layout), shown, {
     ...layout,
     colors: { ...colors, dim: String },

@@ -205,7 +205,7 @@ async function propose(
   const charts = given.charts === undefined ? [] : listDownloadedCharts(given.charts);
   const releases = source.kind === 'prometheus' ? source.config.reviewReleases : [];
   // An operator's resource may be in the repository. What an autoscaler or a provider sets is not.
-  const editable = set.plan.accepted.filter(
+  const editable = set.accepted.filter(
     ({ patch, review: { reach } }) =>
       patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator',
   );

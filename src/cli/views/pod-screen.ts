@@ -1,7 +1,7 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
 
 import { plannedRaise } from '../../advice/planner/planned-raise.ts';
-import { kubectl, rollingKinds, type Target } from '../../advice/remedies/commands.ts';
+import { kubectl, rollingKinds } from '../../advice/remedies/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
 import { killSentence } from '../../advice/words/kill-wording.ts';
@@ -18,6 +18,7 @@ import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { momentOf, type PodEnd } from '../../history/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
+import { unknownClassesOn } from '../../ranking/uncertain-order.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
 import { timeOverText } from '../../sizing/time-over.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
@@ -31,8 +32,6 @@ export interface PodFacts {
   readonly workload: KnownWorkload;
   readonly verdict: PodVerdict;
   readonly snapshot: Snapshot;
-  /** For the command that writes to Git. */
-  readonly target: Target;
   /** The hourly peaks of its workload, or of the pod itself if it leaks; undefined without history. */
   readonly hours: readonly number[] | undefined;
   /** Of each container whose last end was an OOM kill, or else the last one of its workload. */
@@ -128,12 +127,13 @@ function ratioText({
     : `${ofPod}.`;
 }
 
-function classText({ found: { ranked } }: PodFacts): string {
+function classText({ found: { ranked, node }, snapshot }: PodFacts): string {
   const { group, rank } = ranked.now;
   return sentences(
     ranked.pod.qosClass ?? 'Unknown',
     group && `group "${groupNames[group]}"`,
-    rank !== undefined && `rank ${rank} for memory`,
+    rank !== undefined &&
+      `rank ${rank} for memory${unknownClassesOn(node, snapshot).length > 0 ? ' (uncertain)' : ''}`,
   ).join(', ');
 }
 
@@ -178,11 +178,12 @@ export function evictionLines(
     ['evictrank', 'evictions', `${last.namespace}/${last.workload?.name ?? last.name}`],
     snapshot,
   );
-  return field(
-    'evicted',
-    `${earlier.length === 0 ? 'Once' : `${earlier.length + 1} times`}${ago}. For the cause: ${command}`,
-    layout,
-  );
+  const text = `${earlier.length === 0 ? 'Once' : `${earlier.length + 1} times`}${ago}. For the cause:`;
+  const inline = field('evicted', `${text} ${command}`, layout);
+  // A command that is wrapped like a sentence can't be pasted.
+  return inline.length === 1
+    ? inline
+    : [...field('evicted', text, layout), ...commandField('', command, layout)];
 }
 
 /** Whether the pod's first step has the review check a higher request. */
@@ -205,7 +206,7 @@ export function adviceLines(facts: PodFacts, layout: Layout): string[] {
       'in Git',
       kubectl(
         ['evictrank', 'review', '-n', namespace, ownerNameOf(owner.name), ...flags, '--write', 'FOLDER'],
-        facts.target,
+        snapshot,
       ),
       layout,
     );

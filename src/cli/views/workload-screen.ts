@@ -1,7 +1,8 @@
 /** One workload on one screen, with the sentences of its view in the web UI. Ratio alerts lead here. */
 
-import type { Target } from '../../advice/remedies/commands.ts';
-import { reviewStep } from '../../advice/remedies/review-step.ts';
+import type { Action } from '../../advice/remedies/commands.ts';
+import { killsStep, reviewStep } from '../../advice/remedies/review-step.ts';
+import { uncertainRankText } from '../../advice/words/uncertain-rank.ts';
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
 import { noStepText, usageText } from '../../answers/workload-lead.ts';
@@ -14,6 +15,7 @@ import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { RankedPod, RestingWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { firstPlaces } from '../../review/excess.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
+import { peaksOverRequest } from '../../sizing/time-over.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';
@@ -32,7 +34,6 @@ export interface WorkloadFacts<Summary = WorkloadSummary> {
   readonly summary: Summary;
   readonly snapshot: Snapshot;
   readonly hours: readonly number[] | undefined;
-  readonly target: Target;
 }
 
 /** The facts are those of its pod in the nearest danger, which the details are about. */
@@ -49,7 +50,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
     [
       ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
       ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
-      ...field('pods', podsText(workload.replicas), layout),
+      ...field('pods', podsText(workload.replicas, snapshot), layout),
       ...field('danger', !isUrgent && dangerText(facts), layout),
       ...field('node', isUrgent && !needsPodStep && facts.explained.explanation.whyNoRequest, layout),
       ...evictionLines(facts, layout),
@@ -120,7 +121,7 @@ function reasonLines({ summary }: WorkloadFacts, advice: AdviceInWords | undefin
   ];
 }
 
-function podsText(pods: readonly RankedPod[]): string {
+function podsText(pods: readonly RankedPod[], snapshot: Snapshot): string {
   const classes = enumerate([...new Set(pods.flatMap(({ pod }) => pod.qosClass ?? []))]);
   const over = pods.filter(({ now }) => now.group === 'exceeds_request');
   const rank = over.reduce((first, { now }) => Math.min(first, now.rank ?? Infinity), Infinity);
@@ -130,9 +131,19 @@ function podsText(pods: readonly RankedPod[]): string {
     : `${over.length === pods.length ? 'all' : over.length} over their request`;
   return sentences(
     `${count(pods.length, `${classes} pod`.trim())}${over.length > 0 ? `, ${excess} now` : ''}.`,
-    rank <= firstPlaces.length &&
-      `${isAlone ? 'It' : 'One'} is ${firstPlaces[rank - 1]} in line on its node.`,
+    rank <= firstPlaces.length && placeText(pods, rank, snapshot),
   ).join(' ');
+}
+
+function placeText(pods: readonly RankedPod[], rank: number, snapshot: Snapshot): string {
+  const first = new Set(pods.filter(({ now }) => now.group === 'exceeds_request' && now.rank === rank));
+  const nodes = snapshot.nodes.filter((node) => node.pods.some((ranked) => first.has(ranked)));
+  const place = `${firstPlaces[rank - 1]} in line`;
+  const text =
+    first.size === 1
+      ? `${pods.length === 1 ? 'It' : 'One'} is ${place} on its node.`
+      : `${first.size === pods.length ? 'All' : first.size} are ${place} on their nodes.`;
+  return sentences(text, uncertainRankText(nodes, snapshot)).join(' ');
 }
 
 function dangerText({
@@ -150,14 +161,23 @@ function lastRunText({ summary: { family, lastHour }, snapshot }: WorkloadFacts<
   return `${family ? 'Its runs have generated names.' : 'It has no pod now.'} The last one ran ${last}.`;
 }
 
-function reviewLines(
-  { summary: { workload }, snapshot, target }: WorkloadFacts,
+function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
+}
+
+/** An alert may have led here, so kills and an excess get a step even if no request helps. */
+function stepsFor(
+  { summary, snapshot }: WorkloadFacts,
   advice: AdviceInWords | undefined,
-  layout: Layout,
-): Block {
-  if (advice === undefined) return [];
+): readonly Action[] {
+  const { workload, oomKills, areKillsFixed, exception } = summary;
   const entry = snapshot.plan?.get(workloadText(workload));
-  return reviewStep({ namespace: workload.namespace, workload }, entry, target).flatMap((step) =>
-    stepLines('do', step, layout),
-  );
+  const review = reviewStep({ namespace: workload.namespace, workload }, entry, snapshot);
+  if (advice !== undefined) return review;
+  if (oomKills && !areKillsFixed) return killsStep(workload, snapshot);
+  if (!peaksOverRequest(summary) || exception?.isIgnored) return [];
+  return review.map(({ command }) => ({
+    command: `${command} --verbose`,
+    effect: 'shows why its request stays',
+  }));
 }

@@ -80,7 +80,7 @@ export const excessGauges = {
   workloadNodeHeadroom: workload({
     name: 'evictrank_workload_node_headroom_bytes',
     labels: ['place'],
-    help: 'Lowest memory headroom among the nodes on which a pod of the workload has rank 1 to 3. The label place is first, second or third. Only if the workload peaked over its request.',
+    help: 'Lowest memory headroom among the nodes on which a pod of the workload has rank 1 to 3. The label place is first, second or third. Only if the workload peaked over its request, and the priorities on the node are known.',
     samples: ({ place }, add) => place && add(place.headroomBytes, firstPlaces[place.rank - 1] ?? ''),
   }),
   workloadExempt: workload({

@@ -216,8 +216,8 @@ async function followReview(cluster: Cluster, patches: string): Promise<void> {
   const objects = [...(await podsIn(cluster, 'shop')), ...(await podsIn(cluster, 'sized'))];
   const directions = new Set<string>();
   for (const { name, isGuaranteed } of [...shop, ...sized]) {
-    const notes = patches.split('---').find((part) => part.includes(`/${name}: `)) ?? '';
-    const [, request, newRequest] = /(\d+)(?:Mi)? → (\d+)Mi per pod/.exec(notes) ?? [];
+    const notes = patches.split('---').find((part) => part.includes(`/${name} `)) ?? '';
+    const [, request = '0', newRequest] = /(?:from (\d+)Mi to|a request of) (\d+)Mi/.exec(notes) ?? [];
     const [, limit, newLimit] = /limit (\d+)Mi → (\d+)Mi/.exec(notes) ?? [];
     const ranked = pods.find(({ pod }) => pod.startsWith(name));
     const object = objects.find(({ metadata }) => metadata.name === ranked?.pod);

@@ -191,7 +191,7 @@ async function runTrial(
       },
       { margin: 0.15, changesLimits: scenario.changesLimits },
     );
-    const patches = planPatchSet(review).plan.accepted.flatMap(({ patch }) => patch ?? []);
+    const patches = planPatchSet(review).accepted.flatMap(({ patch }) => patch ?? []);
     const refusals: string[] = [];
     for (const { name, template } of all) {
       const patch = patches.find(({ metadata }) => metadata.name === name)?.spec as

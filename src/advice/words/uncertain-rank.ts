@@ -1,0 +1,10 @@
+import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { unknownClassesOn } from '../../ranking/uncertain-order.ts';
+import { enumerate } from './wording.ts';
+
+/** Returns the sentence that must follow a rank on these nodes, if any. */
+export function uncertainRankText(nodes: readonly RankedNode[], snapshot: Snapshot): string | undefined {
+  const classes = [...new Set(nodes.flatMap((node) => unknownClassesOn(node, snapshot)))];
+  if (classes.length === 0) return undefined;
+  return `This order is uncertain, because the priority of ${enumerate(classes, 3)} is unknown: set --priority-classes.`;
+}

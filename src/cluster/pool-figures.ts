@@ -193,6 +193,7 @@ export interface Removal {
   readonly limit: RemovalLimit;
   /** These options direct a command to the pool's cluster. */
   readonly kubectlFlags?: readonly string[];
+  readonly ownFlags?: readonly string[];
 }
 
 /** What gives a pool without a spare node room for a failure. */

@@ -10,6 +10,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { hasResult } from '../inputs/refresh/extras.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { FoundPod, WorkloadSummary } from '../ranking/snapshot.ts';
+import { unknownClassesOn } from '../ranking/uncertain-order.ts';
 import type { Danger, WatchedSnapshot } from './danger.ts';
 import { recentKillsOf } from './end-dangers.ts';
 import { limitDanger } from './limit-dangers.ts';
@@ -73,7 +74,7 @@ export function podVerdict(
   const doubt = doubtAbout(pod, snapshot);
   if (doubt !== undefined) return verdict('unknown', doubt);
   const [steady] = joined;
-  if (steady === undefined) return calm(found);
+  if (steady === undefined) return calm(found, snapshot);
   return {
     ...verdict('steady', `${subjectOf(steady)} ${steady.predicate}, but is not heading there.`),
     danger: steady,
@@ -112,7 +113,7 @@ function doubtAbout(pod: Pod, { problems, storeLagSeconds, extras }: WatchedSnap
     : undefined;
 }
 
-function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
+function calm({ ranked: { pod, now }, node }: FoundPod, snapshot: WatchedSnapshot): PodVerdict {
   if (pod.cgroupLimit === 'unknown')
     return verdict('unknown', 'it may have a pod-level limit, which no series shows.');
   if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
@@ -120,5 +121,6 @@ function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
   if (state !== 'fine') return verdict('unknown', 'its node has too little data. Run evictrank check.');
   const left = `its node has ${readableBytes(memoryLeft(node) ?? 0)} of memory left`;
   if (now.group === 'within_request') return verdict('safe', `${left}.`);
-  return verdict('safe_for_now', `${left}${now.rank === 1 ? ', but this pod is first in line' : ''}.`);
+  const is = unknownClassesOn(node, snapshot).length > 0 ? 'may be' : 'is';
+  return verdict('safe_for_now', `${left}${now.rank === 1 ? `, but this pod ${is} first in line` : ''}.`);
 }

@@ -8,6 +8,7 @@ import type { RankedPod } from '../ranking/snapshot.ts';
 import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
 import { rehearseRemoval } from '../rehearsal/removal.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
+import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import type { Pool } from './cluster-pools.ts';
 import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
 import { isDrained, isOfNode } from './node-pools.ts';
@@ -63,6 +64,7 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
         gapHours: longestGapHours(pool, snapshot),
         kubectlFlags: snapshot.kubectlFlags ?? [],
+        ownFlags: snapshot.ownFlags ?? [],
       });
     }
   }
@@ -95,9 +97,11 @@ function changesOf({ plan, resting = [] }: PoolSnapshot): Changes {
     if (requestBytes !== undefined) changes.set(key, { requestBytes, isRaise: changeBytes >= 0 });
   }
   // The service's plan has only workloads with pods, but its alerts advise raises for the others too.
-  for (const { workload, requestBytes = 0, recommendedRequestBytes = 0 } of resting)
-    if (recommendedRequestBytes > requestBytes && !plan?.has(workloadText(workload)))
-      changes.set(workloadText(workload), { requestBytes: recommendedRequestBytes, isRaise: true });
+  for (const summary of resting) {
+    const key = workloadText(summary.workload);
+    const requestBytes = dueRaiseBytes(summary);
+    if (requestBytes !== undefined && !plan?.has(key)) changes.set(key, { requestBytes, isRaise: true });
+  }
   return changes;
 }
 

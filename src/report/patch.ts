@@ -61,7 +61,7 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
     patch: change.patch,
   }));
   const [first] = sections;
-  if (changed.length === 1 && first?.patch !== undefined)
+  if (changed.length === 1 && changed[0]?.injected.length === 0 && first?.patch !== undefined)
     return {
       head: notes,
       sections: [

@@ -180,10 +180,10 @@ export function rolloutNotes(needs: RolloutNeeds): readonly string[] {
   );
 }
 
-const downtimeRemedy = 'add a node first, or accept downtime and set maxUnavailable to 1 for this rollout';
+const downtimeRemedy = 'add a node first, or accept downtime and set maxUnavailable to 1 for the rollout';
 
 export function downtimeText(names: string): string {
-  return `The only pod of ${names} may have to stop before the new one has room: ${downtimeRemedy}.`;
+  return `For ${names}, the only pod may have to stop before the new one has room: ${downtimeRemedy}.`;
 }
 
 export function withRaisesNote(raiseNames: readonly string[]): string {

@@ -57,7 +57,7 @@ test('only raises requests on a node that is short of memory', () => {
 });
 
 test('lowers no request if new pods in the freed memory would cause an eviction', () => {
-  expect(patchesOf(2000, { limit: 3000, freeMi: 2100 })).toMatch(/Simulated on 1 node.*memory: 115Mi/s);
+  expect(patchesOf(2000, { limit: 3000, freeMi: 2100 })).toMatch(/Lowers .* This frees .*memory: 115Mi/s);
   expect(patchesOf(2000, { limit: 3000, freeMi: 1500 })).toMatch(
     /^# Not lowered, .* That would evict default\/api.\n# Nothing to change.\n$/,
   );

@@ -45,7 +45,8 @@ describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
 
   test('keeps the request, the ratio and the new request with --verbose', () => {
     const screen = screenOf(crowded, columns, true);
-    expect(screen).toMatch(/^shop\/low1 .* 100Mi .* 200% .* 230Mi /m);
+    expect(screen).toMatch(/^ {2}shop\/low1 +100Mi +→ 230Mi +200% /m);
+    expect(screen.match(/low1|high1|pinned|Not shown/g)).toEqual(['low1', 'high1', 'pinned']);
     expect(screen.split('\n').filter((line) => line.length > columns)).toEqual([]);
   });
 });
@@ -119,7 +120,7 @@ describe.each(Object.entries(views))('%s', (_name, write) => {
 
   test('advises no request for a leak that the plan leaves alone', () => {
     const text = write(reportOf({ leaking }));
-    expect(text).toContain('keep 1024Mi');
+    expect(text).toMatch(/keep 1024Mi|1024Mi +stays/);
     expect(text).not.toContain('2048Mi');
   });
 

@@ -185,7 +185,7 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         if (raise === undefined && !isHeld) return expect(explained).toEqual(expected);
         expect(withoutSteps(explained)).toEqual(withoutSteps(expected));
         if (raise === undefined) return;
-        expect(raise.effect).toContain('Only kubectl evictrank review checks that its pool has room');
+        expect(raise.effect).toContain('Only the review checks that its pool has room');
         expect(explained.verdict?.steps[0]?.command).toBe(
           `kubectl evictrank review -n ${namespace} ${workload.name} --patch`,
         );

@@ -19,15 +19,16 @@ import { notReadySection } from '../../report/plan-section.ts';
 import { openingCapacity, type Report, removalNotes, type Section } from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
-import type { WorkloadReview } from '../../review/review.ts';
+import { entryOf } from '../../review/plan.ts';
+import { nameOf, type WorkloadReview } from '../../review/review.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { poolDetails } from './pools.ts';
-import { reviewBlocks } from './screen.ts';
+import { listsAllChanges, reviewBlocks } from './screen.ts';
 
 /** More would push the workloads off the second screen. */
-const mostGroups = 8;
+const maxGroups = 8;
 
 /** A part that an option asks for, and that therefore follows the screen without `--verbose`. */
 export type ReviewPart = 'trend' | 'groups' | 'workloads' | 'findings';
@@ -42,10 +43,20 @@ export interface ReviewQuestion {
 export function reviewText(report: Report, { command, asked = [] }: ReviewQuestion, layout: Layout): string {
   const { state, sections } = reviewHead(report);
   const listsAll = layout.isWide === true || report.filters?.workloads !== undefined;
-  const listed = report.workloads.filter((one) => listsAll || !isUnchanged(one));
-  const unchanged = report.workloads.length - listed.length;
-  const groups = groupTable(report, layout.isWide ? undefined : mostGroups, !layout.isFolded);
-  const [found, trend] = [foundIn(report), trendSection(report)];
+  const isWhole = listsAllChanges(report, layout);
+  const withRow = new Set(report.workloads.filter((one) => isWhole && entryOf(one, report)).map(nameOf));
+  // After the whole list of changes, the table only adds why the other workloads have no amount.
+  const isRest = isWhole && !asked.includes('workloads');
+  const rest = report.workloads.filter((one) => !isRest || !withRow.has(nameOf(one)));
+  const listed = rest.filter(
+    (one) => listsAll || (isRest ? one.recommendation.abstention : !isUnchanged(one)),
+  );
+  const unchanged = rest.length - listed.length;
+  const groups = groupTable(report, layout.isWide ? undefined : maxGroups, !layout.isFolded);
+  const found = foundIn(report).filter(
+    ([subject, { id }]) => asked.includes('findings') || !(withRow.has(subject) && saidByRow.has(id)),
+  );
+  const trend = trendSection(report);
   const notes = sentences(
     ...state.filter((line) => line !== bindingText(report)),
     unchanged > 0 &&
@@ -61,7 +72,8 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const parts: Readonly<Record<ReviewPart, Block>> = {
     trend: sectionLines(trend),
     groups: groups === undefined ? [] : table(groups.columns, groups.rows, layout),
-    workloads: table(columnsOf(report, !layout.isFolded), listed, layout),
+    workloads:
+      isRest && listed.length === 0 ? [] : table(columnsOf(report, !layout.isFolded), listed, layout),
     findings: titled(
       `Findings: ${found.length}${layout.isFolded ? inWindow(report) : ''}`,
       found.flatMap(([subject, finding]) => [
@@ -81,21 +93,23 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const blocks = (): readonly Block[] => [
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
     layout.isFolded ? poolDetails(report, layout) : [],
-    ...[notReadySection(report), ...sections].filter(({ title }) => title !== trend.title).map(sectionLines),
+    ...(isWhole ? sections : [notReadySection(report), ...sections])
+      .filter(({ title }) => title !== trend.title)
+      .map(sectionLines),
     titled('Notes', bullets(notes, layout), layout),
   ];
   return withDetails(
     [...reviewBlocks(report, command, layout), ...first.map((name) => parts[name])],
     {
-      about:
-        first.length === 0 && found.length > 0
-          ? `every change and ${count(found.length, 'finding')}`
-          : 'all details',
+      about: first.length === 0 && found.length > 0 ? 'every change and finding' : 'all details',
       blocks,
     },
     layout,
   );
 }
+
+/** These findings say no more than the row of their change. */
+const saidByRow: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'over_requested']);
 
 const partNames: readonly ReviewPart[] = ['trend', 'groups', 'workloads', 'findings'];
 

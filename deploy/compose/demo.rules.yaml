@@ -197,7 +197,7 @@ groups:
           severity: info
         annotations:
           summary: The cluster has no spare node.
-          description: '{{ range printf `min by (pool) (evictrank_pool_spare_nodes{cluster=%q}) < 1` $labels.cluster | query }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} is lost, pods are evicted or fit on no node. {{ range printf `topk(1, evictrank_node_memory_requests_bytes{cluster=%[1]q} unless on (node) (evictrank_node_pool_info{cluster=%[1]q} unless on (pool) evictrank_pool_spare_nodes{cluster=%[1]q} < 1))` $labels.cluster | query }}`evictrank lose-node {{ .Labels.node }}` shows which. {{ end }}Lower requests with `evictrank review`, or add a node.'
+          description: '{{ range printf `min by (pool) (evictrank_pool_spare_nodes{cluster=%q}) < 1` $labels.cluster | query }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} is lost, pods are evicted or fit on no node. {{ range printf `topk(1, evictrank_node_memory_requests_bytes{cluster=%[1]q} unless on (node) (evictrank_node_pool_info{cluster=%[1]q} unless on (pool) evictrank_pool_spare_nodes{cluster=%[1]q} < 1))` $labels.cluster | query }}`evictrank lose-node {{ .Labels.node }}` shows which. {{ end }}Lower requests with `evictrank review`, or add nodes.'
           runbook_url: http://127.0.0.1:9896/runbook/EvictrankNoSpareNode
           dashboard_url: http://127.0.0.1:9896/#/nodes
       - alert: EvictrankAbsent

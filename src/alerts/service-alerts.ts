@@ -36,7 +36,7 @@ unless sum by (cluster) (max by (cluster, pool) (${metrics.poolNodes.name})) == 
       for: '1h',
       keepFiringFor: '30m',
       summary: 'The cluster has no spare node.',
-      description: `{{ range ${fullPools} }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node${inCluster} is lost, pods are evicted or fit on no node. {{ range ${fullest} }}\`evictrank lose-node {{ .Labels.node }}\` shows which. {{ end }}Lower requests with \`evictrank review\`, or add a node.`,
+      description: `{{ range ${fullPools} }}Pool {{ .Labels.pool }} has no spare node. {{ end }}If the fullest node${inCluster} is lost, pods are evicted or fit on no node. {{ range ${fullest} }}\`evictrank lose-node {{ .Labels.node }}\` shows which. {{ end }}Lower requests with \`evictrank review\`, or add nodes.`,
       page: 'nodes',
     },
     {

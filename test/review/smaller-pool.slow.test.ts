@@ -67,9 +67,7 @@ async function reviewAt(hoursAgo: number, requests?: Map<string, number>, gone: 
 
 test('lower the requests, review again, remove the nodes, and nothing is left to do', async () => {
   const first = await reviewAt(patched + 0.5);
-  expect(first.summary).toMatch(
-    /^Enough memory.* You can remove 6 of 10 nodes after the recommended changes/,
-  );
+  expect(first.summary).toMatch(/^Enough memory.* You can remove 6 of 10 nodes after the changes/);
   expect(first.pool.removableNodes).toEqual([]);
   expect([...first.patches.values()].filter((bytes) => bytes < gi(2))).toHaveLength(10);
 
@@ -84,6 +82,11 @@ test('lower the requests, review again, remove the nodes, and nothing is left to
 
   const third = await reviewAt(0, first.patches, second.pool.removableNodes);
   expect(third.summary).toMatch(/^Enough memory.* Keep all nodes\.$/);
-  expect(third.pool).toMatchObject({ nodes: 4, spareNodes: 1, removableNodesAfterPlan: [], advice: null });
+  expect(third.pool).toMatchObject({
+    nodes: 4,
+    spareNodes: 1,
+    removableNodesAfterPlan: [],
+    advice: expect.stringMatching(/^No node can be removed, because/),
+  });
   expect(third.patches.size).toBe(0);
 });

@@ -13,6 +13,7 @@ import { installPlugin, type Plugin } from '../plugin.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';
 import type { Suite } from '../suite.ts';
+import { followGuide } from './pools/draining.ts';
 import { followReviews } from './pools/following.ts';
 import { isBound, podsPath } from './scheduler/binding.ts';
 
@@ -39,9 +40,11 @@ const podsOn = (pool: Pool, node: string): string[] =>
 export const suite: Suite = {
   needsOnlyControlPlane: (args) => args.length > 0,
   async run({ root, args }) {
-    if (!/^(advice( \d+){0,2})?$/.test(args.join(' ')))
-      throw new Error('Usage: npm run test:cluster -- pools [advice [FIRST_SEED [LAST_SEED]]]');
+    if (!/^(advice( \d+){0,2}|drain)?$/.test(args.join(' ')))
+      throw new Error('Usage: npm run test:cluster -- pools [advice [FIRST_SEED [LAST_SEED]] | drain]');
     const api = await startControlPlane(root, { hasControllers: false });
+    if (args[0] !== 'advice') await followGuide(api, root);
+    if (args[0] === 'drain') return;
     if (args.length === 0) await compareSpareNodes(api, root);
     await followReviews(api, root, args.slice(1).map(Number));
   },

@@ -39,7 +39,12 @@ export async function readAdvice(nodes: readonly Node[], pods: readonly Pod[]): 
   };
 }
 
-async function runReview(nodes: readonly Node[], pods: readonly Pod[]): Promise<unknown> {
+/** @param access the environment of a kubectl that reaches the cluster. Without it, the review knows only what Prometheus has. */
+export async function runReview(
+  nodes: readonly Node[],
+  pods: readonly Pod[],
+  access?: NodeJS.ProcessEnv,
+): Promise<unknown> {
   const { url, folder, stop } = await startPrometheusWith(historyOf(nodes, pods, Date.now()));
   const words = [
     program,
@@ -47,11 +52,11 @@ async function runReview(nodes: readonly Node[], pods: readonly Pod[]): Promise<
     `--prometheus.url=${url}`,
     `--window.duration=${windowDays}d`,
     '--output=json',
+    ...(access ? ['--kubernetes.pod-specs'] : []),
   ];
   try {
-    // Without a kubeconfig, the review knows only what Prometheus has.
     const { stdout } = await promisify(execFile)(process.execPath, words, {
-      env: { HOME: folder },
+      env: access ?? { HOME: folder },
       maxBuffer: mi(16),
       timeout: 120_000,
     });

@@ -12,6 +12,7 @@ export interface Node {
   readonly name: string;
   readonly pool: PoolName;
   readonly isTainted: boolean;
+  readonly isCordoned?: boolean;
   readonly memory: number;
   readonly cpu: number;
 }

@@ -12,7 +12,7 @@ export const windowDays = 2;
 const historyMs = windowDays * dayMs + 2 * hourMs;
 const stepMs = 2 * minuteMs;
 
-const namespace = 'prod';
+export const namespace = 'prod';
 const workingSet = 'container_memory_working_set_bytes';
 const memoryLabels = { resource: 'memory', unit: 'byte' };
 const cpuLabels = { resource: 'cpu', unit: 'core' };
@@ -31,7 +31,7 @@ export function historyOf(
     ...[...deployments].map((name) =>
       state('kube_replicaset_owner', { replicaset: replicaSetOf(name), ...ownerLabels('Deployment', name) }),
     ),
-    ...pods.flatMap((pod, i) => podSeries(pod, uidOf(String(i)), nowMs)),
+    ...pods.flatMap((pod, i) => podSeries(pod, i, nowMs)),
   ].map(({ labels, valueAt }) => ({ labels, timesMs, values: timesMs.map(valueAt) }));
 }
 
@@ -54,7 +54,7 @@ function cadvisorOf(node: string): Record<string, string> {
 }
 
 function nodeSeries(
-  { name, pool, isTainted, memory, cpu }: Node,
+  { name, pool, isTainted, isCordoned = false, memory, cpu }: Node,
   pods: readonly Pod[],
   nowMs: number,
 ): Exposed[] {
@@ -72,7 +72,7 @@ function nodeSeries(
     state('kube_node_status_allocatable', cpuLabels, () => cpu / 1000),
     state('kube_node_status_allocatable', { resource: 'pods', unit: 'integer' }, () => 110),
     state('kube_node_status_condition', { condition: 'Ready', status: 'true' }),
-    state('kube_node_spec_unschedulable', {}, () => 0),
+    state('kube_node_spec_unschedulable', {}, () => Number(isCordoned)),
     ...(isTainted ? [state('kube_node_spec_taint', taint)] : []),
     cadvisor('up'),
     cadvisor(workingSet, { id: '/' }, (atMs) => usageBytes(peak, nowMs - atMs) + mi(reserved.system)),
@@ -80,14 +80,18 @@ function nodeSeries(
   ];
 }
 
-function podSeries(
-  { workload, memory, cpu, peak, daemonOf, node = '' }: Pod,
-  uid: string,
-  nowMs: number,
-): Exposed[] {
+const ownerOf = ({ workload, daemonOf }: Pod): string => (daemonOf ? workload : replicaSetOf(workload));
+
+export function podNameOf(pod: Pod, index: number): string {
+  return `${ownerOf(pod)}-${suffixOf(uidOf(String(index)), 5)}`;
+}
+
+function podSeries(spec: Pod, index: number, nowMs: number): Exposed[] {
+  const { workload, memory, cpu, peak, daemonOf, node = '' } = spec;
+  const uid = uidOf(String(index));
   const kind = daemonOf ? 'DaemonSet' : 'ReplicaSet';
-  const owner = daemonOf ? workload : replicaSetOf(workload);
-  const pod = `${owner}-${suffixOf(uid, 5)}`;
+  const owner = ownerOf(spec);
+  const pod = podNameOf(spec, index);
   const qosClass = memory + cpu === 0 ? 'BestEffort' : 'Burstable';
   const container = { container: 'app', image: `registry.example.com/${workload}:1` };
   const id = hexOf(uid, 64);

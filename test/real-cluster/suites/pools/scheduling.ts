@@ -10,7 +10,7 @@ import { type Cluster, type Node, type Pod, taint } from './cluster.ts';
 export type Schedule = (pods: readonly Pod[], open: readonly Node[]) => Promise<readonly Pod[]>;
 
 const hostLabel = 'kubernetes.io/hostname';
-const container = { name: 'app', image: 'example.org/app:1' };
+export const container = { name: 'app', image: 'example.org/app:1' };
 
 /** Creates the cluster's namespace, nodes and ReplicaSets. */
 export async function openCluster(cluster: Cluster, api: KubernetesApi): Promise<Schedule> {
@@ -74,7 +74,7 @@ async function createReplicaSets({ name: namespace, pods }: Cluster, api: Kubern
   }
 }
 
-function nodeObject({ name, isTainted, memory, cpu }: Node): object {
+export function nodeObject({ name, isTainted, memory, cpu }: Node): object {
   const allocatable = { memory: `${memory}Mi`, cpu: `${cpu}m`, pods: '110' };
   return {
     metadata: { name, labels: { [hostLabel]: name } },

@@ -18,6 +18,7 @@ export interface PoolColumn {
   readonly title: string;
   readonly text: (row: PoolRow) => string;
   readonly align?: 'right';
+  readonly isName?: boolean;
   readonly dropOrder?: number;
 }
 
@@ -58,12 +59,17 @@ export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTa
     return [...open, total, ...pools.filter((pool) => !open.includes(pool))];
   });
   const columns: readonly PoolColumn[] = [
-    { title: 'Pool', text: ({ name }) => name },
+    { title: 'Pool', isName: true, text: ({ name }) => name },
     nodes,
     allocatable,
     { title: 'Requested', align: 'right', text: (row) => shareText(row.requestedBytes, row) },
     { ...peakUsed, title: `${windowName(windowSeconds)} peak` },
-    { title: 'After the plan', align: 'right', text: (row) => shareText(row.plannedBytes, row) },
+    {
+      title: 'After the plan',
+      dropOrder: 9,
+      align: 'right',
+      text: (row) => shareText(row.plannedBytes, row),
+    },
     { title: 'Spare nodes', align: 'right', text: spareText },
     evictions,
     { title: 'Verdict', text: ({ verdict }) => (verdict ? poolVerdicts[verdict] : '?') },

@@ -14,6 +14,7 @@ export interface TeamColumn<Row = TeamRow> {
   readonly plainTitle?: string;
   readonly text: (row: Row) => string;
   readonly align?: 'right';
+  readonly isName?: boolean;
   readonly dropOrder?: number;
 }
 
@@ -40,7 +41,7 @@ function amountText(bytes: number | null): string {
 
 export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
   return [
-    { title: hasTeams ? 'Team' : 'Namespace', text: ({ name }) => name ?? '(no label)' },
+    { title: hasTeams ? 'Team' : 'Namespace', isName: true, text: ({ name }) => name ?? '(no label)' },
     { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ workloads }) => String(workloads) },
     { title: 'Requested', align: 'right', text: (row) => boundSign(row) + amountText(row.requestedBytes) },
     {

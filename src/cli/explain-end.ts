@@ -24,9 +24,11 @@ import type { CommandContext } from './command-context.ts';
 import { historyContext, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { type Answer, asScreen, csvText, dataFormats, type OutputOptions, print } from './terminal/output.ts';
+import { screenText } from './terminal/screen.ts';
+import { wrap } from './terminal/table.ts';
 import { noteUnusedHistory } from './unused-history.ts';
 import { endingFormats, endingListFormats } from './views/endings.ts';
-import { evictionListFormats } from './views/eviction-list.ts';
+import { evictionListFormats, noEvictionsLine } from './views/eviction-list.ts';
 import { evictionFormats } from './views/evictions.ts';
 import { killsNote, lastKillFormats } from './views/kills.ts';
 
@@ -95,7 +97,15 @@ export async function listEndsOfNode(
   if (![...(found.history?.evictions ?? []), ...found.onlyReported, ...found.kills].some(isOn(node)))
     return false;
   context.note(`node ${node} is gone`);
-  print(context.terminal, given.output, listAnswer(found, { namespace: given.namespace, node }, context));
+  print(
+    context.terminal,
+    given.output,
+    listAnswer(
+      found,
+      { namespace: given.namespace, node, output: given.output, verbose: given.verbose },
+      context,
+    ),
+  );
   return true;
 }
 
@@ -107,17 +117,28 @@ export function isOn(node: string | undefined): (end: { readonly node?: string |
 
 export function listAnswer(
   { history, caveats, ...found }: FoundEvictions,
-  place: EndFilter,
-  { note }: CommandContext,
+  {
+    output,
+    verbose,
+    ...place
+  }: EndFilter & { readonly output: string; readonly verbose: boolean | undefined },
+  { note, terminal }: CommandContext,
 ): Answer {
   const onlyReported = found.onlyReported.filter(isOn(place.node));
   const kills = found.kills.filter(isOn(place.node));
   const list = history && written<EvictionList>(evictionListOf(history, place));
   const all = [...(list?.caveats ?? []), ...caveats];
-  sentences(...all, killsNote(kills)).forEach(note);
-  return list
+  const formats = list
     ? evictionListFormats({ ...list, caveats: all }, onlyReported)
     : endingListFormats(onlyReported, all);
+  const isEmpty = list?.evictions.length === 0 && list.unattributed.length + onlyReported.length === 0;
+  if (isEmpty && terminal.isOutputTerminal && output === 'table' && !verbose) {
+    caveats.forEach(note);
+    const line = noEvictionsLine(kills.length, list.caveats.length > 0);
+    return { table: (layout) => screenText(wrap(line, layout)) };
+  }
+  sentences(...all, killsNote(kills)).forEach(note);
+  return asScreen(verbose, formats);
 }
 
 function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext): Answer {

@@ -25,7 +25,7 @@ export interface Column<Row> {
   readonly text: (row: Row) => string;
   /** Replaces `text` on a narrow terminal. */
   readonly shortText?: (row: Row) => string;
-  readonly overflows?: true;
+  readonly isName?: boolean;
   readonly align?: 'right';
   /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
   readonly dropOrder?: number;
@@ -144,7 +144,7 @@ function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readon
   const { dropOrder: _dropOrder, ...kept } = column;
   switch (column.title) {
     case 'Workload':
-      return [{ ...column, shortText: shortNameOf, overflows: true }];
+      return [{ ...column, shortText: shortNameOf, isName: true }];
     case 'Request':
       return [kept];
     case 'Peak':

@@ -53,9 +53,13 @@ const troubled = clusterWith(
 );
 
 describe('evictrank', () => {
-  test('is one line for a healthy cluster', async () => {
+  test('leads to the requests in a healthy cluster', async () => {
     expect(await screen(clusterWith(...calmNodes))).toMatchInlineSnapshot(`
-      "All 2 nodes are fine. Closest: calm-x, with 3.5Gi left. Not measured: inodes.
+      "Nothing is in danger now. Not measured: inodes.
+      No ranked pod uses more than it requests.
+
+      Ratio, group and rank: kubectl evictrank pods
+      Requests to change:    kubectl evictrank review
       "
     `);
   });

@@ -16,7 +16,7 @@ import type { OrdinaryCluster, OrdinaryNode } from './cluster.ts';
 
 type AddedSeries = Pick<ExposedSeries, 'target' | 'metric' | 'labels' | 'valueAt'>;
 
-const stepMs = 4 * minuteMs;
+const defaultStepMs = 4 * minuteMs;
 const storageclass = 'standard-rwo';
 const driver = 'pd.csi.storage.gke.io';
 
@@ -40,6 +40,7 @@ function* nodeSeries(node: OrdinaryNode, { pods }: OrdinaryCluster): Generator<A
   yield stateSeries('kube_node_spec_unschedulable', { node: node.name }, 0);
   const kubelet = kubeletTarget(node, '/metrics');
   yield { target: kubelet, metric: 'kubelet_running_pods', labels: {}, valueAt: () => own.length };
+  yield { target: kubelet, metric: 'kubelet_http_inflight_requests', labels: {}, valueAt: () => 0 };
   const filesystem = { size_bytes: 1e11, avail_bytes: 7e10, files: 6e6, files_free: 5e6, readonly: 0 };
   for (const [field, value] of Object.entries(filesystem)) {
     yield {
@@ -70,6 +71,8 @@ function* addedSeries(cluster: OrdinaryCluster): Generator<AddedSeries> {
   for (const node of cluster.nodes) yield* nodeSeries(node, cluster);
   yield stateSeries('kube_storageclass_info', { storageclass, provisioner: driver });
   yield* cluster.pods.filter(({ workload }) => workload.kind === 'StatefulSet').flatMap(volumeSeries);
+  for (const { namespace, name: pod, uid } of cluster.pods)
+    yield stateSeries('kube_pod_service_account', { namespace, pod, uid, service_account: 'default' });
   for (const namespace of new Set(cluster.pods.map((pod) => pod.namespace)))
     yield stateSeries('kube_namespace_status_phase', { namespace, phase: 'Active' });
 }
@@ -81,11 +84,11 @@ function withZone(labels: Labels, { nodes }: OrdinaryCluster): Labels {
 }
 
 export function* ordinarySeries(cluster: OrdinaryCluster, options: SeriesOptions): Generator<WrittenSeries> {
-  for (const series of seriesOf(cluster, { usageStepMs: stepMs, ...options })) {
+  const { startMs, endMs, usageStepMs: stepMs = defaultStepMs } = options;
+  for (const series of seriesOf(cluster, { ...options, usageStepMs: stepMs })) {
     if (isDropped(series.labels) || isReplaced(series.labels)) continue;
     yield { ...series, labels: withZone(series.labels, cluster) };
   }
-  const { startMs, endMs } = options;
   const length = Math.floor((endMs - startMs) / stepMs) + 1;
   const timesMs = Array.from({ length }, (_, step) => endMs - step * stepMs).reverse();
   for (const { target, metric, labels, valueAt } of addedSeries(cluster))

@@ -90,3 +90,10 @@ export const thresholdNames: Readonly<Record<ThresholdSource, string>> = {
 };
 
 export const noEvictions = 'No evictions found in this period.';
+
+/** The count leaves out pods that the kubelet never evicts, and those without data. */
+export function overRequestSentence(pods: number): string {
+  if (pods === 0) return 'No ranked pod uses more than it requests.';
+  if (pods === 1) return '1 pod uses more than it requests, so it is evicted first.';
+  return `${count(pods, 'pod')} use more than they request, so they are evicted first.`;
+}

@@ -105,7 +105,11 @@ const columns: readonly Column<BacktestRow>[] = [
 ];
 
 const alertColumns: readonly Column<readonly FiredAlert[]>[] = [
-  { title: 'NODE', text: ([first]) => fullName({ cluster: first?.cluster, name: first?.node ?? '' }) },
+  {
+    title: 'NODE',
+    isName: true,
+    text: ([first]) => fullName({ cluster: first?.cluster, name: first?.node ?? '' }),
+  },
   { title: 'FALSE ALERTS', align: 'right', text: ({ length }) => String(length) },
   { title: 'LAST ONE (UTC)', text: (all) => formatMoment(all.at(-1)?.untilMs ?? 0).slice(0, 16) },
 ];

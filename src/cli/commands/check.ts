@@ -51,11 +51,15 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
           }
         : await checkMetrics(given, context);
     const { clusters } = report;
+    const unmeasured =
+      source.kind === 'live'
+        ? undefined
+        : 'Process IDs are not measured through Prometheus. A shortage shows once its node reports PIDPressure.';
     print(
       context.terminal,
       given.output,
       withClusterHead(clusters.join(', '), {
-        table: (layout) => reportText(report, layout),
+        table: (layout) => reportText({ ...report, unmeasured }, layout),
         ...dataFormats(report),
         csv: () => reportCsv(report, clusters),
       }),

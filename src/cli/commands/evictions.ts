@@ -64,7 +64,11 @@ export function define(command: Command, context: CommandContext): void {
     if (wanted === undefined) {
       const found = await listEvictions(source, search, historyContext(context));
       await suggestNamespace(namespace, found.seen, source, context);
-      print(terminal, given.output, listAnswer(found, { namespace, node }, context));
+      print(
+        terminal,
+        given.output,
+        listAnswer(found, { namespace, node, output: given.output, verbose: given.verbose }, context),
+      );
       return;
     }
     const { isOnlyKilled } = await explainEnd(wanted, given, source, context);

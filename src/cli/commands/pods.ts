@@ -190,7 +190,7 @@ async function printPods(
   if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const showsDanger = !isScreen && given.signal === undefined && !programFormats.includes(output);
-  const sorted = order === undefined ? 'distance' : order.column;
+  const sorted = order?.column;
   const screen: RatioScreenOptions = {
     windowSeconds: withHistory ? snapshot.windowSeconds : undefined,
     required: [...(given.peaks ? (['peak'] as const) : []), ...(sorted ? [sorted] : [])],

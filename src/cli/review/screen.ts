@@ -134,7 +134,7 @@ const requestText = (bytes: number | undefined): string => (bytes ? formatMebiby
 /** A pipe keeps the released titles, and has the peak in place of the ratio. */
 function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
   return [
-    { title: 'WORKLOAD', text: ({ review }) => `  ${shortNameOf(review)}` },
+    { title: 'WORKLOAD', isName: true, text: ({ review }) => `  ${shortNameOf(review)}` },
     { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
     {
       title: isFolded ? '  NEW' : '',

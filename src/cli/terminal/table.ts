@@ -1,6 +1,7 @@
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { printable, printableLine } from '../../foundation/text.ts';
+import { type FilledColumn, fitColumns, gap, tableWidth, widthOf } from './fit-columns.ts';
 import type { Layout } from './terminal.ts';
 import { withUnits } from './typography.ts';
 
@@ -11,8 +12,8 @@ export interface Column<Row> {
   readonly plainTitle?: string;
   /** Replaces the title if the table is too wide even without the columns that can be omitted. */
   readonly shortTitle?: string;
-  /** If the table is still too wide then, a long cell ends its line, and its row continues on the next, as in `df`. */
-  readonly overflows?: true;
+  /** Its cells start with a name, which a terminal shortens if the row would not fit otherwise. */
+  readonly isName?: boolean;
   readonly text: (row: Row) => string;
   /** Replaces `text` on a narrow terminal, before any column is omitted. */
   readonly shortText?: (row: Row) => string;
@@ -44,12 +45,7 @@ export function plainSize(cell: string): string {
   return cell.replace(/\b(\d{4,})Mi/, (_all, units: string) => readableBytes(Number(units) * mebibyte));
 }
 
-const gap = '  ';
-
-/**
- * Lines of a table without borders. On a narrow terminal whole columns are omitted, because truncated names are
- * useless. Table libraries are about a hundred times slower with 150,000 rows.
- */
+/** Lines of a table without borders. Table libraries are about a hundred times slower with 150,000 rows. */
 export function table<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -65,41 +61,33 @@ export function table<Row>(
   headingOf: (row: Row) => string | undefined = () => undefined,
 ): string[] {
   if (rows.length === 0) return [];
-  const measure = (column: Column<Row>, text = column.text) => {
+  const fill = (
+    column: Column<Row>,
+    text = column.text,
+  ): FilledColumn & Pick<Column<Row>, 'align' | 'color'> => {
     const plain = (isFolded && column.plain) || String;
-    const cells = rows.map((row) => typography(printable(plain(text(row)))));
-    const title = (isFolded && column.plainTitle) || column.title;
-    const titleWidth = isBare ? 0 : title.length;
-    const width = cells.reduce((most, cell) => Math.max(most, cell.length), titleWidth);
-    return { ...column, title, cells, width };
+    return {
+      ...column,
+      title: isBare ? '' : (isFolded && column.plainTitle) || column.title,
+      isName: isFolded === true && column.isName === true,
+      cells: rows.map((row) => typography(printable(plain(text(row))))),
+    };
   };
-  let shown = columns.filter(({ isWide }) => showsAll || isWide !== true).map((column) => measure(column));
-  const excessWidth = (): number =>
-    shown.reduce((sum, { width }) => sum + width + gap.length, -gap.length) - limit;
-  const isTooWide = (): boolean => excessWidth() > 0;
-  if (isTooWide())
-    shown = shown.map((column) => (column.shortText ? measure(column, column.shortText) : column));
-  const dropOrder = columns.flatMap((column) => column.dropOrder ?? []).toSorted((a, b) => a - b);
-  for (const next of dropOrder) {
-    if (isTooWide()) shown = shown.filter((column) => column.dropOrder !== next);
+  const wanted = columns.filter(({ isWide }) => showsAll || isWide !== true);
+  let filled = wanted.map((column) => fill(column));
+  if (tableWidth(filled) > limit) {
+    const short = wanted.map((column) => fill(column, column.shortText));
+    // Shortened names have a mark that not every terminal can show.
+    filled = fitColumns(short, limit).map((column) => ({ ...column, cells: column.cells.map(typography) }));
   }
-  if (isTooWide())
-    shown = shown.map((column) =>
-      column.shortTitle ? measure({ ...column, title: column.shortTitle }) : column,
-    );
-  const overflowing = shown.find(({ overflows }) => overflows);
-  if (overflowing && isFolded && isTooWide())
-    overflowing.width = Math.max(overflowing.title.length, overflowing.width - excessWidth());
-  const endOf = (index: number): number =>
-    shown.slice(0, index + 1).reduce((sum, { width }) => sum + width + gap.length, -gap.length);
+  const shown = filled.map((column) => ({ ...column, width: widthOf(column) }));
   const line = (textOf: (column: (typeof shown)[number]) => string, row?: Row): string =>
     shown
-      .map((column, index) => {
+      .map((column) => {
         const pad = column.align === 'right' ? 'padStart' : 'padEnd';
         const color = row && column.color?.(row);
         const cell = textOf(column)[pad](column.width);
-        const lineBreak = cell.length > column.width ? `\n${' '.repeat(endOf(index))}` : '';
-        return (color === undefined ? cell : colors[color](cell)) + lineBreak;
+        return color === undefined ? cell : colors[color](cell);
       })
       .join(gap)
       .trimEnd();

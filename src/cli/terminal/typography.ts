@@ -13,6 +13,7 @@ const asciiFor: Readonly<Record<string, string>> = {
   '·': '.',
   '✕': 'x',
   '×': 'x',
+  '…': '~',
   '–': '-',
   '→': '->',
   '≥': '>=',

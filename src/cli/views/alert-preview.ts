@@ -11,13 +11,13 @@ import type { Layout } from '../terminal/terminal.ts';
 
 type Row = PreviewedAlert & Pick<TeamPreview, 'team'>;
 
-const reasons: Readonly<Record<Row['reason'], (row: Row) => string>> = {
-  time: ({ lastingRatio = 0, excessTimeRatio = 0, isLargeExcess }) =>
+const reasons: Readonly<Record<Row['reason'], (row: Row, over: string) => string>> = {
+  time: ({ lastingRatio = 0, excessTimeRatio = 0, isLargeExcess }, over) =>
     lastingRatio > 2 * excessTimeRatio
-      ? `over its request ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`
-      : `over its request ${timeOverText({ excessTimeRatio })}`,
-  hours: ({ timeOverRequestRatio }) => `over its request ${timeOverText({ timeOverRequestRatio })}`,
-  priority: ({ priority }) => `over its request with priority ${priority}`,
+      ? `${over} ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`
+      : `${over} ${timeOverText({ excessTimeRatio })}`,
+  hours: ({ timeOverRequestRatio }, over) => `${over} ${timeOverText({ timeOverRequestRatio })}`,
+  priority: ({ priority }, over) => `${over} with priority ${priority}`,
   no_request: () => 'exposed without a request',
   unused: (row) => `far below: needs ${mebibytes(row.advisedRequestBytes)} of ${mebibytes(row.requestBytes)}`,
 };
@@ -51,12 +51,20 @@ const mostNames = 5;
 const nameOf = ({ cluster, namespace, workload }: PreviewedWorkload): string =>
   fullName({ cluster, name: `${namespace}/${workload}` });
 
-const team: Column<Pick<TeamPreview, 'team'>> = { title: 'TEAM', text: (row) => row.team ?? '(none)' };
+const team: Column<Pick<TeamPreview, 'team'>> = {
+  title: 'TEAM',
+  isName: true,
+  text: (row) => row.team ?? '(none)',
+};
+
+function reasonText(row: Row, over = 'over its request'): string {
+  return `${reasons[row.reason](row, over)}${row.dependsOn ? ` ${marks[row.dependsOn].sign}` : ''}`;
+}
 
 /** Programs that read a piped table get ratios as factors. */
 function alertColumns(isTerminal: boolean): readonly Column<Row>[] {
   return [
-    { title: 'WORKLOAD', text: nameOf },
+    { title: 'WORKLOAD', isName: true, text: nameOf },
     {
       title: 'RATIO',
       align: 'right',
@@ -64,12 +72,14 @@ function alertColumns(isTerminal: boolean): readonly Column<Row>[] {
     },
     {
       title: 'THRESHOLD',
+      dropOrder: 1,
       align: 'right',
       text: ({ threshold }) => (isTerminal ? percentText(threshold) : String(threshold)),
     },
     {
       title: 'WHY',
-      text: (row) => `${reasons[row.reason](row)}${row.dependsOn ? ` ${marks[row.dependsOn].sign}` : ''}`,
+      text: reasonText,
+      shortText: (row) => reasonText(row, 'over'),
     },
   ];
 }

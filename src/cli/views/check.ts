@@ -70,7 +70,11 @@ export function reportCsv({ inputs }: SourceReport, clusters: readonly string[])
 }
 
 export function reportText(
-  report: SourceReport & { readonly blindSpot?: string | undefined; readonly labelAllowList?: string },
+  report: SourceReport & {
+    readonly blindSpot?: string | undefined;
+    readonly labelAllowList?: string;
+    readonly unmeasured?: string | undefined;
+  },
   layout: Layout,
 ): string {
   const { inputs, findings, collector, settings } = report;
@@ -86,6 +90,7 @@ export function reportText(
     ...section(yellow('Notes'), notes, layout),
     ...(settings === undefined ? [] : [...wrap(`${settings.place}:`, layout), '', settings.text]),
     ...(report.blindSpot === undefined ? [] : [...wrap(report.blindSpot, layout), '']),
+    ...(report.unmeasured === undefined ? [] : [...wrap(report.unmeasured, layout), '']),
     // The collector's settings include the list.
     ...(report.labelAllowList === undefined || settings !== undefined
       ? []

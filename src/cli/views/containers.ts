@@ -27,7 +27,7 @@ function distanceText(row: Row): string {
 }
 
 const columns: readonly Column<Row>[] = [
-  { title: 'CONTAINER', text: ({ name }) => name },
+  { title: 'CONTAINER', isName: true, text: ({ name }) => name },
   number('REQUEST', 'requestBytes', formatMebibytes),
   number('NOW', 'requestRatio', percentText),
   number('PEAK', 'peakRequestRatio', percentText),

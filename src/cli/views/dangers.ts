@@ -2,7 +2,7 @@
 import { kubectl } from '../../advice/remedies/commands.ts';
 import { amountText } from '../../advice/words/signal-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
+import { count, enumerate, overRequestSentence, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import type { Danger, DangerTime, WatchedSnapshot } from '../../dangers/danger.ts';
 import { isRecent, lastEndMs } from '../../dangers/end-dangers.ts';
@@ -32,7 +32,7 @@ export const timeColors: Readonly<Record<DangerTime, Color>> = {
   steady: 'green',
 };
 
-/** A healthy cluster is one line. @param nodeTable follows with `--verbose`. */
+/** A healthy cluster leads to its requests instead. @param nodeTable follows with `--verbose`. */
 export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, layout: Layout): string {
   const all = findDangers(snapshot);
   const dangers = all.filter(({ when }) => when !== 'steady');
@@ -45,9 +45,15 @@ export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, 
     showsDetails(layout) ? [dangerLines(rest, snapshot, layout), nodeTable()] : [];
   const [first] = dangers;
   if (first === undefined) {
-    const line = sentences(calmVerdict(snapshot, all), ...remarks, describeUnmeasured(snapshot)).join(' ');
+    const line = sentences(calmVerdict(snapshot, all), ...remarks, describeUnmeasured(snapshot, layout)).join(
+      ' ',
+    );
     const color = layout.colors[remarks.length === 0 ? 'green' : 'bold'];
-    return screenText(wrap(line, layout).map(color), ...details(all));
+    return screenText(
+      [...wrap(line, layout).map(color), ...overRequestLines(snapshot, layout)],
+      nextCommands(snapshot, layout),
+      ...details(all),
+    );
   }
   const shown = dangers.slice(0, mostShown);
   // On a narrow terminal, the last dangers lose their causes, so that none is hidden.
@@ -72,6 +78,20 @@ export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, 
   );
 }
 
+function overRequestLines({ nodes, isPast }: Snapshot, layout: Layout): Block {
+  const groups = nodes.flatMap(({ pods }) => pods.flatMap(({ now }) => now.group ?? []));
+  if (isPast || groups.length === 0) return [];
+  return wrap(overRequestSentence(groups.filter((group) => group === 'exceeds_request').length), layout);
+}
+
+function nextCommands(snapshot: Snapshot, { colors }: Layout): Block {
+  if (snapshot.isPast || snapshot.nodes.length === 0) return [];
+  return [
+    `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`,
+    `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`,
+  ];
+}
+
 /** ` at 2026-12-17 03:10 UTC`, to end a verdict about the past. Empty for the present. */
 export function pastMoment({ isPast, evaluatedAtMs }: Snapshot): string {
   return isPast ? ` at ${formatMoment(evaluatedAtMs)}` : '';
@@ -94,6 +114,7 @@ function calmVerdict(snapshot: Snapshot, steady: readonly Danger[]): string {
   if (closest === undefined) return nodes.length === 0 ? 'There are no nodes.' : 'No node can be judged.';
   const [{ is, are }, at] = [verbsFor(snapshot.isPast), pastMoment(snapshot)];
   if (steady.length > 0) return `Nothing to do on ${count(known.length, 'node')}${at}.`;
+  if (unknown.size === 0 && !snapshot.isPast) return 'Nothing is in danger now.';
   const left = `${readableBytes(memoryLeft(closest) ?? 0)} left`;
   if (known.length === 1) return `${fullName(closest.node)} ${is} fine${at}, with ${left}.`;
   const all = unknown.size === 0 ? 'All ' : '';
@@ -121,8 +142,8 @@ export function describeUnknown(snapshot: WatchedSnapshot): readonly string[] {
   );
 }
 
-/** Says what "fine" doesn't cover. */
-export function describeUnmeasured({ nodes }: Pick<Snapshot, 'nodes'>): string | undefined {
+/** Says what "fine" doesn't cover. No setting makes Prometheus measure process IDs, so only --verbose names them. */
+export function describeUnmeasured({ nodes }: Pick<Snapshot, 'nodes'>, layout: Layout): string | undefined {
   const fine = nodes.filter((node) => worstSignal(node).state === 'fine');
   const gap = (signal: RowSignal, name: string): string | undefined => {
     const { length } = fine.filter((node) => rowOf(node, signal).state === 'unknown');
@@ -132,7 +153,7 @@ export function describeUnmeasured({ nodes }: Pick<Snapshot, 'nodes'>): string |
   const gaps = sentences(
     gap('nodefs.available', 'disk space'),
     gap('nodefs.inodesFree', 'inodes'),
-    gap('pid.available', 'process IDs'),
+    layout.isVerbose === true && gap('pid.available', 'process IDs'),
     fine.some(({ signals }) => lacksGrowth(signals['memory.available'])) && 'memory growth',
   );
   return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.`;
@@ -152,7 +173,7 @@ export function dangerLines(
     snapshot.isPast && danger.when === 'now' ? 'then' : whenText(danger, snapshot.evaluatedAtMs);
   const columns: readonly Column<Danger>[] = [
     { title: 'WHEN', text: when, color: (danger) => timeColors[danger.when] },
-    { title: 'WHERE', text: subjectName, color: () => 'bold' },
+    { title: 'WHERE', isName: true, text: subjectName, color: () => 'bold' },
     { title: 'PROBLEM', text: ({ problem }) => problem },
   ];
   const heads = screenTable(columns, dangers, { ...layout, isBare: true });

@@ -17,8 +17,8 @@ const csvHeader = [...new Set([...csvColumns, 'evidence', 'cause', 'resource', '
 
 export const endingColumns: readonly Column<EndingRow>[] = [
   { title: 'WHEN (UTC)', text: ({ before }) => before?.slice(0, 19).replace('T', ' ') ?? '?' },
-  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
-  { title: 'NODE', text: ({ node }) => node ?? '?' },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'NODE', isName: true, text: ({ node }) => node ?? '?' },
   {
     title: 'RESOURCE',
     dropOrder: 2,

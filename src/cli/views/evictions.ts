@@ -32,7 +32,7 @@ export const evictionColumns: readonly Column<EvictionRow>[] = [
         .slice(5)
         .replace(/ (.*)–.*/, ' ~$1'),
   },
-  { title: 'POD', overflows: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { ...nodeColumn, dropOrder: 3 },
   {
     title: 'SIGNAL',
@@ -176,7 +176,7 @@ function shortageFindings({ signal, order, points }: NonNullable<PastEviction['p
     rows: order.slice(0, shownPods),
     columns: [
       { title: '#', align: 'right', text: ({ rank }) => String(rank ?? '-') },
-      { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+      { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
       { title: 'PRIORITY', align: 'right', text: ({ priority }) => String(priority) },
       { title: 'DISK USED', align: 'right', text: ({ usage }) => mebibytes(usage) },
       { title: 'REQUEST', align: 'right', text: ({ request }) => mebibytes(request) },

@@ -21,10 +21,19 @@ import { nodeColumn } from './nodes.ts';
 const amount = (bytes: number | null): string => (bytes === null ? '-' : readableBytes(bytes));
 
 const columns: readonly Column<KillRow>[] = [
-  { title: 'WHEN (UTC)', text: ({ time }) => time?.slice(0, 19).replace('T', ' ') ?? '?' },
-  { title: 'POD', overflows: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
-  { title: 'CONTAINER', text: ({ container }) => container },
-  { title: 'NODE', dropOrder: 3, text: (row) => nodeColumn.text({ ...row, node: row.node ?? '?' }) },
+  {
+    title: 'WHEN (UTC)',
+    shortText: ({ time }) => time?.slice(5, 16).replace('T', ' ') ?? '?',
+    text: ({ time }) => time?.slice(0, 19).replace('T', ' ') ?? '?',
+  },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'CONTAINER', isName: true, text: ({ container }) => container },
+  {
+    title: 'NODE',
+    isName: true,
+    dropOrder: 3,
+    text: (row) => nodeColumn.text({ ...row, node: row.node ?? '?' }),
+  },
   { title: 'CAUSE', text: ({ cause }) => killCauseNames[cause] },
   { title: 'USED', align: 'right', dropOrder: 1, text: ({ usedBytes }) => amount(usedBytes) },
   { title: 'LIMIT', align: 'right', dropOrder: 2, text: ({ limitBytes }) => amount(limitBytes) },
@@ -40,7 +49,7 @@ function foldedKills(kills: readonly KillRow[], layout: Layout): string {
   const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
   const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
   const folded: readonly Column<(typeof lasts)[number]>[] = [
-    { title: 'WORKLOAD', text: (row) => fullName({ cluster: row.cluster, name: nameOf(row) }) },
+    { title: 'WORKLOAD', isName: true, text: (row) => fullName({ cluster: row.cluster, name: nameOf(row) }) },
     { title: 'KILLS', align: 'right', text: (row) => String(row.kills) },
     { title: 'LAST (UTC)', text: ({ time }) => time?.slice(0, 16).replace('T', ' ') ?? '?' },
     ...columns.filter(({ title }) => ['CONTAINER', 'CAUSE', 'LIMIT'].includes(title)),

@@ -10,7 +10,7 @@ const mostShown = 10;
 
 const columns: readonly Column<LimitAlert>[] = [
   { title: 'FROM (UTC)', text: ({ fromMs }) => formatMoment(fromMs).slice(0, 16) },
-  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'CONTAINER', text: ({ container }) => container },
   {
     title: 'TIME LEFT',

@@ -6,16 +6,24 @@ import type { Obstacle } from '../../placement/place-pods.ts';
 import { type Answer, findingFormats } from '../terminal/output.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 
-const namesOf = (pods: readonly PodSummary[]): string =>
-  enumerate(pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`));
+const namesOf = (pods: readonly PodSummary[], max?: number): string =>
+  enumerate(
+    pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`),
+    max,
+  );
 
 /** Of the nodes on which pods start. */
 export const hostColumns: readonly Column<HostOutcome>[] = [
-  { title: 'NODE', text: ({ node }) => node },
+  { title: 'NODE', isName: true, text: ({ node }) => node },
   { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
-  { title: 'FIRST RANK', align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
+  { title: 'FIRST RANK', dropOrder: 1, align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
   { title: 'HEADROOM', align: 'right', text: ({ headroomBytes }) => mebibytes(headroomBytes) },
-  { title: 'EVICTED (PRIORITY)', text: ({ evicted }) => namesOf(evicted) },
+  {
+    title: 'EVICTED (PRIORITY)',
+    isName: true,
+    text: ({ evicted }) => namesOf(evicted),
+    shortText: ({ evicted }) => namesOf(evicted, 1),
+  },
 ];
 
 /** `insufficient cpu (3 nodes), cordon (1 node)` */

@@ -32,6 +32,8 @@ export const historyColumns: readonly Column<NodeRow>[] = [
   { title: 'AT THRESHOLD', text: ({ history }) => (history === null ? '?' : daysText(history)) },
   {
     title: 'FIRST AT PEAKS',
+    isName: true,
+    dropOrder: 2,
     text: ({ firstAtPeaks: first }) => (first === null ? '-' : `${first.namespace}/${first.pod}`),
   },
 ];

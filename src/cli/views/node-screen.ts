@@ -99,7 +99,7 @@ function calmLines(ranked: RankedNode, snapshot: Snapshot, layout: Layout): stri
   if (state !== 'fine') return unknown(`${has} too little data${at}. Run evictrank check.`);
   const rest = sentences(
     `: ${name} ${has} ${readableBytes(memoryLeft(ranked) ?? 0)} of memory left${at}.`,
-    describeUnmeasured({ nodes: [ranked] }),
+    describeUnmeasured({ nodes: [ranked] }, layout),
   );
   return verdictLines('FINE', rest.join(' '), 'green', layout);
 }
@@ -227,6 +227,7 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
     column('#', ({ now }) => `${now.rank}${now.tied ? '=' : ''}`),
     {
       title: 'EVICTION ORDER',
+      isName: true,
       text: ([first, ...others]) =>
         `${first && workloadName(first.pod)}${others.length > 0 ? ` ×${others.length + 1}` : ''}`,
     },

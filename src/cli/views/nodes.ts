@@ -53,7 +53,7 @@ export function nodeFormats(
       const remarks = sentences(
         describeMemoryColumns(memoryColumns, rows, layout),
         ...describeUnknown(snapshot),
-        choice === undefined && describeUnmeasured(snapshot),
+        choice === undefined && describeUnmeasured(snapshot, layout),
       );
       return screenText(
         lines,
@@ -114,6 +114,7 @@ function describeMemoryColumns(
 
 export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
   title: 'NODE',
+  isName: true,
   text: ({ cluster, node }) => fullName({ cluster, name: node }),
 };
 
@@ -162,6 +163,7 @@ const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => 
   },
   {
     title: 'NEXT POD',
+    isName: true,
     text: (row) =>
       diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
   },

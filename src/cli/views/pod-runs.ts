@@ -11,10 +11,10 @@ export interface RunChoice {
   readonly listsEachPod: boolean;
 }
 
-/** Rows of a shortened table, unless more can be evicted now. */
-const mostRows = 20;
+/** A shortened table has so many rows, and up to twice as many to show every pod at risk. It never omits a pod that can be evicted now. */
+const usualRows = 20;
 
-export function foldsReplicas({ isNearestFirst, listsEachPod }: RunChoice): boolean {
+function foldsReplicas({ isNearestFirst, listsEachPod }: RunChoice): boolean {
   return isNearestFirst && !listsEachPod;
 }
 
@@ -46,9 +46,16 @@ function replicaRuns(sorted: readonly FoundPod[]): PodRun[] {
   return runs;
 }
 
+function isAtRisk([{ node, ranked }]: PodRun): boolean {
+  return ranked.now.group !== 'within_request' || node.signals['memory.available'].state !== 'fine';
+}
+
 /** Replicas that follow each other on a node share the row of the first one. Peaks decide nothing, because they are read for these rows. */
 export function shownRuns(sorted: readonly FoundPod[], choice: RunChoice): PodRun[] {
   const runs = foldsReplicas(choice) ? replicaRuns(sorted) : sorted.map((found): PodRun => [found]);
-  const most = Math.max(mostRows, runs.filter(([{ ranked }]) => ranked.distanceBytes === 0).length);
-  return choice.isNearestFirst && sorted.length > 2 * most ? runs.slice(0, most) : runs;
+  if (!choice.isNearestFirst || sorted.length <= 2 * usualRows) return runs;
+  const atRisk = runs.filter(isAtRisk);
+  const evictable = runs.filter(([{ ranked }]) => ranked.distanceBytes === 0);
+  const rows = Math.max(usualRows, evictable.length, atRisk.length <= 2 * usualRows ? atRisk.length : 0);
+  return [...atRisk, ...runs.filter((run) => !isAtRisk(run))].slice(0, rows);
 }

@@ -55,7 +55,7 @@ export const podColumns = {
     align: 'right',
     text: ({ rank, tied }) => rankText(rank, tied),
   },
-  name: { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  name: { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
   used: {
     title: 'USED',

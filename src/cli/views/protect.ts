@@ -32,7 +32,7 @@ export function protectionNotes(
 type Change = Protection['changes'][number];
 
 export const changeColumns: readonly Column<Change>[] = [
-  { title: 'Workload', text: (workload) => nameOf({ workload }) },
+  { title: 'Workload', isName: true, text: (workload) => nameOf({ workload }) },
   { title: 'Pods', align: 'right', dropOrder: 2, text: ({ replicas }) => String(replicas) },
   { title: 'Request', align: 'right', dropOrder: 3, text: ({ requestBytes }) => mebibytes(requestBytes) },
   {

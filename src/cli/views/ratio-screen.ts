@@ -11,7 +11,7 @@ import { sortBy } from '../../foundation/sort.ts';
 import type { FoundPod } from '../../ranking/snapshot.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { foldsReplicas, type PodRun, type RunChoice, shownRuns } from './pod-runs.ts';
+import { type PodRun, type RunChoice, shownRuns } from './pod-runs.ts';
 import { podRow } from './pods.ts';
 import { type RatioRow, type RatioTableOptions, ratioTable } from './ratio-table.ts';
 
@@ -23,15 +23,9 @@ export interface RatioScreenOptions extends RatioTableOptions, RunChoice {
 /** How many of the chosen pods are close to each kind of limit. */
 type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
 
-/** The other columns leave this much of 80 for a name. */
-const nameWidth = 25;
-/** A longer suffix of a pod's name is generated, and says little. A StatefulSet's number is shorter. */
-const longestKeptSuffix = 4;
-const randomEndLength = 5;
-
 function rowOf(run: PodRun, options: RatioScreenOptions): RatioRow {
   const [{ node, ranked }] = run;
-  const { namespace, name, workload } = ranked.pod;
+  const { workload } = ranked.pod;
   // The replicas have the same request, so the highest peak has the highest ratio. An unknown one may be the highest.
   const peakOf = (found: FoundPod): number => found.ranked.peak.usageBytes ?? Infinity;
   const highest = run.reduce((a, b) => (peakOf(b) > peakOf(a) ? b : a)).ranked;
@@ -40,22 +34,7 @@ function rowOf(run: PodRun, options: RatioScreenOptions): RatioRow {
     ...written<PodHistory>(podHistoryOf(highest)),
     shortHistoryHours: shortHistoryHours(highest.observedHours, options.windowSeconds ?? 0),
   };
-  if (workload === undefined || !foldsReplicas(options)) return row;
-  if (run.length > 1) return { ...row, pod: `${workload.name} ×${run.length}` };
-  const isGenerated =
-    name.startsWith(workload.name) && name.length > workload.name.length + longestKeptSuffix;
-  if (!isGenerated || `${namespace}/${name}`.length <= nameWidth) return row;
-  // The end of a name tells replicas apart, so as much of it stays as fits.
-  const room = Math.min(randomEndLength, nameWidth - `${namespace}/${workload.name}…`.length);
-  return { ...row, shortName: `${workload.name}…${room > 0 ? name.slice(-room) : ''}` };
-}
-
-/** The distance gives way before a long name breaks its row. */
-function tableLines(rows: readonly RatioRow[], options: RatioScreenOptions, layout: Layout): string[] {
-  const lines = ratioTable(rows, options, layout);
-  if (!options.isNearestFirst || !lines.some((line) => line.includes('\n'))) return lines;
-  const required = (options.required ?? []).filter((column) => column !== 'distance');
-  return ratioTable(rows, { ...options, required }, layout);
+  return workload !== undefined && run.length > 1 ? { ...row, pod: `${workload.name} ×${run.length}` } : row;
 }
 
 /** Names the resource, other than memory, for which the pod's node may evict it sooner. */
@@ -104,11 +83,11 @@ export function ratioScreen(
     rows.some((row) => row.shortHistoryHours && row.peakRequestRatio) &&
       'A time in parentheses is how much history a young pod has.',
     shown < pods.length
-      ? `These ${shown} of ${pods.length} pods are nearest to an eviction; --sort-by ${options.windowSeconds === undefined ? 'name' : 'ratio'} lists all.`
+      ? `These ${shown} of ${pods.length} pods are most at risk; --sort-by ${options.windowSeconds === undefined ? 'name' : 'ratio'} lists all.`
       : options.neverEvicted > 0 &&
           `Not listed: ${count(options.neverEvicted, 'pod')} that the kubelet never evicts.`,
     dangers.length > 0 && `${dangers.join(', and ')}; see -o wide.`,
   ).join(' ');
   // A note with a danger is not dimmed.
-  return [...tableLines(rows, options, layout), ...(dangers.length > 0 ? wrap : foldedLines)(note, layout)];
+  return [...ratioTable(rows, options, layout), ...(dangers.length > 0 ? wrap : foldedLines)(note, layout)];
 }

@@ -10,8 +10,6 @@ import { historyColumns, type PodRow, podColumns } from './pods.ts';
 /** A row of `GET /api/v1/pods` is one. */
 export type RatioRow = Omit<PodRow, 'limitedBy'> & {
   readonly shortHistoryHours?: number | null | undefined;
-  /** Replaces the pod's name on a narrow terminal. */
-  readonly shortName?: string | undefined;
 };
 
 const groupWords: Readonly<Record<ComparatorGroup, string>> = {
@@ -74,11 +72,7 @@ export function ratioTable(
     return required.includes(key) ? column : { ...column, dropOrder: -i };
   });
   const columns: readonly Column<RatioRow>[] = [
-    {
-      ...podColumns.name,
-      shortText: ({ namespace, pod, shortName = pod }) => `${namespace}/${shortName}`,
-      overflows: true,
-    },
+    podColumns.name,
     ratioColumn(windowSeconds),
     { title: 'QOS', text: ({ qosClass }) => qosClass ?? '?' },
     {

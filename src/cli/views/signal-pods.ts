@@ -16,7 +16,7 @@ import type { Selection } from './selection.ts';
 import { amountCell, distanceCell, nearLimitLines } from './signal-cells.ts';
 
 const columns: readonly Column<PlaceRow>[] = [
-  { title: 'POD', text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'PRIORITY', align: 'right', dropOrder: 2, text: ({ priority }) => String(priority) },
   nodeColumn,
   { title: '#', align: 'right', text: ({ rank, tied }) => `${rank}${tied ? '=' : ''}` },

@@ -79,7 +79,7 @@ type Step = Simulation['evictions'][number] & { readonly step: number };
 
 const columns: readonly Column<Step>[] = [
   { title: '#', align: 'right', text: ({ step }) => String(step) },
-  { title: 'EVICTED', text: nameOf },
+  { title: 'EVICTED', isName: true, text: nameOf },
   { title: 'GROUP', dropOrder: 1, text: ({ group }) => (group === null ? '?' : groupNames[group]) },
   { title: 'BEFORE', align: 'right', text: (step) => formatMebibytes(step.headroomBeforeBytes) },
   { title: 'AFTER', align: 'right', text: (step) => formatMebibytes(step.headroomAfterBytes) },

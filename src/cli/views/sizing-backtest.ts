@@ -64,7 +64,7 @@ const totalColumns: readonly Column<TotalsRow>[] = [
 ];
 
 const workloadColumns: readonly Column<TriedWorkload>[] = [
-  { title: 'OVER ITS RECOMMENDATION', text: nameOf },
+  { title: 'OVER ITS RECOMMENDATION', isName: true, text: nameOf },
   { title: 'REQUEST', align: 'right', dropOrder: 3, text: ({ actual }) => mebibytes(actual.requestBytes) },
   { title: 'PEAK BEFORE', align: 'right', dropOrder: 2, text: (one) => mebibytes(one.earlierPeakBytes) },
   { title: 'RECOMMENDED', align: 'right', text: ({ recommended }) => mebibytes(recommended.requestBytes) },

@@ -58,6 +58,10 @@ export const podListParameters = z.strictObject({
   node: name.optional(),
   qos_class: qosClass.optional(),
   group: group.optional(),
+  has_request: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe('Only pods with a memory request, or only those without one.'),
   min_priority: z.coerce.number().int().optional(),
   basis: basis.default('now'),
   sort: z
@@ -116,17 +120,30 @@ export function podListOf(
   { nodes, evaluatedAtMs, windowSeconds }: Snapshot,
   query: PodListQuery,
 ): Unwritten<PodList> {
-  const { sort, limit, offset, cursor, min_priority: minPriority, ...wanted } = query;
+  const {
+    sort,
+    limit,
+    offset,
+    cursor,
+    min_priority: minPriority,
+    has_request: hasRequest,
+    ...wanted
+  } = query;
   const isChosen = podFilter({ namespace: wanted.namespace, workload: wanted.workload });
   const isFound = wanted.search === undefined ? () => true : searchMatcher(wanted.search);
   const hasPriority = podFilter({ minPriority });
+  const fitsRequest = ({ pod: { requestBytes } }: RankedPod): boolean =>
+    hasRequest === undefined || (hasRequest === 'true' ? Boolean(requestBytes) : requestBytes === 0);
   const after = cursor === undefined ? undefined : readCursor(cursor, sort);
   const sortValue = sortValueOf(sort, nodes, after);
   const keyOf = (ranked: RankedPod): SortKey => sortValue(ranked, wanted.basis);
   const fitting = nodes
     .filter(({ node }) => wanted.node === undefined || node.name === wanted.node)
     .flatMap(({ pods }) =>
-      pods.filter((ranked) => isChosen(ranked.pod) && isFound(ranked.pod) && fits(ranked, wanted)),
+      pods.filter(
+        (ranked) =>
+          isChosen(ranked.pod) && isFound(ranked.pod) && fitsRequest(ranked) && fits(ranked, wanted),
+      ),
     );
   const evictable = fitting.filter(({ pod }) => !isCriticalPod(pod));
   const never = fitting.filter(({ pod }) => isCriticalPod(pod));

@@ -5,6 +5,7 @@ import { count } from '../advice/words/wording.ts';
 import { printableLine } from '../foundation/text.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
+import { ShortName } from '../web/parts/short-name.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import { Teams } from '../web/parts/teams.tsx';
 import styles from '../web/styles/report.css?inline';
@@ -97,9 +98,15 @@ function SectionCard({
   );
 }
 
+const nameLength = 44;
+
 function htmlColumns<Row>(columns: readonly TextColumn<Row>[]): readonly Column<Row>[] {
   return columns.map(({ title, text, align }, i) => {
-    const kind = i === 0 ? 'name' : align && 'number';
+    if (i === 0) {
+      const cell = (row: Row) => <ShortName name={text(row)} />;
+      return { label: title, kind: 'name', names: { of: text, length: nameLength }, cell };
+    }
+    const kind = align && 'number';
     // A cell may wrap, but not between a number and its unit.
     return {
       label: title,

@@ -62,7 +62,7 @@ describe('the overview', () => {
 
   it('says that nothing is in danger, but does not call an unknown week empty', async () => {
     const page = await overviewOf(snapshotOf([nodeOf({ name: 'calm', pods: [podOf({ name: 'a' })] })]));
-    await page.getByText('Nothing is in danger.').waitFor();
+    await page.getByText('Nothing is in danger now.').waitFor();
     expect(await page.getByText('Not checked on every node').textContent()).toContain('nodefs.available');
     await expect
       .poll(() => page.locator('.figure strong').allTextContents())

@@ -13,6 +13,7 @@ import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Answer, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
+import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
 /** All nodes: those in danger, then the least headroom first. */
@@ -152,6 +153,7 @@ const columns: readonly Column<NodeRow>[] = [
     label: 'Node',
     kind: 'name',
     width: '15%',
+    names: { of: ({ node }) => node, length: 18 },
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
@@ -180,6 +182,7 @@ const columns: readonly Column<NodeRow>[] = [
     label: 'Next eviction',
     kind: 'long',
     width: '18%',
+    names: { of: ({ nextPod }) => withoutNamespace(nextPod?.pod ?? ''), length: 23 },
     value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
     cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
       nextPod === null ? (
@@ -200,7 +203,7 @@ const columns: readonly Column<NodeRow>[] = [
         </>
       ),
   },
-  { label: 'Pool', width: '9%', value: ({ pool }) => pool },
+  { label: 'Pool', width: '10%', value: ({ pool }) => pool },
   { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },
   ...memoryColumns.map(withMemoryLabel),
 ];

@@ -10,8 +10,9 @@ import { NodeGrid } from '../parts/node-grid.tsx';
 import { DayBars, Timeline } from '../parts/timeline.tsx';
 import { useWeek, type WeekOfEnds } from '../parts/week.ts';
 import { useResource } from '../service.tsx';
+import { OverviewRequests } from './overview-requests.tsx';
 
-/** A few figures, the dangers, all nodes, and the evictions and kills of the week. */
+/** The dangers if there are any, the highest ratios, all nodes, and the evictions and kills of the week. */
 export function OverviewPage({ address }: { readonly address: Address }) {
   const cluster = useCluster(address);
   return (
@@ -41,15 +42,21 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
       {ends && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
     </Figure>
   );
+  const isCalm = list.dangers.length === 0;
+  const figures = (
+    <div class="figures">
+      <Figure value={wholeText(now)} label="critical now" tone={now > 0 ? 'evicting' : undefined} />
+      <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
+      {ended('evictions', week.evictions, 'evicting')}
+      {ended('OOM kills', week.kills, 'exceeds_request')}
+    </div>
+  );
   return (
     <>
-      <div class="figures">
-        <Figure value={wholeText(now)} label="critical now" tone={now > 0 ? 'evicting' : undefined} />
-        <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
-        {ended('evictions', week.evictions, 'evicting')}
-        {ended('OOM kills', week.kills, 'exceeds_request')}
-      </div>
+      {!isCalm && figures}
       <DangerRows list={list} nodes={nodes.data?.nodes} />
+      <OverviewRequests cluster={cluster} nodes={nodes.data?.nodes} />
+      {isCalm && figures}
       <div class="columns">
         {nodes.data === undefined ? (
           <Absent error={nodes.error} what="nodes" />

@@ -7,6 +7,7 @@ import type { Basis } from '../../ranking/snapshot.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
+import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
@@ -27,7 +28,13 @@ const columns = {
     isSmallestFirst: true,
     cell: ({ rank, tied }) => rankCell(rank, tied),
   },
-  pod: { label: 'Pod', kind: 'name', order: 'pod', cell: (row) => <PodLink {...row} /> },
+  pod: {
+    label: 'Pod',
+    kind: 'name',
+    order: 'pod',
+    names: { of: ({ pod }) => withoutNamespace(pod), length: 38 },
+    cell: (row) => <PodLink {...row} />,
+  },
   distance: {
     label: 'Evicted after',
     kind: 'number',
@@ -108,7 +115,13 @@ const allListColumns: readonly Column<ListedPod>[] = [
     order: 'peak_rank',
     cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
   },
-  { label: 'Node', width: '108px', order: 'node', cell: (row) => <NodeLink {...row} /> },
+  {
+    label: 'Node',
+    width: '140px',
+    names: { of: ({ node }) => node, length: 17 },
+    order: 'node',
+    cell: (row) => <NodeLink {...row} />,
+  },
 ];
 
 /** A pod in the view of its workload. */
@@ -116,7 +129,14 @@ export const replicaColumns: readonly Column<ListedPod>[] = allListColumns
   .filter(({ order = '' }) =>
     ['pod', 'usage', 'peak_request_ratio', 'qos_class', 'group', 'rank', 'node'].includes(order),
   )
-  .map((column) => (column.order === 'pod' ? column : { ...column, width: '130px' }));
+  .map((column) =>
+    column.order === 'pod' ? column : { ...column, width: column.order === 'node' ? '170px' : '130px' },
+  );
+
+/** A pod on the overview. */
+export const ratioColumns: readonly Column<ListedPod>[] = replicaColumns.filter(
+  ({ order }) => order !== 'usage',
+);
 
 const overClass = 'toned tone-exceeds_request';
 

@@ -17,6 +17,7 @@ import { TotalFigures } from '../parts/figure.tsx';
 import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
+import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
@@ -254,7 +255,8 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '15.5%',
+    width: '21%',
+    names: { of: ({ workload }) => withoutNamespace(workload), length: 28 },
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
   },

@@ -73,12 +73,15 @@ const hasQueue = ({ workload, when }: DangerRow): boolean => workload === null &
 function Calm({ list: { unknownNodes }, nodes }: RowsProps) {
   if (nodes === undefined) return <p class="headline">No known danger.</p>;
   if (nodes.length === 0) return <p class="headline">No nodes found.</p>;
-  const unknownSignals = [...new Set(nodes.flatMap((node) => node.unknownSignals))];
+  // No setting makes Prometheus measure process IDs.
+  const unknownSignals = [...new Set(nodes.flatMap((node) => node.unknownSignals))].filter(
+    (signal) => signal !== 'pid.available',
+  );
   return (
     <>
       <p class="headline">
         {unknownNodes.length === 0
-          ? 'Nothing is in danger.'
+          ? 'Nothing is in danger now.'
           : `No known danger, but data is missing for ${count(unknownNodes.length, 'node')}.`}
       </p>
       {unknownSignals.length > 0 && (

@@ -77,6 +77,7 @@ const columns: readonly Column<KillRow>[] = [
   },
   {
     label: 'Node',
+    names: { of: ({ node }) => node ?? '', length: 20 },
     kind: 'long',
     width: '130px',
     value: ({ node }) => node,

@@ -6,6 +6,7 @@ import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-row.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { useService } from '../service.tsx';
+import { ShortName, withoutNamespace } from './short-name.tsx';
 
 export function GroupChip({ group }: { readonly group: ComparatorGroup | null }) {
   return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
@@ -26,7 +27,7 @@ function ClusterTag({ cluster, isPrefix = false }: Scope & { readonly isPrefix?:
 export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {
   return (
     <a href={formatAddress(['nodes', node], { cluster, at })}>
-      {node}
+      <ShortName name={node} />
       <ClusterTag cluster={cluster} />
     </a>
   );
@@ -41,7 +42,10 @@ export function WorkloadLink({
   return (
     <a href={formatAddress(['workloads', namespace, workload], { kind, cluster })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/<strong>{workload}</strong>
+      {namespace}/
+      <strong>
+        <ShortName name={withoutNamespace(workload)} />
+      </strong>
     </a>
   );
 }
@@ -55,7 +59,10 @@ export function PodLink({ namespace, pod, cluster, at }: Scope & PodName) {
   return (
     <a href={formatAddress(['pods', namespace, pod], { cluster, at })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/<strong>{pod}</strong>
+      {namespace}/
+      <strong>
+        <ShortName name={withoutNamespace(pod)} />
+      </strong>
     </a>
   );
 }

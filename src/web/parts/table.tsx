@@ -1,5 +1,7 @@
 import type { ComponentChildren, RefObject } from 'preact';
+import { nameShortener, type Shortener } from '../../foundation/short-names.ts';
 import { type Amount, Bytes, bytesText, type Format, Unknown, wholeText } from './amount.tsx';
+import { ColumnNames } from './short-name.tsx';
 
 export interface Column<Row> {
   /** Also the name of the column in the address. */
@@ -11,6 +13,8 @@ export interface Column<Row> {
   readonly kind?: 'name' | 'number' | 'long';
   /** For tables that render only the rows in view: their columns would otherwise change width while scrolling. */
   readonly width?: string;
+  /** The name in each cell, and for how many characters the column has room. */
+  readonly names?: { readonly of: (row: Row) => string; readonly length: number };
   /** Name of the sort order in the API, if the service sorts. */
   readonly order?: string;
   /** The first click sorts ascending, also for numbers. */
@@ -66,6 +70,8 @@ export function TableFrame<Row>({
   }) {
   const { first, end, rowPx, body = null } = visible ?? { first: 0, end: count, rowPx: 0 };
   const indexes = Array.from({ length: end - first }, (_, i) => first + i);
+  const rendered = indexes.flatMap((index) => rowAt(index) ?? []);
+  const shorteners = columns.map(({ names }) => names && nameShortener(rendered.map(names.of), names.length));
   const gap = (rows: number) =>
     rows > 0 && (
       <tr class="gap">
@@ -89,8 +95,8 @@ export function TableFrame<Row>({
         {gap(first)}
         {indexes.map((index) => (
           <tr key={index} aria-rowindex={index + 2}>
-            {columns.map((column) => (
-              <BodyCell key={column.label} column={column} row={rowAt(index)} />
+            {columns.map((column, i) => (
+              <BodyCell shorten={shorteners[i]} key={column.label} column={column} row={rowAt(index)} />
             ))}
           </tr>
         ))}
@@ -124,7 +130,9 @@ function HeadCell<Row>({
 function BodyCell<Row>({
   column: { label, kind, value, cell },
   row,
+  shorten,
 }: {
+  readonly shorten: Shortener | undefined;
   readonly column: Column<Row>;
   readonly row: Row | undefined;
 }) {
@@ -137,13 +145,14 @@ function BodyCell<Row>({
         : typeof plain === 'number'
           ? wholeText(plain)
           : (plain ?? <Unknown />);
+  const shown = shorten ? <ColumnNames.Provider value={shorten}>{content}</ColumnNames.Provider> : content;
   return kind === 'name' ? (
     <th scope="row" class={kind}>
-      {content}
+      {shown}
     </th>
   ) : (
     <td class={kind} data-label={label}>
-      {content}
+      {shown}
     </td>
   );
 }

@@ -1,6 +1,8 @@
 /** The evictions and OOM kills of a week, on one line for each workload. */
+
 import { count } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { nameShortener } from '../../foundation/short-names.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { viewAddress } from '../address.ts';
 import { AbsentEnds } from './absent-ends.tsx';
@@ -12,6 +14,7 @@ const weekMs = weekDays * dayMs;
 /** Ends that are closer in time share a mark. */
 const slots = 84;
 const mostLanes = 4;
+const nameLength = 29;
 
 interface Mark extends End {
   readonly kind: 'evicted' | 'killed';
@@ -30,6 +33,10 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
     ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
     ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
   ]);
+  const shorten = nameShortener(
+    lanes.map(([name]) => name),
+    nameLength,
+  );
   return (
     <section class="card" aria-label="Evictions and OOM kills">
       <h2>
@@ -40,7 +47,7 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
       {lanes.length > 0 && (
         <div class="timeline">
           {lanes.map(([name, marks]) => (
-            <Lane key={name} name={name} marks={marks} nowMs={nowMs} />
+            <Lane key={name} name={name} shortName={shorten(name)} marks={marks} nowMs={nowMs} />
           ))}
           <p class="timeline__days" aria-hidden="true">
             <span>−{weekDays}d</span> <span>now</span>
@@ -72,11 +79,12 @@ function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
 
 interface LaneProps {
   readonly name: string;
+  readonly shortName: string;
   readonly marks: readonly Mark[];
   readonly nowMs: number;
 }
 
-function Lane({ name, marks, nowMs }: LaneProps) {
+function Lane({ name, shortName, marks, nowMs }: LaneProps) {
   const total = (kind: Mark['kind']): number => sumOf(marks.filter((mark) => mark.kind === kind));
   const words = `${count(total('evicted'), 'eviction')}, ${count(total('killed'), 'OOM kill')}`;
   const dated = marks.filter(({ atMs }) => !Number.isNaN(atMs));
@@ -84,7 +92,7 @@ function Lane({ name, marks, nowMs }: LaneProps) {
   return (
     <>
       <span class="timeline__name" title={name}>
-        {name}
+        {shortName}
       </span>
       <span class="timeline__lane" role="img" aria-label={words} title={words}>
         {[...shown].map(([key, mark]) => (

@@ -1,0 +1,45 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { buildOrdinaryCluster } from '../ordinary/cluster.ts';
+import { fixedMoment } from '../support/moment.ts';
+import { startDemoPage } from './demo-page.ts';
+
+const cluster = buildOrdinaryCluster({ nowMs: fixedMoment() });
+let demo: Awaited<ReturnType<typeof startDemoPage>>;
+beforeAll(async () => {
+  demo = await startDemoPage(cluster);
+});
+afterAll(() => demo?.stop());
+
+test('the first screen has the highest ratios, with class, group and rank', async () => {
+  const page = await demo.open('#/', 'ingress-nginx-controller');
+  await page.getByText('Nothing is in danger now.').waitFor();
+  await page.getByText('25 pods use more than they request, so they are evicted first.').waitFor();
+  expect(await page.locator('.requests li a').allTextContents()).toEqual(['Pods', 'Workloads', 'Capacity']);
+  const first = page.getByRole('table', { name: 'Pods with the highest ratios' }).locator('tbody tr').first();
+  expect((await first.locator('td').allTextContents()).join('|')).toMatch(
+    /^2\d\d%\|Burstable\|over request\|\d+\|…/,
+  );
+  expect((await first.boundingBox())?.y).toBeLessThan(500);
+  expect(await page.locator('main').textContent()).not.toContain('pid.available');
+});
+
+test.each(['#/pods', '#/nodes'])(
+  '%s tells the nodes apart, and a shortened name opens its node',
+  async (hash) => {
+    const page = await demo.open(hash, 'order-ful', { viewport: { width: 1280, height: 3600 } });
+    const names = page.locator('tbody a[href^="#/nodes/"] .short-name');
+    await expect.poll(async () => new Set(await names.allTextContents()).size).toBe(cluster.nodes.length);
+    const cut = await page
+      .locator('tbody :is(th, td, strong):has(.short-name)')
+      .evaluateAll((all) =>
+        all.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.textContent),
+      );
+    expect(cut).toEqual([]);
+    const { name = '' } = cluster.nodes[4] ?? {};
+    await names
+      .filter({ hasText: name.slice(-13) })
+      .first()
+      .click();
+    await page.getByRole('heading', { level: 1, name }).waitFor();
+  },
+);

@@ -23,8 +23,8 @@ const among = (rows: string, vector: string): string => `${vector} and on (${wor
 
 function requestColumns(rows: string): Columns {
   return {
-    Workload: { label: 'workload', links: links.workloadInRange, leastPixels: 140 },
-    Namespace: { label: 'namespace', pixels: 115 },
+    Workload: { label: 'workload', links: links.workloadInRange },
+    Namespace: { label: 'namespace' },
     Request: { ...inMebibytes(among(rows, request)), shown: noRequest, pixels: 85 },
     'New request': {
       ...inMebibytes(among(rows, workloadValue(metrics.workloadAdvisedRequest))),
@@ -33,13 +33,13 @@ function requestColumns(rows: string): Columns {
   };
 }
 
-const half = { width: 12, height: 8, descending: true, noValue: 'None found' } as const;
+const shared = { width: 24, height: 8, descending: true, noValue: 'None found' } as const;
 const source =
   'Requests are per pod. The advice is that of `evictrank review`, and is missing in the minutes after evictrank starts.';
 
 export const changeTables = [
   pickedTable({
-    ...half,
+    ...shared,
     title: 'Workloads that need more',
     description: `The workload whose peak is furthest above its request comes first. Click its name for the step to take. ${source}`,
     sortBy: { expr: among(raised, `${peak} - ${request}`) },
@@ -55,7 +55,7 @@ export const changeTables = [
     },
   }),
   pickedTable({
-    ...half,
+    ...shared,
     title: 'Workloads that can free the most',
     description: `Can be freed is the sum over all pods of the workload. ${source}`,
     sortBy: 'Can be freed',

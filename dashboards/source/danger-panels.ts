@@ -137,10 +137,10 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
 }
 
 export const allDangers = [
-  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node, pixels: 140 } }),
+  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node } }),
   dangerTable('Dangers of workloads', 'workload!=""', {
     Workload: { label: 'workload', links: links.workload, pixels: 140 },
-    Namespace: { label: 'namespace', pixels: 120 },
+    Namespace: { label: 'namespace' },
   }),
 ];
 

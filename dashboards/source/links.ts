@@ -24,6 +24,16 @@ export interface DataLink {
 /** A value of the same row, by the title of its column; empty if there is no such column. */
 const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 
+/** The whole name in the clicked cell. `cell` gives the text that is shown, which may be shortened. */
+const clicked = `\${${'__value.raw'}}`;
+const shortenedColumns: readonly string[] = ['Node', 'Pod', 'Next pod', 'Workload'];
+
+/** A link can read a shortened column only if it starts there. */
+const wholeCell = (column: string): string => (shortenedColumns.includes(column) ? clicked : cell(column));
+
+/** Grafana shows the title as a tooltip, or in the menu of the cell. */
+const named = ({ title, url }: DataLink): DataLink => ({ title: `${title}: ${clicked}`, url });
+
 /** A label of the series, by the same title. */
 const label = (column: string): string => `\${__field.labels.${column.toLowerCase()}}`;
 
@@ -31,7 +41,7 @@ const label = (column: string): string => `\${__field.labels.${column.toLowerCas
  * To another dashboard with its own time range.
  * @param set variable → title of the column it is set from
  */
-function toBoard(board: Board, set: Readonly<Record<string, string>>, read = cell): DataLink {
+function toBoard(board: Board, set: Readonly<Record<string, string>>, read = wholeCell): DataLink {
   const values = Object.entries({ datasource: null, page: null, cluster: 'Cluster', ...set }).map(
     ([name, column]) => (column === null ? `\${${name}:queryparam}` : `var-${name}=${read(column)}`),
   );
@@ -45,15 +55,15 @@ const ofWorkload = { namespace: 'Namespace', workload: 'Workload' };
 
 /** To the page of evictrank, at the end of the time range. */
 function toPage(view: string, ...columns: readonly string[]): DataLink {
-  const path = [view, ...columns.map(cell)].join('/');
+  const path = [view, ...columns.map(wholeCell)].join('/');
   const at = `\${${'__to:date:iso'}}`;
   return { title: 'Open in evictrank', url: `\${${'page'}}/#/${path}?at=${at}&cluster=${cell('Cluster')}` };
 }
 
 /** To the explanation of the pod's last eviction. */
 const toEviction: DataLink = {
-  title: 'Why was it evicted?',
-  url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${cell('Pod')}?cluster=${cell('Cluster')}`,
+  title: `Why was ${clicked} evicted?`,
+  url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${clicked}?cluster=${cell('Cluster')}`,
 };
 
 const toPoolNodes: DataLink = {
@@ -69,14 +79,14 @@ const toChosenClusters: DataLink = {
 /** Links of names in tables and tiles. */
 export const links = {
   cluster: [toChosenClusters],
-  node: [inRange(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
-  pod: [toPage('pods', 'Namespace', 'Pod')],
-  nextPod: [toPage('pods', 'Namespace', 'Next pod')],
+  node: [named(inRange(toBoard('node', { node: 'Node' }))), toPage('nodes', 'Node')],
+  pod: [named(toPage('pods', 'Namespace', 'Pod'))],
+  nextPod: [named(toPage('pods', 'Namespace', 'Next pod'))],
   pool: [{ ...inRange(toBoard('capacity', { pool: 'Pool' })), title: 'Only this pool' }, toPoolNodes],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
   eviction: [toEviction],
   /** From a dashboard of hours, whose time range would hide the week. */
-  workload: [toBoard('workload', ofWorkload)],
-  workloadInRange: [inRange(toBoard('workload', ofWorkload))],
+  workload: [named(toBoard('workload', ofWorkload))],
+  workloadInRange: [named(inRange(toBoard('workload', ofWorkload)))],
   workloadSeries: [toBoard('workload', ofWorkload, label)],
 } as const;

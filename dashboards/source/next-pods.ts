@@ -31,18 +31,17 @@ export const nextPods = table({
   height: 8,
   sortBy: 'Evicted after',
   labels: [
-    maxBy(`${podKey}, qos_class, workload`, ofFirst(everyPod(inNamespaces))),
+    maxBy(`${podKey}, qos_class`, ofFirst(everyPod(inNamespaces))),
     maxBy(`${podKey}, group`, ofFirst(groupOf(inNamespaces))),
   ],
   columns: {
     Pod: { label: 'pod', links: links.pod },
     'Evicted after': { expr: ofFirst(distance), unit: 'bytes', shown: evictedNow, pixels: 125 },
-    Node: { label: 'node', links: links.node, pixels: 130 },
+    Node: { label: 'node', links: links.node },
     Signal: { label: 'cause', pixels: 140 },
     ...ratioColumns(ofFirst(ratio), { pixels: 115 }),
     'QoS class': { label: 'qos_class' },
     'Memory group': { label: 'group', shown: groups, pixels: 135 },
-    Workload: { label: 'workload', links: links.workload, pixels: 130 },
-    Namespace: { label: 'namespace', pixels: 115 },
+    Namespace: { label: 'namespace' },
   },
 });

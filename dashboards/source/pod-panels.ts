@@ -40,7 +40,7 @@ const distribution = barGauge({
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Pods without a request have no ratio.',
   noValue: 'The peaks are unknown',
-  width: 10,
+  width: 9,
   height,
   bars: {
     '0–25%': { expr: countByRatio('<= 0.25'), color: colors.within },
@@ -90,7 +90,7 @@ export function overRequestGraph(spec: Pick<PanelSpec, 'title' | 'width' | 'heig
     ...spec,
     description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
     lines: {
-      'Pods over their request': {
+      'In the whole cluster': {
         exprAt: (at) =>
           `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(hasPeaks)})`,
         color: colors.over,
@@ -102,7 +102,7 @@ export function overRequestGraph(spec: Pick<PanelSpec, 'title' | 'width' | 'heig
 }
 
 /** On an axis of a week, the hour after an install would be a dot. */
-const recentTrend = overRequestGraph({ title: 'In the whole cluster', width: 7, height })
+const recentTrend = overRequestGraph({ title: 'Pods over their request', width: 8, height })
   .timeFrom('6h')
   .showPoints(VisibilityMode.Never);
 

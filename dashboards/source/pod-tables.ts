@@ -7,7 +7,7 @@ import { links } from './links.ts';
 import { colors, groups, type Shown, states } from './look.ts';
 import { describedPods, ofPickedPods } from './pickers.ts';
 import { podsWithoutRank, podsWithoutRequest, podsWithRequest, rankNow } from './pod-sets.ts';
-import { groupOf, headroomOf, inClusters, inNamespaces } from './queries.ts';
+import { groupOf, inClusters, inNamespaces } from './queries.ts';
 import { type Columns, ratioColumns, table } from './table.ts';
 
 const mostPods = 1000;
@@ -39,60 +39,49 @@ function urgencyColumns(rows: string): Columns {
   const ofItsNode = (vector: string): string => `0 * ${rows} + on (${nodeKey}) group_left () ${vector}`;
   return {
     'Eviction rank': { expr: among(rows, minBy(podKey, rankNow)), pixels: 105 },
-    Node: { label: 'node', links: links.node, pixels: 130 },
-    'Node memory left': {
-      expr: ofItsNode(headroomOf(inClusters)),
-      unit: 'bytes',
-      level: 'headroom',
-      pixels: 150,
-    },
+    Node: { label: 'node', links: links.node, leastPixels: 160 },
     'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 110 },
   };
 }
 
 const urgencyMeaning =
-  'Rank 1 is evicted first on its node, once the memory that the node has left is used up. That is urgent if the node is Tight or Evicting. To see further pods, use the pickers at the top.';
+  'Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. To see further pods, use the pickers at the top.';
 
 const size = { width: 24, height: 9 } as const;
 const pod = { label: 'pod', links: links.pod, leastPixels: 175 } as const;
 const labelColumns: Columns = {
-  Namespace: { label: 'namespace', pixels: 115 },
+  Namespace: { label: 'namespace', leastPixels: 160 },
   'QoS class': { label: 'qos_class' },
   'Group now': { label: 'group', shown: groups },
 };
 
 const highest = `topk(${mostPods}, ${ofPickedPods(podsWithRequest)})`;
+const unrequested = `bottomk(${mostPods}, ${ofPickedPods(podsWithoutRequest)})`;
+const listed = `(${highest} or ${unrequested})`;
+
+/** Stands for the ratio of a pod without a request, and sorts it after all real ratios. */
+const noRatio = -1;
 
 export const podTableTitle = `Running pods by their own 7-day memory peak / request (${cutOff})`;
 
 export const podTable = table({
   ...size,
   title: podTableTitle,
-  description: `Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. Pods that have no request or no rank have their own tables below. ${urgencyMeaning}`,
-  noValue: 'No evictable pod with a request matches the choices at the top',
+  description: `Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. Pods without a request have no ratio, and follow the others: ${cutOff} by rank. Pods without a rank have their own table below. ${urgencyMeaning}`,
+  noValue: 'No evictable pod matches the choices at the top',
   sortBy: 'Peak / request',
   descending: true,
-  labels: labelsOf(highest),
+  labels: labelsOf(listed),
   columns: {
-    Pod: pod,
-    ...ratioColumns(`${highest} >= 0`, { fullBar: 4, pixels: 140 }),
+    Pod: { ...pod, pixels: 300 },
+    ...ratioColumns(`${highest} >= 0 or 0 * ${unrequested} + ${noRatio}`, {
+      shown: { [noRatio]: { text: 'No request', color: colors.over } },
+      fullBar: 4,
+      pixels: 140,
+    }),
     ...labelColumns,
-    ...urgencyColumns(highest),
+    ...urgencyColumns(listed),
   },
-});
-
-const firstInLine = `bottomk(${mostPods}, ${ofPickedPods(podsWithoutRequest)})`;
-
-export const unrequestedTableTitle = `Evictable pods without a request (${cutOff} by rank)`;
-
-export const unrequestedTable = table({
-  ...size,
-  title: unrequestedTableTitle,
-  description: `A pod without a memory request has no ratio, and is always over its request. ${urgencyMeaning}`,
-  noValue: 'None found',
-  sortBy: 'Node memory left',
-  labels: labelsOf(firstInLine),
-  columns: { Pod: pod, ...labelColumns, ...urgencyColumns(firstInLine) },
 });
 
 const unranked = `topk(${mostPods}, ${among(describedPods, podsWithoutRank)})`;

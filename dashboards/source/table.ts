@@ -1,11 +1,17 @@
 import { TableSortByFieldStateBuilder } from '@grafana/grafana-foundation-sdk/common';
-import type { DataTransformerConfig, DynamicConfigValue } from '@grafana/grafana-foundation-sdk/dashboard';
+import type {
+  DataTransformerConfig,
+  DynamicConfigValue,
+  ValueMapping,
+} from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { select } from '../../src/prometheus/promql.ts';
+import { screenPixels } from './layout.ts';
 import type { DataLink } from './links.ts';
 import { type Level, mappings, ratioNames, steps, type Worded } from './look.ts';
 import { common, type PanelSpec, refIdAt, tableQuery } from './panels.ts';
+import { shortNodeNames, shortPodNames } from './short-names.ts';
 
 interface ColumnLook {
   readonly links?: readonly DataLink[];
@@ -65,6 +71,7 @@ const knownLabels = [
 const labelPixels: Readonly<Record<string, number>> = {
   cluster: 110,
   namespace: 160,
+  node: 165,
   group: 115,
   qos_class: 100,
   workload_kind: 120,
@@ -73,7 +80,7 @@ const labelPixels: Readonly<Record<string, number>> = {
 
 /** Two such columns fit on a phone. */
 const leastPixels = 175;
-/** In a narrower column, a long name would make its row too high. */
+/** In a narrower column, a long text would make its row too high. */
 const leastWrappedPixels = 130;
 
 const labelsRefId = (index: number): string => `Labels${index + 1}`;
@@ -81,7 +88,7 @@ const labelsRefId = (index: number): string => `Labels${index + 1}`;
 /** Undefined = a share of what is left. */
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
   if (column.pixels !== undefined) return column.pixels;
-  if (!isValue(column)) return labelPixels[column.label];
+  if (!isValue(column)) return column.leastPixels === undefined ? labelPixels[column.label] : undefined;
   return column.fullBar === undefined
     ? Math.max(column.unit === undefined && !column.shown ? 70 : 90, 22 + 7 * title.length)
     : undefined;
@@ -140,11 +147,32 @@ function withoutRows(fieldName: string, value: string | number): DataTransformer
   return { id: 'filterByValue', options: { type: 'exclude', match: 'any', filters } };
 }
 
-function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfigValue[] {
+/** The average width of a name's characters in Grafana's font, with a margin. */
+const characterPixels = 7.5;
+const cellPaddingPixels = 13;
+const panelMarginPixels = 36;
+
+/** The width of each column that has no fixed one, on the narrowest supported screen. */
+function sharedPixels(columns: Columns, gridWidth: number): number {
+  const widths = Object.entries(columns).map(([title, column]) => pixelsOf(title, column));
+  const fixed = widths.reduce((sum: number, pixels = 0) => sum + pixels, 0);
+  const left = (screenPixels * gridWidth) / 24 - panelMarginPixels - fixed;
+  return Math.max(leastPixels, left / widths.filter((pixels) => pixels === undefined).length);
+}
+
+function shortNamesOf({ label }: LabelColumn, pixels: number): readonly ValueMapping[] | undefined {
+  if (label === 'node') return shortNodeNames;
+  const length = Math.floor((pixels - cellPaddingPixels) / characterPixels);
+  return label === 'pod' || label === 'workload' ? shortPodNames(length) : undefined;
+}
+
+function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number): DynamicConfigValue[] {
   const { shown, links } = column;
   const level = isValue(column) ? column.level : undefined;
   const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
+  const shortNames = isValue(column) ? undefined : shortNamesOf(column, pixels ?? shared);
+  const isName = shortNames !== undefined || title === 'Namespace';
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.
     { id: 'noValue', value: '–' },
@@ -155,7 +183,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
         ]
       : [
           { id: 'custom.filterable', value: true },
-          { id: 'custom.wrapText', value: (pixels ?? leastPixels) >= leastWrappedPixels },
+          { id: 'custom.wrapText', value: !isName && (pixels ?? leastPixels) >= leastWrappedPixels },
         ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
     ...(isBar || (shown === undefined && level === undefined)
@@ -163,6 +191,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
       : [{ id: 'custom.cellOptions', value: { type: 'color-text' } }]),
     ...(shown === undefined ? [] : [{ id: 'mappings', value: mappings(shown, column.hasFractions) }]),
     ...(isValue(column) && column.fullBar !== undefined ? barLook(column.fullBar) : []),
+    ...(shortNames === undefined ? [] : [{ id: 'mappings', value: shortNames }]),
     ...(links === undefined ? [] : [{ id: 'links', value: links }]),
     pixels === undefined
       ? { id: 'custom.minWidth', value: column.leastPixels ?? leastPixels }
@@ -229,7 +258,7 @@ export function table({
   });
   for (const [title, column] of all) {
     if (isValue(column)) panel.withTarget(tableQuery(refIdOf(title), neverEmpty(column.expr, joinedBy)));
-    panel.overrideByName(title, lookOf(title, column));
+    panel.overrideByName(title, lookOf(title, column, sharedPixels(columns, spec.width)));
   }
   for (const [i, expr] of labels.entries())
     panel.withTarget(tableQuery(labelsRefId(i), neverEmpty(expr, joinedBy)));

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { generateFiles } from '../../dashboards/source/generation.ts';
 import { firstScreenRows, screenPixels } from '../../dashboards/source/layout.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
-import { podTableTitle, unrequestedTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { nodeDanger } from '../../src/answers/nearest-threat.ts';
@@ -108,7 +108,7 @@ describe('the committed dashboards', () => {
       .flatMap(({ fieldConfig }) => fieldConfig.overrides)
       .map((override) => JSON.stringify(override))
       .filter((text) => text.includes('"options":"Workload"'));
-    expect(columns).toHaveLength(6);
+    expect(columns).toHaveLength(5);
     for (const column of columns) expect(column).toContain('/d/evictrank-workload?');
   });
 
@@ -276,7 +276,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workloads.json, Ratio alerts, A': 'no rule is evaluated; first-screens.slow.test.ts has alerts',
   'capacity.json, Can remove, A':
     'a node of the largest pool lacks data; first-screens.slow.test.ts has offers',
-  'capacity.json, After changes, A': 'a node of the largest pool lacks data',
+  'capacity.json, Can remove after changes, A': 'a node of the largest pool lacks data',
   'cluster.json, Headroom over time, E': 'four nodes come close',
   'cluster.json, Evictions and OOM kills, C': 'every killed container restarts; history-answers.ts has a Job',
   'cluster.json, Dangers of nodes, C': 'no node is on its way to a threshold',
@@ -633,7 +633,6 @@ describe('on a real Prometheus with the demo cluster', () => {
       ['workloads.json', podTableTitle],
       ['workloads.json', 'Workloads by excess over their request'],
       ['workloads.json', 'The plan'],
-      ['workloads.json', unrequestedTableTitle],
       ['workloads.json', 'Workloads that need more'],
       ['workload.json', 'Pods'],
       ['cluster.json', 'First in line on each node'],

@@ -1,10 +1,6 @@
 /** What the dashboards show as they open, five minutes after an install with compact metrics. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import {
-  podTableTitle,
-  unrankedTableTitle,
-  unrequestedTableTitle,
-} from '../../dashboards/source/pod-tables.ts';
+import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
@@ -63,13 +59,14 @@ describe('the demo', () => {
       'Group now': 'Over request',
       'Eviction rank': '2',
       Node: 'ip-10-0-1-8',
-      'Node memory left': '822.0 MiB',
       'Node state': 'Fine',
     });
     expect(rows.find(({ Pod }) => Pod === 'report-scratch')?.['Node state']).toBe('Evicting (disk)');
-    expect((await linesOf('workloads', unrequestedTableTitle, 'Namespace', 'Node state'))[0]).toBe(
-      'media | Evicting',
-    );
+    expect(rows.find(({ Pod }) => Pod?.startsWith('thumbnailer'))).toMatchObject({
+      'Peak / request': 'No request',
+      'Eviction rank': '1',
+      'Node state': 'Evicting',
+    });
     expect((await linesOf('workloads', unrankedTableTitle, 'Pod'))[0]).toMatch(/^etcd/);
   });
 
@@ -96,17 +93,20 @@ describe('the demo', () => {
   });
 
   test('Cluster starts with the pods that are evicted now', async () => {
-    const lines = await linesOf('cluster', 'First in line on each node', 'Workload', 'Evicted after');
-    expect(new Set(lines.slice(0, 2))).toEqual(new Set(['report-scratch | now', 'thumbnailer | now']));
+    const lines = await linesOf('cluster', 'First in line on each node', 'Namespace', 'Evicted after');
+    expect(new Set(lines.slice(0, 2))).toEqual(new Set(['batch | now', 'media | now']));
   });
 
   test('Capacity names the pool that can shrink, and the team that can free the most', async () => {
     const tiles = await tilesOf('capacity');
-    for (const column of ['Can remove', 'After changes']) {
+    for (const [tile, column] of [
+      ['Can remove', 'Can remove'],
+      ['Can remove after changes', 'After changes'],
+    ] as const) {
       const counts = (await linesOf('capacity', 'Pools', column)).map(
         (cell) => Number.parseInt(cell, 10) || 0,
       );
-      expect(tiles[column]).toBe(`${counts.reduce((sum, count) => sum + count)} nodes`);
+      expect(tiles[tile]).toBe(`${counts.reduce((sum, count) => sum + count)} nodes`);
     }
     expect(await linesOf('capacity', 'Pools', 'Pool', 'Can remove')).toEqual(
       expect.arrayContaining(['frontend | 3 nodes', 'system | None']),
@@ -184,7 +184,7 @@ describe('three healthy nodes', () => {
 describe('2,500 pods, half of them without a request', () => {
   installOn(halfUnrequestedCluster, 2 * hourMs);
 
-  test('every row of the first table has a ratio, and the others have their own table', async () => {
+  test('the table has the highest ratios, and then the pods without a request', async () => {
     const lines = await linesOf(
       'workloads',
       podTableTitle,
@@ -193,11 +193,13 @@ describe('2,500 pods, half of them without a request', () => {
       'QoS class',
       'Node state',
     );
-    expect(lines).toHaveLength(1000);
+    expect(lines).toHaveLength(2000);
     expect(lines.slice(0, 3).join()).toMatch(/^(shop \| (29\d|300)%[^,]+,){2}search \| 14\d%/);
-    expect(lines.filter((line) => !/^\w+ \| \d+% \| (Burstable|Guaranteed) \| Fine$/.test(line))).toEqual([]);
-    expect(await linesOf('workloads', unrequestedTableTitle, 'QoS class', 'Node state')).toEqual(
-      Array(1000).fill('BestEffort | Fine'),
+    expect(
+      lines.slice(0, 1000).filter((line) => !/^\w+ \| \d+% \| (Burstable|Guaranteed) \| Fine$/.test(line)),
+    ).toEqual([]);
+    expect(lines.slice(1000).map((line) => line.replace(/^\w+ \| /, ''))).toEqual(
+      Array(1000).fill('No request | BestEffort | Fine'),
     );
   });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { podTableTitle, unrequestedTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
 import { type Chosen, choices, interpolate, type Store, type Target } from './store.ts';
@@ -20,10 +20,7 @@ export function pickerAnswers(storeOf: () => Store): void {
     const withoutGroup = ofClasses.filter(({ now }) => now.group === undefined).map(({ pod }) => pod);
     const namesIn = async (title: string, column: string): Promise<string[]> =>
       (await rowsAt(storeOf(), { file, title, choice })).map((row) => `${row.Namespace}/${row[column]}`);
-    const listed = [
-      ...(await namesIn(podTableTitle, 'Pod')),
-      ...(await namesIn(unrequestedTableTitle, 'Pod')),
-    ];
+    const listed = await namesIn(podTableTitle, 'Pod');
     expect(listed).toHaveLength(pods.length);
     expect(new Set(listed)).toEqual(new Set(pods.map(({ namespace, name }) => `${namespace}/${name}`)));
     expect(new Set(await namesIn('Workloads by excess over their request', 'Workload'))).toEqual(

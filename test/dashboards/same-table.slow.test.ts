@@ -1,11 +1,7 @@
 /** The table of ratio, QoS class, group and rank, and the advice for a workload, are the same wherever users read them. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import {
-  podTableTitle,
-  unrankedTableTitle,
-  unrequestedTableTitle,
-} from '../../dashboards/source/pod-tables.ts';
+import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
@@ -134,14 +130,14 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
 
   test('are those of the API in Grafana', async () => {
     const store = { prometheus, endSeconds: Math.ceil(nowMs / 1000) };
-    const titles = [podTableTitle, unrequestedTableTitle, unrankedTableTitle];
+    const titles = [podTableTitle, unrankedTableTitle];
     const tables = await Promise.all(titles.map((title) => rowsAt(store, { file: 'workloads.json', title })));
     const shown = tables
       .flat()
       .map((row) => [
         `${row.Namespace}/${row.Pod}`,
         [
-          figureIn(row['Peak / request'] ?? 'no request'),
+          figureIn(row['Peak / request']?.toLowerCase()),
           row['QoS class'],
           groupIn(row['Group now']),
           figureIn(row['Eviction rank']),

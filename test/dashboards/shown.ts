@@ -57,14 +57,16 @@ function sorted(frame: DataFrame, { options }: Panel): DataFrame {
   };
 }
 
-/** The name and the texts of each field, by frame. */
+/** The name and the texts of each field, by frame. A shortened name counts as the whole one, which its link has. */
 export async function textsOf(panel: Panel, answers: readonly Answer[]): Promise<[string, string[]][][]> {
   const frames = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
   return frames.map((frame) =>
     sorted(frame, panel).fields.map((field) => [
       grafana.getFieldDisplayName(field, frame),
       field.values.map((value) =>
-        grafana.formattedValueToString(field.display?.(value) ?? { text: String(value) }),
+        field.config.mappings?.[0]?.type === grafana.MappingType.RegexToText && value
+          ? value
+          : grafana.formattedValueToString(field.display?.(value) ?? { text: String(value) }),
       ),
     ]),
   );

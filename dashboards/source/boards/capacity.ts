@@ -22,7 +22,7 @@ const ofNamespace = ({ name }: MetricFamily): string =>
 const ofNode = ({ name }: MetricFamily): string => maxBy('cluster, node', select(name, inClusters));
 
 const removalMeaning =
-  'After these nodes are removed, the pool still survives the failure of a node at its busiest time. `evictrank review` names the nodes to drain, or says why there are none.';
+  'After these nodes are removed, the pool still survives the failure of a node at its busiest time. `evictrank review --kubernetes.pod-specs` names the nodes to drain, or says why there are none.';
 const afterMeaning =
   'All nodes that can be removed once the requests are changed as `evictrank review` advises, including those that can be removed now.';
 const failureMeaning =
@@ -58,7 +58,8 @@ const headline = [
   }),
   stat({
     ...removalTile,
-    title: 'After changes',
+    title: 'Can remove after changes',
+    width: 5,
     description: `${totalMeaning} ${afterMeaning}`,
     expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
@@ -67,7 +68,7 @@ const headline = [
     description:
       "The highest share of the whole cluster's allocatable memory that pods requested in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 6,
+    width: 5,
     expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})`,
     ...share,
   }),
@@ -96,7 +97,7 @@ const headline = [
 const verdicts: Readonly<Record<PoolVerdict, Shown[string]>> = {
   under_requested: { text: 'Requests too low', color: colors.over },
   full: { text: 'No spare node', color: colors.warning },
-  over_requested: { text: 'Requests too high', color: colors.within },
+  over_requested: { text: 'Low usage', color: colors.within },
   balanced: { text: 'Requests cover usage', color: 'text' },
   reserved: { text: 'Reserved nodes', color: colors.neutral },
 };
@@ -203,7 +204,7 @@ const namespaces = table({
   title: 'Memory requests by namespace, all pools',
   description: columnMeanings,
   columns: {
-    Namespace: { label: 'namespace', links: links.namespace, pixels: 150 },
+    Namespace: { label: 'namespace', links: links.namespace },
     ...wasteColumns((vector) => sumBy('cluster, namespace', vector)),
   },
 });

@@ -25,7 +25,7 @@ const overRequest = maxBy(
 const spareNodes = stat({
   title: 'Now survives the failure of',
   description:
-    'Nodes that the cluster can lose at once before a pod is evicted or fits on no node. If ordinary pods have priorities above 0, only those count. At most 10. Not counted if nodes are added on demand.',
+    'Nodes that the cluster can lose at once before a pod is evicted or fits on no node. Pods with a negative priority are ignored. At most 10. Not counted if nodes are added on demand.',
   noValue: 'Not counted',
   width: 6,
   ...counted('node'),
@@ -61,7 +61,7 @@ const allNodes = table({
   labels: [nextPodOf(inClusters)],
   columns: {
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node, pixels: 140 },
+    Node: { label: 'node', links: links.node },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {
@@ -70,7 +70,7 @@ const allNodes = table({
     },
     'Disk left': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
     'Next pod': { label: 'pod', links: links.nextPod },
-    Namespace: { label: 'namespace', pixels: 115 },
+    Namespace: { label: 'namespace' },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',

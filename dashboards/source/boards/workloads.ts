@@ -34,7 +34,7 @@ import {
 } from '../pod-names.ts';
 import { overRequestGraph, podCharts, podsOverRequest } from '../pod-panels.ts';
 import { inGroup, rankNow } from '../pod-sets.ts';
-import { podTable, unrankedTable, unrequestedTable } from '../pod-tables.ts';
+import { podTable, unrankedTable } from '../pod-tables.ts';
 import { atEnd, groupOf, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { statusHistory } from '../status-history.ts';
@@ -113,7 +113,7 @@ const fit = pickedTable({
   columns: {
     Workload: { label: 'workload', links: links.workloadInRange },
     ...ratioColumns(shownRatio(listed), { pixels: 115 }),
-    Namespace: { label: 'namespace', pixels: 115 },
+    Namespace: { label: 'namespace' },
     Peak: inMebibytes(ofListed(metrics.workloadMemoryPeak)),
     Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest },
     'Planned request': inMebibytes(plannedRequest(listed)),
@@ -196,7 +196,7 @@ const plan = pickedTable({
     Workload: { label: 'workload', links: links.workloadInRange },
     Pods: { expr: ofPlanned(metrics.workloadReplicas) },
     Change: { expr: change, ...bytes },
-    Namespace: { label: 'namespace', pixels: 130 },
+    Namespace: { label: 'namespace' },
     Status: { label: 'status', shown: statuses, pixels: 135 },
     'Hours over': {
       expr: ofPlanned(metrics.workloadTimeOverRequest),
@@ -242,7 +242,6 @@ export const workloads = layOut({
   answer: [...tiles, ...podCharts, podTable],
   rows: { 'Requests to change': changeTables },
   details: {
-    'Pods without a request': [unrequestedTable],
     'Pods that are never evicted, or not ranked': [unrankedTable],
     'All workloads': [fit],
     'The week, hour by hour': [history],

@@ -41,7 +41,8 @@ export interface Failure {
 /** The outcome is undefined if the trial passes. */
 type Outcome = Steps<Failure | undefined>;
 
-export type DrainJudge = (drained: ReadonlySet<ModelNode>) => Outcome;
+/** Each round has other trials. */
+export type DrainJudge = (drained: ReadonlySet<ModelNode>, round?: number) => Outcome;
 
 /** When a trial rolls out the plan. */
 export type PlanTime = 'never' | 'before_drain' | 'after_drain';
@@ -58,10 +59,11 @@ const cpuLoad = ({ pods }: Host): number => pods.reduce((sum, { requests }) => s
 export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonly PlanTime[]): DrainJudge {
   const stuck = stuckToday(pool);
   const holder = quorumIn(pool);
-  return function* (drained) {
+  return function* (drained, round = 0) {
     if (holder !== undefined && pool.nodes.length - drained.size < 3)
       return { limit: { kind: 'three_replicas', holder } };
-    for (let number = 0; number < trialsFor(pool); number++) {
+    const trials = trialsFor(pool);
+    for (let number = round * trials; number < (round + 1) * trials; number++) {
       for (const planTime of planTimes) {
         yield;
         const failure = yield* play({ pool, changes, drained, stuck, planTime, luck: luckOf(number) });

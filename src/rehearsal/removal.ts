@@ -11,7 +11,7 @@ import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { type DrainJudge, drainJudge, type Failure, memoryLoad } from './drain.ts';
-import type { Changes, ModelNode, PoolModel } from './model.ts';
+import { type Changes, changedPod, type ModelNode, memoryIn, type PoolModel, podsOf } from './model.ts';
 import { hostOf } from './scheduler.ts';
 
 export interface NodeList {
@@ -27,9 +27,9 @@ export interface RehearsedRemoval extends NodeList {
 }
 
 /** One node may fail, and one must take its pods. */
-const fewestNodes = 2;
+const minNodes = 2;
 /** Each new order repeats the search, so their number is bounded. */
-const mostOrders = 8;
+const maxOrders = 8;
 
 /** @param kept the names of the nodes that must stay. */
 export function* rehearseRemoval(
@@ -43,11 +43,27 @@ export function* rehearseRemoval(
     changes.size > 0 ? ['never', 'before_drain', 'after_drain'] : ['never'],
   );
   const now = yield* longestList(pool, atAnyTime, { first: [], kept });
-  const afterPlan =
-    changes.size > 0
-      ? yield* longestList(pool, drainJudge(pool, changes, ['before_drain']), { first: now.nodes, kept })
-      : now;
-  return { ...now, afterPlan: afterPlan.nodes };
+  return { ...now, afterPlan: yield* promisedList(pool, changes, { first: now.nodes, kept }) };
+}
+
+/**
+ * The next review must name what this one promises, and it plays three times as many trials, one for each time of its plan. So
+ * a list must not be longer by luck alone: the plan has to free memory, and the last node has to pass as many trials.
+ */
+function* promisedList(pool: PoolModel, changes: Changes, start: Choice): Steps<readonly ModelNode[]> {
+  if (freedBytes(pool, changes) <= 0) return start.first;
+  const judge = drainJudge(pool, changes, ['before_drain']);
+  const { nodes } = yield* longestList(pool, judge, start);
+  if (nodes.length === start.first.length) return nodes;
+  const failure = (yield* judge(new Set(nodes), 1)) ?? (yield* judge(new Set(nodes), 2));
+  return failure === undefined ? nodes : nodes.slice(0, -1);
+}
+
+function freedBytes(pool: PoolModel, changes: Changes): number {
+  return podsOf(pool).reduce((sum, pod) => {
+    const change = changes.get(pod.workload.key);
+    return change ? sum + memoryIn(pod.requests) - memoryIn(changedPod(pod, change).requests) : sum;
+  }, 0);
 }
 
 interface Choice {
@@ -63,9 +79,9 @@ function* longestList(pool: PoolModel, judge: DrainJudge, start: Choice): Steps<
   let nodes = start.first;
   let limit: RemovalLimit | undefined;
   let exhausted: RemovalLimit = { kind: 'needed_nodes' };
-  for (let attempt = 0; attempt < mostOrders; attempt++) {
+  for (let attempt = 0; attempt < maxOrders; attempt++) {
     const order = drainOrder(pool, { first, kept });
-    const isAtEnd = order.length >= pool.nodes.length - fewestNodes;
+    const isAtEnd = order.length >= pool.nodes.length - minNodes;
     let found: Failure = { limit: isAtEnd ? { kind: 'last_nodes' } : exhausted };
     let low = Math.max(nodes.length + 1, Math.min(first.length, order.length));
     let high = order.length;
@@ -107,5 +123,5 @@ function drainOrder({ nodes }: PoolModel, { first, kept }: Choice): readonly Mod
   return sortBy(
     preferred.filter((node) => leftAfter.has(node)),
     (node) => (front.has(node) ? -Infinity : -(leftAfter.get(node) ?? 0)),
-  ).slice(0, Math.max(0, nodes.length - fewestNodes));
+  ).slice(0, Math.max(0, nodes.length - minNodes));
 }

@@ -187,6 +187,11 @@ test('a short history names the flag that gives an answer', () => {
   expect(pool?.advice).toContain('add --window.duration=6d');
 });
 
+test('promises no node for cuts that are not patched', () => {
+  const { pool, entry } = sample(nodesOf(6, { pods: [{ ...api, request: 5.5, peak: 4.5 }] }));
+  expect([entry('api'), pool?.removableNodesAfterPlan]).toEqual([undefined, []]);
+});
+
 test('counts the nodes that only the plan frees', () => {
   const { pool } = sample(nodesOf(6, { pods: [{ ...api, request: 9, peak: 2 }] }));
   expect([pool?.removableNodes.length, pool?.removableNodesAfterPlan.length]).toEqual([0, 3]);

@@ -105,6 +105,7 @@ function Clusters({ chosen }: { readonly chosen: string | null }) {
 function Freshness({ address }: { readonly address: Address }) {
   const { status, lostSinceMs } = useService();
   const problems = status?.data?.problems.length ?? 0;
+  const lacksPriorities = status?.data?.problems.some(({ kind }) => kind === 'priority_class_unmapped');
   const isFresh = status?.data != null && !status.stale;
   return (
     <a
@@ -112,7 +113,11 @@ function Freshness({ address }: { readonly address: Address }) {
       class={`freshness tone-${lostSinceMs !== undefined ? 'failed' : isFresh ? 'ok' : 'warning'}`}
     >
       {lostSinceMs === undefined ? ageText(status) : 'No response'}
-      {problems > 0 && <span class="chip tone-warning">{count(problems, 'data gap')}</span>}
+      {problems > 0 && (
+        <span class="chip tone-warning">
+          {lacksPriorities ? 'Ranks are uncertain' : count(problems, 'data gap')}
+        </span>
+      )}
     </a>
   );
 }

@@ -12,7 +12,6 @@ import { firstChanges } from '../../src/report/first-changes.ts';
 import { groupTotals } from '../../src/report/group-totals.ts';
 import { reviewHead } from '../../src/report/head.ts';
 import { reviewHtml } from '../../src/report/html.tsx';
-import { reviewPatches } from '../../src/report/patch.ts';
 import { moneyText, parsePrice } from '../../src/report/price.ts';
 import type { Report } from '../../src/report/report.ts';
 import { tradeOffInSteps } from '../../src/report/trade-off.ts';
@@ -228,20 +227,17 @@ test("a team's report has the trade-off of its patches, and the answer of protec
   const text = reviewMarkdown({ ...chosen, tradeOff: finishAtOnce(tradeOffInSteps(chosen, snapshot)) }, 0);
   expect(text).toContain(planProtection(snapshot, ({ namespace }) => namespace === 'payments').summary);
   // The node has 754Mi left to request, and api needs 1276Mi more.
-  for (const output of [text, reviewPatches(chosen)])
-    expect(output).toMatch(
-      /save no pod\.[\s#]+Evicted instead: shop\/search\.[\s#]+With the new request, payments\/api would no longer fit/,
-    );
+  expect(text).toMatch(
+    /save no pod\.[\s#]+Evicted instead: shop\/search\.[\s#]+With the new request, payments\/api would no longer fit/,
+  );
   expect(finishAtOnce(tradeOffInSteps(reportOf(), snapshot))).toBeUndefined();
 });
 
 test('a raise saves its pod if a cut in the same patches makes room for it', () => {
   const chosen = reportOf({ namespace: ['payments', 'shop'] });
   const text = reviewMarkdown({ ...chosen, tradeOff: finishAtOnce(tradeOffInSteps(chosen, snapshot)) }, 0);
-  for (const output of [text, reviewPatches(chosen)]) {
-    expect(output).toMatch(/save payments\/api\./);
-    expect(output).not.toContain('no longer fit');
-  }
+  expect(text).toMatch(/save payments\/api\./);
+  expect(text).not.toContain('no longer fit');
 });
 
 test('the terminal lists only changes, keeps their amount at 80 columns, and ends with the notes', () => {

@@ -260,7 +260,7 @@ test('a selection has its own sums, in addition to those of the cluster', () => 
   );
 });
 
-test('the most urgent findings come first in every report', () => {
+test('a report has the changes first, and then the most urgent findings', () => {
   const review = reviewOf(
     { ...pod, requestBytes: 0 },
     { containers: [{ name: 'app' }], initContainers: [] },
@@ -269,8 +269,10 @@ test('the most urgent findings come first in every report', () => {
     },
   );
   expect(foundIn(review).map(([, { id }]) => id)).toEqual(['request_above_any_node', 'no_request']);
-  expect(findingList(review).first).toMatchObject([
+  expect(findingList(review).others).toMatchObject([
     { name: 'cluster', statements: [{ title: 'Request above any node' }] },
+  ]);
+  expect(findingList(review).first).toMatchObject([
     {
       name: 'default/Deployment/api',
       statements: [{ title: 'No request', text: expect.stringContaining('Request 115Mi') }],

@@ -11,11 +11,13 @@ import { reviewPatches } from '../../src/report/patch.ts';
 import type { Report } from '../../src/report/report.ts';
 import { unlistedAlerts } from '../../src/report/unlisted-alerts.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
+import { reviewCapacity } from '../../src/review/review.ts';
+import { noFacts } from '../../src/review/workload-sizing.ts';
 import { alertCandidates } from '../../src/service/metrics/ratio-conditions.ts';
 import { excessOfHours } from '../../src/sizing/time-over.ts';
 import { sample } from '../rehearsal/sample-pools.ts';
 import { killed, samplePlan } from './sample-plan.ts';
-import { mi } from './sample-review.ts';
+import { app, mi, settings } from './sample-review.ts';
 
 const reasonsIn = (report: Report): readonly string[] =>
   changeGroups(report).flatMap(({ shown }) => shown.map((change) => reasonText(change, report)));
@@ -88,7 +90,14 @@ test.each([
   [250, true],
 ])('with a peak of 500Mi and %iMi on most days, a lower limit is doubted: %s', (typical, isDoubted) => {
   const api = { request: 2000, limit: 2000, peak: 500, hourly: { typicalPeakBytes: mi(typical) } };
-  const text = reviewPatches(samplePlan({ api }, { changesLimits: true }).report);
+  const facts = {
+    ...noFacts,
+    specOf: () => app(2000, 2000),
+    historyOf: () => ({ facts: {}, isStartSeen: true }),
+  };
+  const text = reviewPatches(
+    reviewCapacity(samplePlan({ api }).snapshot, facts, { ...settings, changesLimits: true }),
+  );
   expect(text).toContain('limit 2000Mi → 575Mi');
   expect(text.includes('the lower limit of app has only medium confidence')).toBe(isDoubted);
 });

@@ -171,3 +171,13 @@ test('a cluster of one node raises no alert', async () => {
   const { firing } = await store(weekOf(poolOf('web', 1), onEach('web', 1, 'api', always, 2), 3));
   expect(await firing(noSpare, 80, 20)).toEqual([]);
 });
+
+test('names a pod without a request once it has waited ten minutes', async () => {
+  const pending = (pod: string, hours: number) => [
+    present({ __name__: 'kube_pod_info', namespace: 'shop', pod }, hours),
+    present({ __name__: 'kube_pod_status_phase', namespace: 'shop', pod, phase: 'Pending' }, hours),
+  ];
+  const week = weekOf(poolOf('web', 4), onEach('web', 4, 'api', always, 2));
+  const { review } = await store([...week, ...pending('stuck', 1), ...pending('new', 0.1)]);
+  expect(await review()).toMatch(/^Enough memory for the pods that run: .*%\. shop\/stuck waits for a node/);
+});

@@ -96,14 +96,16 @@ export function podRequestsQuery(scope: QueryScope, ofPods: readonly string[]): 
   return withWorkloadLabels(narrow(scope, ofPods), `(${requests})`);
 }
 
-/** The memory requests of pods that have had no node for ten minutes, which is longer than an autoscaler needs to add one. */
+/** The memory requests of pods that have had no node for ten minutes, which is longer than an autoscaler needs to add one. A pod without a request has 0. */
 export function waitingQuery(scope: QueryScope): string {
   const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
   const ofPod = [cluster, namespace, pod, uid];
   const requests = series(scope, 'kube_pod_container_resource_requests', 'resource="memory"', `${node}=""`);
   const isPending = `${series(scope, 'kube_pod_status_phase', 'phase="Pending"')} == 1`;
   const and = `and on (${labelList(ofPod)})`;
-  return `${sumBy(ofPod, maxBy([...ofPod, container], requests))} ${and} ${requests} offset 10m ${and} ${isPending}`;
+  const listed = series(scope, 'kube_pod_info', `${node}=""`);
+  const amounts = `${sumBy(ofPod, maxBy([...ofPod, container], requests))} or 0 * ${groupBy(ofPod, listed)}`;
+  return `(${amounts}) ${and} (${requests} offset 10m or ${listed} offset 10m) ${and} ${isPending}`;
 }
 
 function schedulerRequests(_scope: QueryScope, onNodes: QueryScope): string {

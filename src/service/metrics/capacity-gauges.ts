@@ -27,7 +27,7 @@ function ofPools(
 export const capacityGauges = {
   spareNodes: cluster({
     name: 'evictrank_spare_nodes',
-    help: 'Nodes that the cluster can lose at once, the fullest first, before a pod is evicted or fits on no node. If ordinary pods have priorities above 0, only those count. At most 10, and never more than in its tightest fixed pool. Node selectors and affinity are not checked. Absent if all nodes are added on demand.',
+    help: 'Nodes that the cluster can lose at once, the fullest first, before a pod is evicted or fits on no node. Pods with a negative priority are ignored. At most 10, and never more than in its tightest fixed pool. Node selectors and affinity are not checked. Absent if all nodes are added on demand.',
     samples: ({ spareNodesNow }, add) => add(spareNodesNow),
   }),
   busiestSpareNodes: cluster({

@@ -84,12 +84,16 @@ const subjects = {
     : { namespace: 'media', workload: 'transcoder' },
   'node.json': { node: isOrdinary ? clusters.ordinary(0).nodes[0].name : diskNode },
 };
+const firstScreen = cropped(boards.get('workloads.json'), ({ gridPos }) => gridPos.y < firstScreenRows);
 const pictures = [
   {
     name: 'pod-table',
-    board: cropped(boards.get('workloads.json'), ({ gridPos }) => gridPos.y < firstScreenRows),
+    board: firstScreen,
     scale: 1.25,
   },
+  ...(isOrdinary
+    ? [{ name: 'pods-without-request', board: firstScreen, choice: { qos: 'BestEffort' } }]
+    : []),
   ...[...boards]
     .filter(([file]) => isDemo || isOrdinary || !(file in subjects))
     .map(([file, board]) => ({

@@ -26,7 +26,7 @@ const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 
 /** The whole name in the clicked cell. `cell` gives the text that is shown, which may be shortened. */
 const clicked = `\${${'__value.raw'}}`;
-const shortenedColumns: readonly string[] = ['Node', 'Pod', 'Next pod', 'Workload'];
+const shortenedColumns: readonly string[] = ['Node', 'Pod', 'Next pod'];
 
 /** A link can read a shortened column only if it starts there. */
 const wholeCell = (column: string): string => (shortenedColumns.includes(column) ? clicked : cell(column));
@@ -86,7 +86,7 @@ export const links = {
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
   eviction: [toEviction],
   /** From a dashboard of hours, whose time range would hide the week. */
-  workload: [named(toBoard('workload', ofWorkload))],
-  workloadInRange: [named(inRange(toBoard('workload', ofWorkload)))],
+  workload: [toBoard('workload', ofWorkload)],
+  workloadInRange: [inRange(toBoard('workload', ofWorkload))],
   workloadSeries: [toBoard('workload', ofWorkload, label)],
 } as const;

@@ -148,8 +148,9 @@ function withoutRows(fieldName: string, value: string | number): DataTransformer
 }
 
 /** The average width of a name's characters in Grafana's font, with a margin. */
-const characterPixels = 7.5;
-const cellPaddingPixels = 13;
+const characterPixels = 7.8;
+const cellPaddingPixels = 19;
+const wholeNodePixels = 430;
 const panelMarginPixels = 36;
 
 /** The width of each column that has no fixed one, on the narrowest supported screen. */
@@ -161,9 +162,9 @@ function sharedPixels(columns: Columns, gridWidth: number): number {
 }
 
 function shortNamesOf({ label }: LabelColumn, pixels: number): readonly ValueMapping[] | undefined {
-  if (label === 'node') return shortNodeNames;
+  if (label === 'node') return pixels < wholeNodePixels ? shortNodeNames : undefined;
   const length = Math.floor((pixels - cellPaddingPixels) / characterPixels);
-  return label === 'pod' || label === 'workload' ? shortPodNames(length) : undefined;
+  return label === 'pod' ? shortPodNames(length) : undefined;
 }
 
 function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number): DynamicConfigValue[] {
@@ -172,6 +173,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number
   const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
   const shortNames = isValue(column) ? undefined : shortNamesOf(column, pixels ?? shared);
+  // Grafana takes the height of a wrapped row from the whole name, not from the shown one.
   const isName = shortNames !== undefined || title === 'Namespace';
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.

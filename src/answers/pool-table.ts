@@ -135,7 +135,7 @@ function removableText(
 
 function columnsOf(subject: string): readonly PoolColumn[] {
   return [
-    { title: subject, text: ({ name }) => name },
+    { title: subject, isName: true, text: ({ name }) => name },
     nodes,
     peakRequested,
     peakUsed,

@@ -2,7 +2,7 @@
  * Shortens the names of one column, and keeps the parts in which they differ.
  *
  * A node loses its domain first, then the end that all names share, and then its start. A pod or workload, written as
- * NAMESPACE/NAME, loses the hash of its ReplicaSet first. Its namespace and its name then share the room, and a pod keeps
+ * NAMESPACE/NAME, loses its kind or the hash of its ReplicaSet first. Its namespace and its name then share the room, and a pod keeps
  * its suffix. If names read the same after that, they are cut around the characters in which they differ.
  */
 import { groupBy } from './maps.ts';
@@ -13,6 +13,7 @@ const mark = '…';
 
 /** Controllers append a hash or a time with five random characters, which lack vowels, or a number. */
 const podSuffix = /(?:-[\db-df-hj-np-tv-xz]{6,10})?-([b-df-hj-np-tv-xz24-9]{5})$|-(\d{1,4})$/;
+const kind = /\/[A-Z]\w+$/;
 const domain = /\.[a-z][^/]*$/;
 
 /** A shorter start of a name says nothing. */
@@ -120,7 +121,7 @@ function partsOf(path: string): PathParts {
   const name = path.slice(slash + 1);
   const found = podSuffix.exec(name);
   return {
-    scope: path.slice(0, slash),
+    scope: path.slice(0, slash).replace(kind, ''),
     stem: name.slice(0, found?.index),
     suffix: found?.[1] ?? found?.[2] ?? '',
   };

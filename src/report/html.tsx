@@ -98,7 +98,7 @@ function SectionCard({
   );
 }
 
-const nameLength = 44;
+const nameLength = 41;
 
 function htmlColumns<Row>(columns: readonly TextColumn<Row>[]): readonly Column<Row>[] {
   return columns.map(({ title, text, align }, i) => {

@@ -83,6 +83,7 @@ describe('evictrank', () => {
                   Container app uses 900Mi of its 1Gi limit, and grows by 120Mi an hour.
 
       To see what to do, add a name: kubectl evictrank full
+      Ratio, group and rank: kubectl evictrank pods
       "
     `);
   });

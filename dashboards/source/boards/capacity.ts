@@ -6,7 +6,7 @@ import { links } from '../links.ts';
 import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
 import { sinceInstall } from '../panels.ts';
 import { inClusters, type MovableQuery } from '../queries.ts';
-import { stat, textSizes } from '../stats.ts';
+import { stat, statRow, textSizes } from '../stats.ts';
 import { type Columns, table } from '../table.ts';
 
 const poolKey = 'cluster, pool';
@@ -59,26 +59,20 @@ const headline = [
   stat({
     ...removalTile,
     title: 'Can remove after changes',
-    width: 5,
+    width: 6,
     description: `${totalMeaning} ${afterMeaning}`,
     expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
-  stat({
-    title: 'Peak requested, all pools',
+  statRow({
+    title: 'Peaks of all pools',
     description:
-      "The highest share of the whole cluster's allocatable memory that pods requested in the window. Of several clusters, the highest.",
+      "The highest shares of the whole cluster's allocatable memory that pods requested and used in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 5,
-    expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})`,
-    ...share,
-  }),
-  stat({
-    title: 'Peak used, all pools',
-    description:
-      "The highest share of the whole cluster's allocatable memory that pods used in the window. Of several clusters, the highest.",
-    noValue: 'Unknown',
-    width: 5,
-    expr: `max(${select(metrics.clusterPeak.name, inClusters)})`,
+    width: 9,
+    values: [
+      { name: 'Requested', expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})` },
+      { name: 'Used', expr: `max(${select(metrics.clusterPeak.name, inClusters)})` },
+    ],
     ...share,
   }),
   stat({
@@ -220,7 +214,7 @@ const nodes = table({
   height: 9,
   sortBy: 'Requested now',
   columns: {
-    Node: { label: 'node', links: links.node },
+    Node: { label: 'node', links: links.node, pixels: 430 },
     Pool: { label: 'pool', links: links.pool },
     Allocatable: { expr: inChosenPools(ofNode(metrics.nodeMemoryAllocatable)), ...bytes },
     'Requested now': {

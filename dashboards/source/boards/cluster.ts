@@ -68,15 +68,15 @@ const allNodes = table({
       expr: nodeValue(metrics.nodeDays, 'threshold="reached"', inClusters),
       level: 'anyIsWarning',
     },
-    'Disk left': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
+    'Disk left': { expr: diskShare, pixels: 75, unit: 'percentunit', level: 'headroomShare' },
     'Next pod': { label: 'pod', links: links.nextPod },
     Namespace: { label: 'namespace' },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',
     },
-    Uncertain: { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), shown: yesIsBad },
-    Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), shown: yesIsBad },
+    Uncertain: { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), pixels: 80, shown: yesIsBad },
+    Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), pixels: 75, shown: yesIsBad },
   },
 });
 

@@ -140,11 +140,12 @@ const largest = barGauge({
   },
 }).namePlacement(BarGaugeNamePlacement.Top);
 
-const third = { width: 8, height: 9 } as const;
+const trendHeight = 9;
 
 const trends = [
   timeSeries({
-    ...third,
+    width: 6,
+    height: trendHeight,
     title: 'Headroom over time',
     isHeadroom: true,
     description:
@@ -158,7 +159,8 @@ const trends = [
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
   timeSeries({
-    ...third,
+    width: 11,
+    height: trendHeight,
     title: 'Memory by pod',
     description:
       'Working sets of the five largest pods of the time range, and the memory of system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
@@ -169,7 +171,8 @@ const trends = [
     colorsByEnding: { 'System services': colors.neutral },
   }),
   timeSeries({
-    ...third,
+    width: 7,
+    height: trendHeight,
     title: 'Disk by pod',
     description: `Ephemeral storage of the largest pods. ${needsExporter}`,
     noValue: 'Needs ephemeral_storage_pod_usage',

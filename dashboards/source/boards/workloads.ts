@@ -114,8 +114,8 @@ const fit = pickedTable({
     Workload: { label: 'workload', links: links.workloadInRange },
     ...ratioColumns(shownRatio(listed), { pixels: 115 }),
     Namespace: { label: 'namespace' },
-    Peak: inMebibytes(ofListed(metrics.workloadMemoryPeak)),
-    Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest },
+    Peak: { ...inMebibytes(ofListed(metrics.workloadMemoryPeak)), pixels: 80 },
+    Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest, pixels: 80 },
     'Planned request': inMebibytes(plannedRequest(listed)),
     Status: { label: 'status', shown: statuses, pixels: 135 },
     'QoS class': { label: 'qos_class' },
@@ -205,7 +205,7 @@ const plan = pickedTable({
     },
     'Hours with data': { expr: ofPlanned(metrics.workloadWindowCoverage), unit: 'percentunit' },
     'Limit to raise': { expr: ofPlanned(metrics.workloadMemoryLimitToRaise), ...bytes },
-    Note: { label: 'note', pixels: 250 },
+    Note: { label: 'note', pixels: 215 },
   },
 });
 

@@ -22,7 +22,7 @@ import type { Color, Layout } from '../terminal/terminal.ts';
 
 /** More would not leave the verdict on the screen of a small terminal. */
 const mostShown = 5;
-const mostLines = 13;
+const mostLines = 12;
 
 export const timeColors: Readonly<Record<DangerTime, Color>> = {
   now: 'red',
@@ -73,6 +73,7 @@ export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, 
       ...(name === undefined
         ? []
         : [`To see what to do, add a name: ${layout.colors.cyan(kubectl(['evictrank', name], snapshot))}`]),
+      ...nextCommands(snapshot, layout).slice(0, 1),
     ],
     ...details(all.slice(explained)),
   );

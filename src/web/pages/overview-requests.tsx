@@ -40,8 +40,11 @@ function capacityLine({ data, error }: Resource<PoolList>): string {
   const [first, ...others] = data?.capacity ?? [];
   if (first === undefined) return 'The capacity of the pools is not known yet.';
   if (others.length > 0) return `Each of the ${others.length + 1} clusters has its own review of capacity.`;
-  // The summary starts with the verdict, and with the nodes that can be removed.
-  return first.summary.slice(0, 2).join(' ');
+  const [verdict = '', offer = verdict] = first.summary;
+  const canShrink = first.pools.some(
+    (pool) => pool.removableNodes.length + pool.removableNodesAfterPlan.length > 0,
+  );
+  return canShrink ? offer : verdict;
 }
 
 function usePlan(cluster: string | null): Resource<WorkloadList> {

@@ -32,7 +32,7 @@ const columns = {
     label: 'Pod',
     kind: 'name',
     order: 'pod',
-    names: { of: ({ pod }) => withoutNamespace(pod), length: 38 },
+    names: { of: ({ pod }) => withoutNamespace(pod), length: 33 },
     cell: (row) => <PodLink {...row} />,
   },
   distance: {
@@ -60,8 +60,14 @@ const columns = {
   qosClass: { label: 'QoS class', width: '112px', order: 'qos_class', value: ({ qosClass }) => qosClass },
 } satisfies Record<string, Column<PodRow>>;
 
+/** In a table that renders all its rows, the browser gives the names what the other columns leave. */
+function withoutWidth<Row>({ width: _, ...column }: Column<Row>): Column<Row> {
+  return column;
+}
+
 /** A pod in the eviction order of its node, with what the kubelet compares. */
-export const orderColumns: readonly Column<PodRow>[] = Object.values(columns);
+export const orderColumns: readonly Column<PodRow>[] =
+  Object.values<Column<PodRow>>(columns).map(withoutWidth);
 
 /** The orders of the columns that only one basis shows. */
 const ownOrders: Readonly<Record<Basis, readonly string[]>> = {
@@ -117,7 +123,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
   },
   {
     label: 'Node',
-    width: '140px',
+    width: '148px',
     names: { of: ({ node }) => node, length: 17 },
     order: 'node',
     cell: (row) => <NodeLink {...row} />,
@@ -129,9 +135,7 @@ export const replicaColumns: readonly Column<ListedPod>[] = allListColumns
   .filter(({ order = '' }) =>
     ['pod', 'usage', 'peak_request_ratio', 'qos_class', 'group', 'rank', 'node'].includes(order),
   )
-  .map((column) =>
-    column.order === 'pod' ? column : { ...column, width: column.order === 'node' ? '170px' : '130px' },
-  );
+  .map(withoutWidth);
 
 /** A pod on the overview. */
 export const ratioColumns: readonly Column<ListedPod>[] = replicaColumns.filter(

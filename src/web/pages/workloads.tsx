@@ -255,8 +255,8 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '21%',
-    names: { of: ({ workload }) => withoutNamespace(workload), length: 28 },
+    width: '18.5%',
+    names: { of: ({ workload }) => withoutNamespace(workload), length: 26 },
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
   },

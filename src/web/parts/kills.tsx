@@ -6,6 +6,7 @@ import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
+import { ShortName } from './short-name.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
 const mostShown = 10;
@@ -67,7 +68,12 @@ export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
 }
 
 const columns: readonly Column<KillRow>[] = [
-  { label: 'Pod', kind: 'name', value: ({ namespace, pod }) => `${namespace}/${pod}` },
+  {
+    label: 'Pod',
+    kind: 'name',
+    names: { of: ({ namespace, pod }) => `${namespace}/${pod}`, length: 48 },
+    cell: ({ namespace, pod }) => <ShortName name={`${namespace}/${pod}`} />,
+  },
   { label: 'Container', width: '130px', value: ({ container }) => container },
   {
     label: 'Killed (UTC)',

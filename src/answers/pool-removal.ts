@@ -20,18 +20,20 @@ function apiReview({ unlisted = [] }: Removal): string {
 
 /** A pool without a spare node is plainly full, unless the Kubernetes API shows a reason that the series didn't have. */
 function needsReason(pool: PoolCapacity, removal: Removal): boolean {
+  if (pool.nodes === 1) return false;
   if (seemsRoomy(pool) || pool.spareNodes) return true;
   const { kept = [], limit } = removal;
   return hasReadApi(removal) && (kept.length > 0 || (limit.holder ?? limit.drivers) !== undefined);
 }
 
 function offerText(removal: Removal): string {
-  const { nodes, limit } = removal;
+  const { nodes, afterPlan, limit } = removal;
   if (nodes.length === 0) return `No node can be removed before the changes, because ${keepReason(limit)}.`;
   const offer = hasReadApi(removal)
     ? `Drain ${enumerate(nodes, maxNamedNodes)}`
     : `${count(nodes.length, 'node')} can go`;
-  return `${offer}, but no more, because ${keepReason(limit)}.`;
+  const until = afterPlan.length > nodes.length ? ' before the changes' : '';
+  return `${offer}, but no more${until}, because ${keepReason(limit)}.`;
 }
 
 export function removalAdvice(pool: PoolCapacity): readonly string[] {

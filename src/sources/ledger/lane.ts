@@ -98,6 +98,9 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     const due = [...queue].flatMap(([name, task]) =>
       task.steps(reading, target, timerOf(name)).map((step) => ({ name, task, step })),
     );
+    // A failed task that may try again, but has no step, has lost its work to another task. No success would end its failure.
+    for (const name of state.failures.keys())
+      if (timerOf(name).isDue(atMs) && !due.some((step) => step.name === name)) state.failures.delete(name);
     onProgress?.(done, done + due.length);
     const isRoutine = ({ name, task }: DueStep): boolean =>
       state.seconds.has(name) && (task.isRoutine?.(reading, target) ?? schedule[name].intervalMs === 0);

@@ -28,8 +28,10 @@ const stackInhibitions = [
 export async function startDocumentedRoute(userRoutes: readonly object[] = [], repeatInterval = '12h') {
   const messages: Message[] = [];
   const slackTexts: string[] = [];
+  const slackTitles: string[] = [];
   const webhook = createServer(async (request, response) => {
-    const body = (await json(request)) as Message & { attachments?: { text: string }[] };
+    const body = (await json(request)) as Message & { attachments?: { title: string; text: string }[] };
+    slackTitles.push(...(body.attachments ?? []).map(({ title }) => title));
     if (body.attachments) slackTexts.push(...body.attachments.map(({ text }) => text));
     else messages.push(body);
     response.end('ok');
@@ -59,5 +61,12 @@ export async function startDocumentedRoute(userRoutes: readonly object[] = [], r
     ),
     inhibit_rules: [...stackInhibitions, ...page.inhibit_rules],
   });
-  return { url, address, messages, slackTexts, stop: () => stop().finally(() => webhook.close()) };
+  return {
+    url,
+    address,
+    messages,
+    slackTexts,
+    slackTitles,
+    stop: () => stop().finally(() => webhook.close()),
+  };
 }

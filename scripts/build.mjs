@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, minifySync, parseSync, runnerImport } from 'vite';
+import { build, runnerImport } from 'vite';
 import { buildRunbook } from './build-runbook.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -14,58 +14,6 @@ const entries = {
   'service/refresh-worker': 'src/service/refresh-worker.ts',
   'service/progress-worker': 'src/cli/terminal/progress-worker.ts',
   'service/password-worker': 'src/service/access/password-worker.ts',
-};
-
-/** The tables of older character sets, a tenth of the package. Only express imports them, for parsers that are not used. */
-const withoutCharacterTables = {
-  name: 'without-character-tables',
-  load: (id) =>
-    /iconv-lite.encodings.(dbcs-data|sbcs-data-generated)\.js$/.test(id) ? 'module.exports = {};' : undefined,
-};
-
-function compacted(fileName, code, legalComments) {
-  const codegen = { removeWhitespace: true, legalComments };
-  return minifySync(fileName, code, { module: true, compress: false, mangle: false, codegen }).code;
-}
-
-/** Adds the literals and the texts of templates below a node of the syntax tree. */
-function collectTexts(node, texts) {
-  if (node.type === 'Literal' || node.type === 'TemplateElement') texts.push(node);
-  else
-    for (const child of Object.values(node))
-      if (child && typeof child === 'object') collectTexts(child, texts);
-  return texts;
-}
-
-/** Keeps a line for each statement, but not its indentation or the spaces around punctuation. Returns the code unchanged if that would alter it. */
-function unindented(fileName, code) {
-  const { program, comments } = parseSync(fileName, code);
-  const tight = (part) =>
-    part
-      .replaceAll(/\n\t+/g, '\n')
-      .replaceAll(/ ?([=,{}():;?&|]) ?/g, '$1')
-      .replaceAll(/(?<=[,[])\n|\n(?=[\]}])/g, '');
-  let flat = '';
-  let done = 0;
-  for (const { start, end } of collectTexts(program, [...comments]).sort((a, b) => a.start - b.start)) {
-    flat += tight(code.slice(done, start)) + code.slice(start, end);
-    done = end;
-  }
-  flat += tight(code.slice(done));
-  return compacted(fileName, flat, 'none') === compacted(fileName, code, 'none') ? flat : code;
-}
-
-/** Chunks that are almost only libraries, such as the cloud logins, need no readable lines. The others need no indentation. */
-const withCompactChunks = {
-  name: 'with-compact-chunks',
-  generateBundle(_options, bundle) {
-    for (const chunk of Object.values(bundle).filter(({ type }) => type === 'chunk')) {
-      const { fileName, code, moduleIds } = chunk;
-      const own = moduleIds.filter((id) => !id.includes('node_modules'));
-      chunk.code =
-        own.length > moduleIds.length / 10 ? unindented(fileName, code) : compacted(fileName, code, 'inline');
-    }
-  },
 };
 
 const license = { fileName: 'licenses.json' };
@@ -81,7 +29,6 @@ try {
     configFile: false,
     logLevel: 'warn',
     ssr: { noExternal: true },
-    plugins: [withoutCharacterTables, withCompactChunks],
     build: {
       ssr: true,
       license,

@@ -173,6 +173,8 @@ services:
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
+      # Otherwise Grafana updates its Prometheus plugin as it starts, although the image is pinned.
+      GF_PLUGINS_PREINSTALL_AUTO_UPDATE: "false"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/evictrank/dashboards/workloads.json
     volumes:
       - ./deploy/compose/grafana/provisioning:/etc/grafana/provisioning:ro,z

@@ -1,6 +1,7 @@
 import { kubectl } from '../advice/remedies/commands.ts';
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { costOrder } from '../cluster/missing-series.ts';
+import { withoutRepeatedClasses } from '../cluster/priority.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { fileTitle } from '../foundation/file-limits.ts';
@@ -107,14 +108,14 @@ export function noteProblems(
   { snapshot, source, nodes = snapshot.nodes, isOfWorkloads }: AnswerScope,
   context: CommandContext,
 ): void {
-  const all = problemsOf(nodes, snapshot);
+  const all = withoutRepeatedClasses(problemsOf(nodes, snapshot));
   for (const one of all.filter(isDenial)) context.note(problemText(one));
   const problems = all.filter((one) => !isDenial(one));
   const isOverview = nodes.length > fewNodes && problems.length > fewProblems;
   const inDanger = (node: RankedNode): boolean => isDanger(worstSignal(node).state);
   const names = new Set(snapshot.nodes.map(({ node }) => node.name));
   const telling = (isOverview ? problemsOf(nodes.filter(inDanger), snapshot) : problems).filter(
-    (one) => !isDenial(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
+    (one) => problems.includes(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
   );
   const isListed = source.kind === 'prometheus';
   // A problem with these pods or nodes says more than one with the whole cluster.

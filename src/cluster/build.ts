@@ -55,7 +55,7 @@ export function* joinCluster(inputs: CollectedInputs, settings: JoinSettings): S
     problems: [
       ...contradictions,
       ...inputProblems(inputs).filter(({ kind, subject }) => kind !== 'input_empty' || !natural.has(subject)),
-      ...priorityClassProblems(settings.priorityClassFailure),
+      ...priorityClassProblems(settings.priorityClassFailure, maker.unmappedClasses),
       ...clockProblems(inputs),
       // In mixed clusters, pods with the same name are no generations of one pod.
       ...maker.problems().filter(({ kind }) => kind !== 'pod_generations_overlap' || !isMixed),

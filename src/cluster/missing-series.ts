@@ -34,6 +34,14 @@ export function missingSeries(
   { rows }: CollectedInputs,
   matchers: string | undefined,
 ): Pick<InputProblem, 'message' | 'remedy'> {
+  if (
+    matchers === undefined &&
+    [...rankInputs, 'node_capacity' as const].every((id) => rows[id].outcome === 'empty')
+  )
+    return {
+      message: 'this Prometheus has no current Kubernetes metrics',
+      remedy: 'it must scrape kube-state-metrics and the kubelets',
+    };
   const firstId = rows.pods.outcome === 'ok' ? 'pod_phase' : 'pods';
   const { cost, remedy, sources } = inputCatalogue[firstId];
   const others = inputIds

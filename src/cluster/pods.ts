@@ -134,6 +134,7 @@ export function createPodMaker(
     doubts,
     /** The largest request due to init containers alone among a workload's pods, by `workloadText`. */
     initNeedBytes,
+    unmappedClasses: classes.unmapped,
     problems: (): InputProblem[] => [
       ...classes.problems(),
       ...podLevelProblems(),

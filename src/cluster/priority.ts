@@ -6,10 +6,15 @@ const builtInPriorityClasses: ReadonlyMap<string, number> = new Map([
   ['system-node-critical', 2_000_001_000],
 ]);
 
+const countAsZero = (pods: number): string =>
+  `${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0`;
+
 /** Looks up priorities by class name, and collects unknown classes. */
 export function classPriorities(classes: ReadonlyMap<string, number>) {
   const unmapped = new Map<string, number>();
   return {
+    /** The number of pods of each class whose value is unknown. */
+    unmapped,
     /** 0 if there is no class or its value is unknown. */
     priorityOf(priorityClass: string | undefined): number {
       if (priorityClass === undefined) return 0;
@@ -21,7 +26,7 @@ export function classPriorities(classes: ReadonlyMap<string, number>) {
       [...unmapped].map(([priorityClass, pods]) =>
         problem('priority_class_unmapped', {
           subject: priorityClass,
-          message: `the value of PriorityClass ${priorityClass} is unknown, so ${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0`,
+          message: `the value of PriorityClass ${priorityClass} is unknown, so ${countAsZero(pods)}`,
           remedy:
             'set --priority-classes=NAME=VALUE,… with the values that kubectl get priorityclasses shows, or --kubernetes.priority-classes=true to read them from the cluster',
         }),
@@ -30,13 +35,24 @@ export function classPriorities(classes: ReadonlyMap<string, number>) {
 }
 
 /** @param failure why the PriorityClasses were not read from the Kubernetes API; undefined = no failure. */
-export function priorityClassProblems(failure: string | undefined): InputProblem[] {
+export function priorityClassProblems(
+  failure: string | undefined,
+  unmapped: ReadonlyMap<string, number>,
+): InputProblem[] {
   if (failure === undefined) return [];
+  const pods = [...unmapped.values()].reduce((sum, count) => sum + count, 0);
+  const values = Array.from(unmapped.keys(), (name) => `${name}=VALUE`).join(',') || 'NAME=VALUE';
   return [
     problem('priority_classes_unread', {
       subject: 'kubernetes.priority-classes',
-      message: `${failure}. Using --priority-classes and the last known values`,
-      remedy: 'set --priority-classes',
+      message: `${failure}, so ${pods > 0 ? countAsZero(pods) : 'a new PriorityClass would count as priority 0'}`,
+      remedy: `fix that, or pass --priority-classes=${values}`,
     }),
   ];
+}
+
+/** A failure to read the classes names the unknown ones, so a person needs no second warning about each. */
+export function withoutRepeatedClasses(problems: readonly InputProblem[]): readonly InputProblem[] {
+  if (!problems.some(({ kind }) => kind === 'priority_classes_unread')) return problems;
+  return problems.filter(({ kind }) => kind !== 'priority_class_unmapped');
 }

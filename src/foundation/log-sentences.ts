@@ -28,7 +28,7 @@ function refreshText({ pods, nodes, incompleteNodes, peakCoverageRatio }: LogEve
 function eventText({ level: _level, time: _time, msg, error, remedy, ...fields }: LogEvent): string {
   if (msg === 'listening') return `evictrank ${fields.version} is listening on ${fields.url}`;
   if (msg === 'refreshed') return refreshText(fields);
-  if (msg === 'refresh failed') return `${sentence(`The refresh failed: ${error}`)} evictrank keeps trying.`;
+  if (msg === 'refresh failed') return `${sentence(String(error))} evictrank keeps trying.`;
   // A message with a remedy names its subject, but not always its cluster.
   const details = Object.entries(remedy === undefined ? fields : { cluster: fields.cluster })
     .flatMap(([key, value]) => (value === undefined ? [] : `${key} ${value}`))

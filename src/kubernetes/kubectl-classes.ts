@@ -47,8 +47,7 @@ function kubectl(args: readonly string[], env: NodeJS.ProcessEnv): Promise<strin
 
 /** Without kubectl's own message, which may contain a token, and would be served by the API. */
 function failureOf({ code, killed }: ExecFileException, command: string): KubernetesApiError {
-  if (code === 'ENOENT')
-    return new KubernetesApiError('kubectl is not in the PATH', { remedy: 'install it' });
+  if (code === 'ENOENT') return new KubernetesApiError('kubectl is not in the PATH');
   const what = killed ? `gave no answer within ${timeoutMs / 1000} s` : 'failed';
   return new KubernetesApiError(`${command} ${what}`, { remedy: 'run that command to see why' });
 }

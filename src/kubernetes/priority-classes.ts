@@ -1,6 +1,5 @@
 import { groupBy } from '../foundation/maps.ts';
 import type { KubernetesApi } from './api.ts';
-import { describeProblem } from './documents.ts';
 import { readFromApi } from './live-cluster.ts';
 import { kinds } from './objects.ts';
 
@@ -24,7 +23,8 @@ export function createPriorityClassReader(
     const read = await readFromApi(api, { priorityClasses: [kinds.priorityClasses.path] });
     const [failure] = read.unusable;
     if (failure?.isDenied && whenDenied) values = new Map([...values, ...(await whenDenied())]);
-    if (failure !== undefined) return { values, failure: describeProblem(failure) };
+    if (failure !== undefined)
+      return { values, failure: `the PriorityClasses can't be read: ${failure.message}` };
     values = new Map([
       ...configured,
       ...read.priorityClasses.map(({ name, value }) => [name, value] as const),

@@ -24,6 +24,8 @@ const remedies = {
   unreadable_file: 'check that the file exists, is not empty and can be read',
 } as const;
 
+const nothingListens = 'nothing listens';
+
 export type FailureKind = keyof typeof remedies;
 
 interface FailureDetails {
@@ -62,7 +64,12 @@ export class PrometheusError extends EvictrankError {
     { kind, message, remedy = remedies[kind] }: Pick<QueryFailure, 'kind' | 'message'> & FailureDetails,
     query: { id: string; url: string },
   ) {
-    super(`query ${query.id} to ${query.url} failed: ${message}`, remedy === undefined ? {} : { remedy });
+    // Every query fails alike at a closed port, so its name would only distract.
+    const text =
+      message === nothingListens
+        ? `${message} at ${query.url}`
+        : `query ${query.id} to ${query.url} failed: ${message}`;
+    super(text, remedy === undefined ? {} : { remedy });
     this.kind = kind;
     this.queryId = query.id;
   }
@@ -149,7 +156,7 @@ const kindOfCode: readonly (readonly [RegExp, FailureKind])[] = [
   ],
   // zlib: the body doesn't match its Content-Encoding. HPE: the response is not HTTP.
   [/^(Z_|HPE_)/, 'malformed'],
-  // System errors, such as ECONNREFUSED and ENOTFOUND, and a connection that broke during decompression.
+  // System errors, such as ECONNRESET and ENOTFOUND, and a connection that broke during decompression.
   [/^(E[A-Z_]+$|ERR_STREAM_PREMATURE_CLOSE|ERR_SOCKET)/, 'unreachable'],
 ];
 
@@ -158,6 +165,10 @@ export function requestFailure(error: unknown): QueryFailure {
   if (error instanceof QueryFailure) return error;
   const text = error instanceof Error ? error.message : String(error);
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  if (code === 'ECONNREFUSED') {
+    const remedy = 'check the URL; to reach a Prometheus from outside its cluster, use kubectl port-forward';
+    return new QueryFailure('unreachable', nothingListens, { remedy });
+  }
   const kind = kindOfCode.find(([pattern]) => pattern.test(code))?.[1];
   // The message of a syntax error quotes the body.
   if (kind === undefined && (error instanceof SyntaxError || error instanceof TypeError)) {

@@ -1,3 +1,4 @@
+import { withoutRepeatedClasses } from '../cluster/priority.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { Logger } from '../foundation/logger.ts';
 import { groupBy } from '../foundation/maps.ts';
@@ -55,7 +56,7 @@ export function createProblemLog(logger: Logger): ProblemLog {
     );
     const current = new Map(real.map((problem) => [keyOf(problem), problem]));
     logEnded(without(open, current));
-    logBegun(without(current, open));
+    logBegun(withoutRepeatedClasses(without(current, open)));
     open = current;
   };
 }

@@ -159,7 +159,7 @@ describe('check', () => {
 
   test('fails in one line if Prometheus cannot be reached', async () => {
     const { status, stderr, stdout } = await session.run('check', '--prometheus.url', 'http://127.0.0.1:1');
-    expect(stderr.trim().split('\n').at(-1)).toMatch(/ECONNREFUSED/);
+    expect(stderr.trim().split('\n').at(-1)).toMatch(/nothing listens at http/);
     expect(stdout).toBe('');
     expect(status).toBe(1);
   });

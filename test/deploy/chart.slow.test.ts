@@ -403,7 +403,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       expect(status).toBe(0);
       expect(output).toMatch(/1 +a\/x /);
       // Like the service, it reads PriorityClasses from the cluster, but none runs here.
-      expect(output).toContain('/priorityclasses: kubectl config current-context failed');
+      expect(output).toContain('be read: kubectl config current-context failed');
       expect(await runTest(empty.url)).toMatchObject({ status: 1 });
     },
   );

@@ -14,7 +14,7 @@ test('says each outcome of a refresh once, until it changes', () => {
   const failed = { level: 'error', msg: 'refresh failed', durationSeconds: 0, error: 'connection refused' };
   expect(linesOf(ranked, { ...ranked, durationSeconds: 3 }, failed, failed, ranked)).toEqual([
     'Ranked 1,200 pods on 1 node.',
-    'Error: The refresh failed: connection refused. evictrank keeps trying.',
+    'Error: Connection refused. evictrank keeps trying.',
     'Ranked 1,200 pods on 1 node.',
   ]);
 });

@@ -212,7 +212,7 @@ test('does not follow a redirect, reports its host, and closes the connection', 
 test.each(['127.0.0.1', 'localhost'])('a connection refused by %s is unreachable', async (host) => {
   const error = await failureOf(clientFor(`http://${host}:9`).instant(QUERY));
   expect(error.kind).toBe('unreachable');
-  expect(error.message).toContain('ECONNREFUSED');
+  expect(error.message).toBe(`nothing listens at http://${host}:9`);
 });
 
 test('a response that is not HTTP is malformed', async () => {

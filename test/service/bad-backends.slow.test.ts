@@ -77,7 +77,7 @@ describe('the service with a faulty backend', () => {
       /query \w+ .*503/,
     ],
     ['is too slow', () => undefined, /query \w+ .*no complete answer within 1000 ms/],
-    ['has no pods', json(vector([])), /no series of kube_pod_info/],
+    ['has no pods', json(vector([])), /has no current Kubernetes metrics/],
     [
       'has NaN as usage',
       smallCluster(undefined, { usage: 'NaN' }),

@@ -43,7 +43,7 @@ describe.concurrent('a clock that is set', () => {
     expect((await service.get('/-/ready')).status).toBe(200);
     expect(lastRefresh.outcome).not.toBeNull();
     const failed = await service.statusWhen((status) => status.lastRefresh.outcome === 'failed');
-    expect(failed.lastRefresh.error).toContain('no series of kube_pod_info');
+    expect(failed.lastRefresh.error).toContain('has no current Kubernetes metrics');
     expect((await service.get('/metrics')).body).toContain('evictrank_source_up 0');
     expect(failed.data?.problems[0]?.message).toMatch(/clock is 86\d{3} s ahead/);
     setClock(0);

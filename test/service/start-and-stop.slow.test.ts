@@ -49,7 +49,7 @@ describe('the service as a process', () => {
     await service.outputWhen(/refresh failed/);
     await service.stop();
     expect(service.output().match(/"level":"(warn|error)".*/g)).toEqual([
-      expect.stringMatching(/ECONNREFUSED.*check the Prometheus URL/),
+      expect.stringMatching(/nothing listens at http.*kubectl port-forward/),
     ]);
   });
 

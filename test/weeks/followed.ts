@@ -90,7 +90,7 @@ async function follow(seed: number): Promise<void> {
     const answer: ReviewJson = await store
       .advanceTo(atMs)
       .then(() =>
-        commandOutput(atMs + 2 * scrapeDelayMs, ['review', '-ojson', `--prometheus.url=${store.url}`]),
+        commandOutput(atMs + 2 * scrapeDelayMs, ['review', '--output=json', `--prometheus.url=${store.url}`]),
       )
       .then(JSON.parse)
       .finally(store.stop);

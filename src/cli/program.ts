@@ -7,6 +7,7 @@ import { type Clock, parseMoment, systemClock } from '../foundation/time.ts';
 import type { CommandContext } from './command-context.ts';
 import { checkNameLengths } from './name-length.ts';
 import { withSwitchValues } from './switches.ts';
+import { noteLines } from './terminal/note-lines.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
 import { commandNames, similarCommand, withOptionHint } from './unknown-command.ts';
@@ -159,7 +160,7 @@ export async function runProgram(
   const tellNotes = (): void => {
     const width = terminal.isOutputTerminal ? terminal.columns : undefined;
     for (const note of new Set(notes.splice(0)))
-      terminal.note(`${wrap(`evictrank: ${note}`, { ...layout, width }, { hang: 2 }).join('\n')}\n`);
+      terminal.note(`${noteLines(`evictrank: ${note}`, { ...layout, width }).join('\n')}\n`);
   };
   const context: CommandContext = {
     terminal,

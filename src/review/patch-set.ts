@@ -63,7 +63,9 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
     decisions.flatMap(({ change, obstacle }) => (change && obstacle?.kind === kind ? change : []));
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation }) => recommendation.abstention === reason);
-  const limited = workloads.filter((one) =>
+  // A limit holds nothing back if the request can stay anyway.
+  const due = workloads.filter((one) => includesSmall || review.includesSmall || whole.get(one)?.entry);
+  const limited = due.filter((one) =>
     sizedParts(one).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
   );
   const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && !needsHigherLimit(one);

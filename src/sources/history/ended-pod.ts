@@ -1,4 +1,5 @@
 /** How the pod of a name ended. Names are `namespace/name`, or a name that is unique. */
+import { kubectl } from '../../advice/remedies/commands.ts';
 import type { PodName } from '../../cluster/pod-identity.ts';
 import { endingTitle } from '../../history/ending-wording.ts';
 import { lastEndOfPod } from '../../history/last-end.ts';
@@ -41,7 +42,9 @@ export async function findEndedPod(
       endInSeries(backend, { namespace, name }, nowMs),
     );
     if (end !== undefined && isScrapedEviction(end))
-      context.note(`to see why, run evictrank evictions ${end.namespace}/${name}`);
+      context.note(
+        `to see why, run: ${kubectl(['evictrank', 'evictions', `${end.namespace}/${name}`], loaded.snapshot)}`,
+      );
     return end;
   }
   if (known.length > 0 || source.kind !== 'live') return lastEndOfPod(known);

@@ -7,7 +7,7 @@ const builtInPriorityClasses: ReadonlyMap<string, number> = new Map([
 ]);
 
 const countAsZero = (pods: number): string =>
-  `${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0`;
+  `${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0, and ranks are uncertain`;
 
 /** Looks up priorities by class name, and collects unknown classes. */
 export function classPriorities(classes: ReadonlyMap<string, number>) {
@@ -41,11 +41,13 @@ export function priorityClassProblems(
 ): InputProblem[] {
   if (failure === undefined) return [];
   const pods = [...unmapped.values()].reduce((sum, count) => sum + count, 0);
-  const values = Array.from(unmapped.keys(), (name) => `${name}=VALUE`).join(',') || 'NAME=VALUE';
+  const names = [...unmapped.keys()];
+  const unknown = names.length === 1 ? `PriorityClass ${names[0]} is unknown` : `${names.length} classes are unknown`;
+  const values = names.map((name) => `${name}=VALUE`).join(',') || 'NAME=VALUE';
   return [
     problem('priority_classes_unread', {
       subject: 'kubernetes.priority-classes',
-      message: `${failure}, so ${pods > 0 ? countAsZero(pods) : 'a new PriorityClass would count as priority 0'}`,
+      message: `${failure}, so ${pods > 0 ? `${unknown}: ${countAsZero(pods)}` : 'a new class would be unknown'}`,
       remedy: `fix that, or pass --priority-classes=${values}`,
     }),
   ];

@@ -123,7 +123,7 @@ it('reports a failure to read PriorityClasses', () => {
   expect(buildCluster(collected({}), settings).problems).toContainEqual({
     kind: 'priority_classes_unread',
     subject: 'kubernetes.priority-classes',
-    message: 'the API answered 403, so a new PriorityClass would count as priority 0',
+    message: 'the API answered 403, so a new class would be unknown',
     remedy: 'fix that, or pass --priority-classes=NAME=VALUE',
   });
 });

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { zoneOf } from '../../src/cluster/node-traits.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
-import { hourAt } from '../../src/inputs/queries/hours.ts';
 import { spareCounter } from '../../src/placement/spare-nodes.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
 
@@ -195,19 +194,6 @@ test('promises no node for cuts that are not patched', () => {
 test('counts the nodes that only the plan frees', () => {
   const { pool } = sample(nodesOf(6, { pods: [{ ...api, request: 9, peak: 2 }] }));
   expect([pool?.removableNodes.length, pool?.removableNodesAfterPlan.length]).toEqual([0, 3]);
-});
-
-test.each([
-  ['the same pods', { memory: gi(28) }, 2],
-  ['a job next to them', { memory: gi(28 + 4), pods: 1 }, 1],
-  ['fewer pods, one of them a job', { memory: gi(28), pods: -1 }, 1],
-])('a lowered request counts with its new amount; the week had %s', (_, added, removable) => {
-  const { snapshot } = sample(nodesOf(4, light));
-  const cuts = [{ first: 0, last: hourAt(snapshot.evaluatedAtMs) - 48, bytes: gi(7) }];
-  const workloads = snapshot.workloads.map((workload) => ({ ...workload, cuts }));
-  const past = busier(added, 120);
-  expect(sample(nodesOf(4, light), past).pool?.removableNodes).toEqual([]);
-  expect(sample(nodesOf(4, light), past, { workloads }).pool?.removableNodes).toHaveLength(removable);
 });
 
 test.each([

@@ -35,7 +35,7 @@ if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.
 
 async function classicFiles(settings) {
   const { ParameterError, readParameters } = await load('src/alerts/classic/parameters.ts');
-  const { buildRuleFiles } = await load('src/alerts/classic/rule-files.ts');
+  const { buildRuleFiles } = await load('scripts/alerts/classic/rule-files.ts');
   try {
     return buildRuleFiles(readParameters(settings));
   } catch (error) {
@@ -52,7 +52,7 @@ function printed(...args) {
 
 async function allFiles() {
   const classic = new Map((await classicFiles([])).map(({ name, text }) => [name, text]));
-  const { chartTemplate } = await load('src/alerts/chart-template.ts');
+  const { chartTemplate } = await load('scripts/alerts/chart-template.ts');
   return Object.entries({
     'evictrank.rules.yaml': printed(),
     'recording.rules.yaml': printed('--output=recording'),

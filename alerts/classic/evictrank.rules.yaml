@@ -1,4 +1,4 @@
-# Written by `npm run build:alerts` from src/alerts/classic; change it there, or with --set.
+# Written by `npm run build:alerts` from scripts/alerts/classic; change it there, or with --set.
 groups:
   - name: evictrank-pods
     rules:

@@ -42,7 +42,8 @@ export function priorityClassProblems(
   if (failure === undefined) return [];
   const pods = [...unmapped.values()].reduce((sum, count) => sum + count, 0);
   const names = [...unmapped.keys()];
-  const unknown = names.length === 1 ? `PriorityClass ${names[0]} is unknown` : `${names.length} classes are unknown`;
+  const unknown =
+    names.length === 1 ? `PriorityClass ${names[0]} is unknown` : `${names.length} classes are unknown`;
   const values = names.map((name) => `${name}=VALUE`).join(',') || 'NAME=VALUE';
   return [
     problem('priority_classes_unread', {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
+import { chartTemplate } from '../../scripts/alerts/chart-template.ts';
 import { cautions } from '../../src/advice/remedies/commands.ts';
-import { chartTemplate } from '../../src/alerts/chart-template.ts';
 import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
 import { startSession } from '../cli/session.ts';
 

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../../demo/tools.ts';
+import { buildRuleFiles } from '../../../scripts/alerts/classic/rule-files.ts';
 import { parameterTable, readParameters } from '../../../src/alerts/classic/parameters.ts';
-import { buildRuleFiles } from '../../../src/alerts/classic/rule-files.ts';
 import { groupBy } from '../../../src/foundation/maps.ts';
 
 const run = (command: string, ...args: string[]) => spawnSync(command, args, { encoding: 'utf8' });

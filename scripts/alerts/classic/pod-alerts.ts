@@ -1,10 +1,10 @@
-import { maxBy, quoteString } from '../../prometheus/promql.ts';
-import { metrics } from '../../service/metrics/catalogue.ts';
-import { nodeKey, podKey } from '../promql.ts';
-import type { Parameters } from './parameters.ts';
-import { integersFrom } from './priority-pattern.ts';
-import { nodeHeadroom, ours, watchedNamespaces } from './promql.ts';
-import type { AlertDefinition } from './rule.ts';
+import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
+import { integersFrom } from '../../../src/alerts/classic/priority-pattern.ts';
+import { nodeHeadroom, ours, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
+import { nodeKey, podKey } from '../../../src/alerts/promql.ts';
+import { maxBy, quoteString } from '../../../src/prometheus/promql.ts';
+import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { explainPod, formatShare, rankNode, thePod, value } from './wording.ts';
 
 /** Alerts about pods in the eviction order, most useful first. */

@@ -1,11 +1,11 @@
 import { stringify } from 'yaml';
+import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
+import { recordingGroup } from '../../../src/alerts/classic/recording-rules.ts';
+import { type AlertDefinition, type RuleGroup, toAlertRule } from '../../../src/alerts/classic/rule.ts';
 import { capacityAlerts } from './capacity-alerts.ts';
 import { eventAlerts } from './event-alerts.ts';
 import { nodeAlerts } from './node-alerts.ts';
-import type { Parameters } from './parameters.ts';
 import { podAlerts } from './pod-alerts.ts';
-import { recordingGroup } from './recording-rules.ts';
-import { type AlertDefinition, type RuleGroup, toAlertRule } from './rule.ts';
 import { serviceAlerts } from './service-alerts.ts';
 import { standaloneGroups } from './standalone-rules.ts';
 
@@ -14,7 +14,8 @@ export interface RuleFile {
   readonly text: string;
 }
 
-const notice = ' Written by `npm run build:alerts` from src/alerts/classic; change it there, or with --set.';
+const notice =
+  ' Written by `npm run build:alerts` from scripts/alerts/classic; change it there, or with --set.';
 
 /** Groups of `evictrank.rules.yaml`: one row per family of alerts. */
 const alertGroups: Readonly<Record<string, (parameters: Parameters) => readonly AlertDefinition[]>> = {

@@ -1,10 +1,10 @@
-import { maxBy } from '../../prometheus/promql.ts';
-import { metrics } from '../../service/metrics/catalogue.ts';
-import { workloadKey } from '../promql.ts';
-import { highPriorityShare, workloadWaste } from './capacity.ts';
-import type { Parameters } from './parameters.ts';
-import { ours, watchedNamespaces } from './promql.ts';
-import type { AlertDefinition } from './rule.ts';
+import { highPriorityShare, workloadWaste } from '../../../src/alerts/classic/capacity.ts';
+import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
+import { ours, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
+import { workloadKey } from '../../../src/alerts/promql.ts';
+import { maxBy } from '../../../src/prometheus/promql.ts';
+import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { formatShare, theWorkload, value } from './wording.ts';
 
 /** Alerts about how memory and priorities are handed out. */

@@ -1,10 +1,10 @@
-import { nodeTraitKinds } from '../../cluster/problem.ts';
-import { maxBy } from '../../prometheus/promql.ts';
-import { metrics } from '../../service/metrics/catalogue.ts';
-import { nodeKey } from '../promql.ts';
-import type { Parameters } from './parameters.ts';
-import { ours } from './promql.ts';
-import type { AlertDefinition } from './rule.ts';
+import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
+import { ours } from '../../../src/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
+import { nodeKey } from '../../../src/alerts/promql.ts';
+import { nodeTraitKinds } from '../../../src/cluster/problem.ts';
+import { maxBy } from '../../../src/prometheus/promql.ts';
+import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { formatShare, theNode, theService, value } from './wording.ts';
 
 /** A replica of the service; two scrape jobs for one target are one replica. */

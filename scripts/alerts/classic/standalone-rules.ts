@@ -1,8 +1,13 @@
-import { maxBy, select } from '../../prometheus/promql.ts';
-import { podNameKey } from '../promql.ts';
-import { type Parameters, servedRunbook } from './parameters.ts';
-import { restoreLabels, theirs, watchedNamespaces } from './promql.ts';
-import { type AlertDefinition, type RecordingDefinition, type RuleGroup, toAlertRule } from './rule.ts';
+import { type Parameters, servedRunbook } from '../../../src/alerts/classic/parameters.ts';
+import { restoreLabels, theirs, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
+import {
+  type AlertDefinition,
+  type RecordingDefinition,
+  type RuleGroup,
+  toAlertRule,
+} from '../../../src/alerts/classic/rule.ts';
+import { podNameKey } from '../../../src/alerts/promql.ts';
+import { maxBy, select } from '../../../src/prometheus/promql.ts';
 import { formatShare, thePod, value } from './wording.ts';
 
 const recorded = {

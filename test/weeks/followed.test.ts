@@ -1,3 +1,4 @@
 import { testFollowedWeeks } from './followed.ts';
 
-testFollowedWeeks([1]);
+// A window of two days keeps this fast. `npm run test:soak -- weeks` follows whole weeks.
+testFollowedWeeks([1], 2);

@@ -1,6 +1,6 @@
 /** Follows the reviews of a fixed pool: applies the plan, reviews again, removes the offered nodes, and reviews once more. */
 import { expect, test } from 'vitest';
-import { dayMs, hourMs, mi, weekMs } from '../../demo/cluster/units.ts';
+import { dayMs, hourMs, mi } from '../../demo/cluster/units.ts';
 import { type Random, randomFor } from '../simulation/random.ts';
 import { sum } from '../simulation/truth.ts';
 import { commandOutput, type ReviewJson } from '../support/review.ts';
@@ -66,9 +66,10 @@ function withPlan(workload: Workload, { workloads }: ReviewJson, fromMs: number)
   };
 }
 
-async function follow(seed: number): Promise<void> {
+async function follow(seed: number, days: number): Promise<void> {
   const random = randomFor(seed, 'followed');
-  const { firstMs, startMs } = calendarOf(seed, random);
+  const { startMs } = calendarOf(seed, random);
+  const firstMs = startMs - days * dayMs - 2 * hourMs;
   const run = (nodes: readonly Node[], workloads: readonly Workload[], untilMs: number) =>
     runPool(
       { name: 'apps', size: nodeSize, isTainted: false, repeats: false, traits: [], nodes, workloads },
@@ -90,14 +91,19 @@ async function follow(seed: number): Promise<void> {
     const answer: ReviewJson = await store
       .advanceTo(atMs)
       .then(() =>
-        commandOutput(atMs + 2 * scrapeDelayMs, ['review', '--output=json', `--prometheus.url=${store.url}`]),
+        commandOutput(atMs + 2 * scrapeDelayMs, [
+          'review',
+          '--output=json',
+          `--window.duration=${days}d`,
+          `--prometheus.url=${store.url}`,
+        ]),
       )
       .then(JSON.parse)
       .finally(store.stop);
     // Only a pod shows a request, so a job keeps its old one until it runs again.
     const requestOf = (workload: Workload) =>
       pool.pods.findLast((pod) => pod.workload === workload)?.requests.memory ?? 0;
-    const sums = timesIn({ fromMs: atMs - weekMs, untilMs: atMs }, hourMs).map((timeMs) =>
+    const sums = timesIn({ fromMs: atMs - days * dayMs, untilMs: atMs }, hourMs).map((timeMs) =>
       sum(workloads.map((one) => one.replicasAt(timeMs) * requestOf(one))),
     );
     const peakBytes = Math.max(...sums);
@@ -132,6 +138,8 @@ async function follow(seed: number): Promise<void> {
   expect(() => run(drain(rest, [failed], thirdMs), after, thirdMs + 2 * dayMs)).not.toThrow();
 }
 
-export function testFollowedWeeks(seeds: readonly number[]): void {
-  test.for(seeds)('week %i holds its busiest time after its reviews are followed', (seed) => follow(seed));
+export function testFollowedWeeks(seeds: readonly number[], days = 7): void {
+  test.for(seeds)('week %i holds its busiest time after its reviews are followed', (seed) =>
+    follow(seed, days),
+  );
 }

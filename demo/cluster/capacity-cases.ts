@@ -17,7 +17,7 @@ export const capacityCases = {
         name: 'report-builder',
         replicas: 6,
         priorityClass: 'standard',
-        containers: (key) => [{ request: gi(4), cpuRequest: 1, usage: daily(mi(160), mi(290), 8, key) }],
+        containers: (key) => [{ request: gi(4), cpuRequest: 1, usage: daily(mi(184), mi(290), 8, key) }],
       }),
   },
   'over-requested-node': {

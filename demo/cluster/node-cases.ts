@@ -118,7 +118,7 @@ function evictedPods(nowMs: number): readonly DemoPod[] {
         ...(previousMs === undefined ? {} : { createdMs: previousMs + 10_000 }),
         end: atMs === undefined ? undefined : { atMs, phase: 'Failed', reason: 'Evicted' },
         deletedMs: atMs === undefined ? undefined : atMs + 10 * hourMs,
-        containers: [{ usage: wandering(mi(320), mi(380), replicaSet) }],
+        containers: [{ usage: wandering(mi(340), mi(380), replicaSet) }],
       },
       nowMs,
     );

@@ -65,7 +65,7 @@ async function runDemo(): Promise<void> {
   const service = await startService(prometheus.url, cluster, port);
   stops.push(service.stop);
 
-  say('Waiting for it to read the history');
+  say(`The web UI is at ${service.url}/, and fills in while evictrank reads the history`);
   const environment = commandEnvironment(prometheus.url, cluster);
   const layout = layoutOf({
     isOutputTerminal: process.stdout.isTTY === true,

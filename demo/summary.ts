@@ -45,10 +45,12 @@ async function answerWhen<Answer>(
 /** Waits until the service knows the ratios, which it reads before everything else. */
 export async function readTable(serviceUrl: string): Promise<Table> {
   const api = `${serviceUrl}/api/v1`;
-  await answerWhen<Status>(`${api}/status`, ({ data }) => data?.windowCoverageRatio === 1);
+  const { data } = await answerWhen<Status>(
+    `${api}/status`,
+    (status) => status.data?.peakCoverageRatio === 1,
+  );
   const { pods } = await answerWhen<PodList>(`${api}/pods?node=${caseNodes.seed}&limit=4`);
-  const { windowSeconds } = await answerWhen<PoolList>(`${api}/pools`);
-  return { pods, windowSeconds };
+  return { pods, windowSeconds: data?.windowSeconds ?? 0 };
 }
 
 /** Previews the alerts, and waits until the service has read the pools' week. @param env the settings for commands. */

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, runnerImport } from 'vite';
 import { buildRunbook } from './build-runbook.mjs';
+import { recordBuild, stampOfSources } from './build-stamp.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -16,6 +17,7 @@ const entries = {
   'service/password-worker': 'src/service/access/password-worker.ts',
 };
 
+const sourceStamp = stampOfSources();
 const license = { fileName: 'licenses.json' };
 
 // Built in a temporary folder and moved into place when complete, so that programs running from dist/ find their
@@ -67,6 +69,7 @@ try {
   chmodSync(join(next, 'main.js'), 0o755);
   if (existsSync(join(root, 'dist'))) renameSync(join(root, 'dist'), join(scratch, 'previous'));
   renameSync(next, join(root, 'dist'));
+  recordBuild(sourceStamp);
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

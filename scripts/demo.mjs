@@ -1,8 +1,12 @@
-// `npm run demo`: installs the npm packages if needed, builds, and runs demo/main.ts in this process.
+// `npm run demo`: installs the npm packages and builds if needed, and runs demo/main.ts in this process.
+import { isBuilt } from './build-stamp.mjs';
 import { installDependencies, requireNode } from './dependencies.mjs';
 
 requireNode();
 installDependencies();
-await import('./build.mjs');
+if (!isBuilt()) {
+  console.error('Building evictrank');
+  await import('./build.mjs');
+}
 process.argv.splice(2, 0, 'demo/main.ts');
 await import('./run.mjs');

@@ -4,6 +4,7 @@
 // Further arguments go to vitest: `npm test -- test/kubelet -t threshold`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { isBuilt } from './build-stamp.mjs';
 import { requireNode, root } from './dependencies.mjs';
 
 const [set, ...args] = process.argv.slice(2);
@@ -52,7 +53,7 @@ if (set !== 'slow') {
   ]);
   if (checks.includes(false)) process.exit(1);
 }
-await run('build', 'scripts/build.mjs');
+if (!isBuilt()) await run('build', 'scripts/build.mjs');
 console.log('\n== programs that the tests run');
 const { skipped } = await import('./obtain-test-programs.mjs');
 // For vitest.config.ts and the reporter.

@@ -1,4 +1,9 @@
-/** Who sets the requests of a workload, if its template doesn't. A patch of the template would be overwritten. */
+/**
+ * Who sets the requests of a workload, if its template doesn't. A patch of the template would be overwritten.
+ *
+ * If Prometheus was found through the cluster, pod templates and their owners are read from the Kubernetes API. Otherwise
+ * evictrank relies on series, and guesses injected containers from their names and from sidecars that many workloads share.
+ */
 import type { AnyInputId } from '../inputs/catalogue/catalogue.ts';
 import type { Collected } from '../inputs/refresh/collect.ts';
 import type { Node } from './cluster.ts';

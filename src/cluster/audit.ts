@@ -1,4 +1,15 @@
-/** The audit of the inputs: attaches each contradiction between the sources to the nodes and workloads that it concerns. */
+/**
+ * The audit of the inputs: attaches each contradiction between the sources to the nodes and workloads that it concerns.
+ *
+ * Exporters are scraped at different times, so a contradiction counts only after three to five minutes. A backend without
+ * staleness markers keeps returning a deleted pod for some minutes. evictrank leaves such a pod out once its samples are 90
+ * seconds older than its node's.
+ *
+ * The audit can't see everything. A small pod that the scrape drops goes unnoticed or counts as a pod without stats. So does
+ * a large pod, if the total usage of the node's pods is not scraped. Clusters that differ only in `job`, `instance`, or a
+ * replica or shard label are noticed only if equal names have different values. Nodes are compared only if the kubelet's
+ * series have the node's full name in a label. Queries for past evictions, and the audit's own, ignore unknown warnings.
+ */
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { leastUnexplainedBytes } from '../inputs/audit/pod-evidence.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';

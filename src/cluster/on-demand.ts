@@ -6,6 +6,9 @@
  * autoscaled if at least two nodes joined and left within the window. Three things look
  * similar, and don't count: the surge nodes of an upgrade, nodes that only replaced others, and a single short event. Without
  * that evidence the pool counts as fixed, which gives the more cautious advice.
+ *
+ * Guessed pools that differ only in size are judged together. Nodes that left before pool labels were exported count for
+ * every pool with nodes like them.
  */
 import type { HourRange } from '../inputs/queries/hours.ts';
 

@@ -1,4 +1,8 @@
-/** What owners say with labels: the team of a workload, and whether it gets the two alerts about its ratio. */
+/**
+ * What owners say with labels: the team of a workload, and whether it gets the two alerts about its ratio.
+ *
+ * A removed label counts for up to two more hours, so that a gap in its series doesn't reroute an alert.
+ */
 
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';

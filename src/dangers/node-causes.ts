@@ -1,4 +1,9 @@
-/** What uses up a node. It is often not the pod that is evicted next. */
+/**
+ * What uses up a node. It is often not the pod that is evicted next.
+ *
+ * One pod is named for memory if it has at least half of all usage above requests. It is named for a disk if it accounts for
+ * most of the growth, or a quarter of the usage. If pods hold less than half of what is used, the cause is outside pods.
+ */
 import { diskCulpritOf } from '../advice/causes/disk-culprit.ts';
 import { describeSystemUse, type SystemUse } from '../advice/causes/system-use.ts';
 import { nearestLimitDanger, soonestFirst } from '../advice/threats/near-limit.ts';

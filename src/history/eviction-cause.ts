@@ -1,4 +1,9 @@
-/** What used up the memory of a node, by the best evidence of that moment. */
+/**
+ * What used up the memory of a node, by the best evidence of that moment.
+ *
+ * The cause is the pod, or the memory outside pods, that grew most. evictrank looks at the hour before the eviction, at the
+ * samples around it, and at the kubelet's message. Growth doesn't count if it ended while the node still had memory.
+ */
 import { type explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { readableBytes } from '../foundation/byte-text.ts';

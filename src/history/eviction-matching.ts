@@ -1,3 +1,8 @@
+/**
+ * Matches the evictions that a kubelet counted to pods. DaemonSets and StatefulSets delete an evicted pod before Prometheus
+ * sees its status, so their evictions are inferred from the kubelet's counter. A kubelet that chooses a pod again while
+ * killing it counts it twice.
+ */
 import { isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 
 export interface Interval {

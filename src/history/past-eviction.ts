@@ -1,3 +1,7 @@
+/**
+ * The kubelet measures more often than Prometheus, so the evicted pod's rank is unknown if it has no sample, or may have
+ * crossed its request after the last one.
+ */
 import { explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
 import { summarize } from '../advice/explain/summary.ts';
 import { isRanked, nameOf, rankNodeAgain } from '../advice/nodes/node-order.ts';

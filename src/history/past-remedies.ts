@@ -1,4 +1,11 @@
-/** What would have kept an evicted pod through its whole incident. */
+/**
+ * What would have kept an evicted pod through its whole incident.
+ *
+ * The simulator replays every minute on that node, until nothing was evicted for 30 minutes, for at most six hours. A remedy
+ * is not offered if a pod with a higher priority would be evicted instead, or if it would give a Job the highest priority
+ * class on its node. After a spike between two scrapes, the replay assumes the smallest shortage that explains the
+ * evictions.
+ */
 
 import { notableBytes } from '../advice/causes/node-memory.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';

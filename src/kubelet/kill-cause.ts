@@ -1,6 +1,11 @@
 /**
  * Why the kernel killed a container. Kubernetes reports OOMKilled both at a limit and on a full node. Each cause needs its own
  * evidence, because a spike reaches a limit or fills a node between two scrapes.
+ *
+ * The limit is the cause if the kernel recorded that the pod reached it. On a node that was not full, it is also the cause
+ * if the container's held memory was at the limit, an earlier run was killed there, or the node had plenty of free memory.
+ * The node is the cause if no limit lies within its memory, the pod's high-water mark stayed below the limit, or the node
+ * reported an OOM while the container was not near its limit.
  */
 
 export const killCauses = ['limit', 'node', 'unknown'] as const;

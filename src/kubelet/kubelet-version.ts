@@ -1,4 +1,9 @@
-/** Differences between kubelet versions. All version numbers are in this table. */
+/**
+ * Differences between kubelet versions. All version numbers are in this table.
+ *
+ * In 1.38, a pod with pod-level resources keeps its containers' requests for other resources, and requests include the
+ * memory of resource claims (DRA). Prometheus shows neither. Claims are not counted for OOM scores and limits.
+ */
 
 export interface KubeletRules {
   /** Pods whose containers the kernel kills last, in addition to Guaranteed ones (pkg/kubelet/qos/policy.go). */

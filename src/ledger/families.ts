@@ -3,6 +3,8 @@
  * judged, so the runs of a family share their past. Names alone don't show a family, because the databases of two tenants can
  * also differ only in a hash. Most of its members must be short-lived, and one must have ended before another began.
  * Sizes that alternate are separate families. The larger ones have their request as a role, such as `task:8gi`.
+ *
+ * A family takes its team from its last runs. The review lists its current runs, or the family while it has none.
  */
 
 import type { WorkloadKey } from '../cluster/pod.ts';

@@ -1,4 +1,8 @@
-/** Sums the week of nodes by pool. */
+/**
+ * Sums the week of nodes by pool.
+ *
+ * A node belongs to the pool that it had last, but a taint from its last two hours doesn't count.
+ */
 import { joinKey } from '../cluster/keys.ts';
 import { pastNodesLookup, poolsOfLives } from '../cluster/node-supply.ts';
 import { type NodeTraits, taintText } from '../cluster/pools.ts';

@@ -1,4 +1,9 @@
-/** Peaks and kills that belong to no known workload, because kube-state-metrics missed their pod or its owner. */
+/**
+ * Peaks and kills that belong to no known workload, because kube-state-metrics missed their pod or its owner.
+ *
+ * A pod with usage or a kill, but no known owner, may belong to any workload that matches its name. Their requests are not
+ * lowered if the pod was OOM-killed, or used over 5% more than they did.
+ */
 import { possibleOwnersOf } from '../cluster/generated-name.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';

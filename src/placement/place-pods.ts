@@ -1,4 +1,10 @@
-/** Chooses nodes for pods with the scheduler's filters. */
+/**
+ * Chooses nodes for pods with the scheduler's filters.
+ *
+ * Each pod gets the permitted node with the largest share of memory not yet requested. As in the scheduler, a missing
+ * request counts as 200Mi for that choice. Selectors and tolerations are not read from Prometheus, so a pod on a tainted
+ * node moves only to nodes with the same taints. Critical add-ons may also move to nodes without taints.
+ */
 
 import { canSimulate } from '../advice/simulation/simulate.ts';
 import { comparePods, type Pod } from '../cluster/pod.ts';

@@ -1,4 +1,9 @@
-/** Turns the pools of a snapshot into the models that a rehearsal plays with. */
+/**
+ * Turns the pools of a snapshot into the models that a rehearsal plays with.
+ *
+ * Today's pods are on their nodes, each at its peak. A pod that is less than a day old has its workload's peak. If a request
+ * is unknown, some trials take it to be none. The others take the pod's limit, or its peak if that is unknown too.
+ */
 
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';

@@ -7,6 +7,12 @@
  * nodes, because the past has no single pods. Fixed pools without taints are room for each other now. A pool that scales has
  * no count, and its present nodes can only save another pool from a count of zero, because they may soon be gone. Without a
  * history, both counts are that of now. Without data about the nodes, they are undefined with a reason, never zero.
+ *
+ * Cordoned nodes are no room for other pods. New, empty nodes are, unless both their taints and their pool's label are
+ * unknown. The sums must fit the pool itself. A guessed pool, or a pool of one node, is the exception: it has one spare node
+ * if the other pools have room for that node's pods. For example, the only 32Gi node of a cluster is spare if its 16Gi nodes
+ * can take its pods. A young pool must also fit the earlier sums of the pool that it replaced: one with the same taints that
+ * has no nodes left.
  */
 import type { SpareLimit } from '../cluster/pool-figures.ts';
 import type { Steps } from '../foundation/steps.ts';

@@ -1,4 +1,11 @@
-/** The shortages that a pool's sums don't show: pods that wait for memory, and single nodes that fill up. */
+/**
+ * The shortages that a pool's sums don't show: pods that wait for memory, and single nodes that fill up.
+ *
+ * The review says that memory is short only if more nodes would help: pods used 90% of a pool, they brought every node of a
+ * pool within 5% of its memory of an eviction, a pool has room for neither its raises nor a failure, or a pod waits for
+ * memory. Such a pod has been Pending for ten minutes, and requests more than any open node without taints has left, but
+ * would fit an empty one. Other full nodes and larger pods are named separately.
+ */
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { largestLike } from '../cluster/node-supply.ts';
 import type { FullNode, UnscheduledPod } from '../cluster/pool-figures.ts';

@@ -1,4 +1,10 @@
-/** The order in which the kernel kills the pods of a node that runs out of memory. Computed on demand. */
+/**
+ * The order in which the kernel kills the pods of a node that runs out of memory. Computed on demand.
+ *
+ * The order is an estimate. A score uses anonymous and shared memory, or else the working set. The kernel counts shared
+ * memory and files only if they are mapped. Without the input `pod_mapped`, evictrank counts all shared memory. If the first
+ * pod depends on that assumption, it names both candidates. A pod that causes a spike moves up as it grows.
+ */
 
 import type { Pod } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';

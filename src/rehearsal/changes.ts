@@ -7,6 +7,8 @@
  * A change that leaves a pod Pending, or fills a node, is held back in all pools, and the trials start again without it. They
  * end when all of them pass. Trials are seeded, so the same input gives the same result, and a pool that has room in any order
  * needs none. `removal.ts` continues from the changes that remain.
+ *
+ * A review of some workloads, such as one namespace, must also pass without the changes of all others.
  */
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';

@@ -1,4 +1,9 @@
-/** The edits that may give an amount its new value, the least intrusive first. None is trusted before it is rendered. */
+/**
+ * The edits that may give an amount its new value, the least intrusive first. None is trusted before it is rendered.
+ *
+ * Without `reconcileStrategy: Revision`, Flux deploys a local chart only if its version changes. So the HelmRelease is
+ * edited instead of the chart or its `valuesFiles`.
+ */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { memoryList, podSpecPath } from '../sizing/workload-patch.ts';

@@ -1,4 +1,10 @@
-/** An edit is proven only if something says that the cluster is rendered this way, and the rendering has the running amount. */
+/**
+ * An edit is proven only if something says that the cluster is rendered this way, and the rendering has the running amount.
+ *
+ * An edit is also unproven if a chart, a dependency or a values file is missing, if a Flux object is suspended, or if the
+ * cluster deploys a revision other than `main`, `master` and the user's branch. With `--write .` in a repository that has
+ * Applications or Flux Kustomizations, a manifest that none of them deploys is unproven.
+ */
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { keyOf } from './data.ts';
 import type { State } from './environments.ts';

@@ -1,4 +1,9 @@
-/** A file is generated if it says so, or if something in the repository writes it. A rendering can't show that. */
+/**
+ * A file is generated if it says so, or if something in the repository writes it. A rendering can't show that.
+ *
+ * The evidence is a file's first comments, `.gitattributes`, a Makefile, script, workflow or jsonnet project, or a folder
+ * named `generated`, `rendered`, `vendor` or `upstream`.
+ */
 // cspell:words Taskfile jrsonnet gojsontoyaml dhall kompose gomplate istioctl curdir
 import { posix } from 'node:path';
 import { globPattern } from './glob.ts';

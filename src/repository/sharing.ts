@@ -1,4 +1,9 @@
-/** A rendering shows only the environments that are declared. This finds those that may also read a file of a release. */
+/**
+ * A rendering shows only the environments that are declared. This finds those that may also read a file of a release.
+ *
+ * A values file that nothing declares is edited in two cases. Either the user passes it or its folder to `--write`, and its
+ * name doesn't suggest that environments share it, or every other values file of the chart sets the same key.
+ */
 import { posix } from 'node:path';
 import { changedPaths } from './compare.ts';
 import { at, documentsIn } from './data.ts';

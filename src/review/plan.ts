@@ -1,4 +1,9 @@
-/** The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it. */
+/**
+ * The one plan of changes: for each workload, whether it is patched, and what is left to do. Every view shows it.
+ *
+ * A filter can only hold more changes back, because a part of the plan can't count on the room that the rest would free. A
+ * review that leaves out a raise also holds back a lower request that depends on it, and no alert advises that request.
+ */
 
 import { count, enumerate } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';

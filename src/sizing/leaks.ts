@@ -1,3 +1,8 @@
+/**
+ * A workload counts as leaking if its usage grows steadily from one restart to the next, doubles over at least two days, or
+ * grows by 60% within a week. Growth that levels off is no leak. If held memory is known, it must grow too. Usage alone
+ * can't tell a leak from data that grows as fast.
+ */
 import type { LeakTrend } from '../cluster/workload-figures.ts';
 
 export type { LeakTrend };

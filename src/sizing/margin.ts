@@ -1,4 +1,9 @@
-/** How much a request adds to the peak. docs/evidence.md has the measurements behind the constants. */
+/**
+ * How much a request adds to the peak. docs/evidence.md has the measurements behind the constants.
+ *
+ * Flat usage gets the steady margin. Usage that swings also gets the difference between the peak and the median hourly peak,
+ * up to the widest margin.
+ */
 
 import type { Margin } from '../cluster/workload-figures.ts';
 import { mebibyte } from '../foundation/byte-units.ts';

@@ -1,3 +1,7 @@
+/**
+ * Bounds a request by the nodes that a pod can get. Nodes that joined and left within the window count too, and Fargate
+ * offers up to 120 GiB.
+ */
 import type { Node } from '../cluster/cluster.ts';
 import { largestNodeForPodBytes } from '../cluster/node-supply.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';

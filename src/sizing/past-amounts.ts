@@ -1,4 +1,8 @@
-/** Compares the peaks of a workload with the requests and limits that its pods had at the time. */
+/**
+ * Compares the peaks of a workload with the requests and limits that its pods had at the time.
+ *
+ * Hours over an earlier request raise no finding or alert if today's request covers them.
+ */
 
 import type { Pod } from '../cluster/pod.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';

@@ -1,4 +1,11 @@
-/** Every patch starts new pods. A limit is lowered only if they can start and run under it. */
+/**
+ * Every patch starts new pods. A limit is lowered only if they can start and run under it.
+ *
+ * A limit stays if the container's high-water mark is above the new limit. Page cache doesn't count if a pod started in the
+ * window. It also stays if that mark is unknown and no pod started in the window, or if a declared heap would take over 80%
+ * of the new limit or is a share of the limit. Without a declared heap, it stays if the container steadily holds 70% of it,
+ * as a heap does.
+ */
 import { readableBytes } from '../foundation/byte-text.ts';
 import type { ContainerSizing } from './container-sizing.ts';
 import { type DeclaredHeap, heapAbove } from './declared-heap.ts';

@@ -1,4 +1,11 @@
-/** How much of its time a workload is over its request. Only hours with a peak over the request need to be looked into. */
+/**
+ * How much of its time a workload is over its request. Only hours with a peak over the request need to be looked into.
+ *
+ * Each pod is sampled every seven minutes. A sample counts if it is above both the request of that hour and today's request.
+ * Each hour counts as its worst pod. One replica that is always over its request therefore counts in full, while the brief
+ * spikes of many replicas don't add up. Pods that follow each other within an hour, such as the runs of a CronJob, do add
+ * up. All shares refer to the time in which the workload ran.
+ */
 
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { Excess, LastingShare } from '../cluster/workload-figures.ts';

@@ -1,4 +1,9 @@
-/** Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours. */
+/**
+ * Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours.
+ *
+ * The OOM kills of a fixed leak or a rolled-back release don't raise the recommended request, but they keep it from being
+ * lowered. A workload without pods is judged by its last pod, and is left out of totals.
+ */
 
 import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';

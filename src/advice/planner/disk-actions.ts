@@ -1,4 +1,9 @@
-/** What to do about a disk that fills up. */
+/**
+ * What to do about a disk that fills up.
+ *
+ * Deleting the pod that fills a disk is advised only if that ends the pressure. Its suggested limit is the most that it can
+ * store without making the node tight.
+ */
 import { hasInputDoubt } from '../../cluster/order-doubts.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';

@@ -1,4 +1,10 @@
-/** Whether a higher request helps one pod. */
+/**
+ * Whether a higher request helps one pod.
+ *
+ * `pod` offers a higher request only if the pod then survives the smallest shortage that evicts it today. If the node's
+ * headroom is unknown, it offers a request that moves the pod back in the order. It raises the pod-level request if there is
+ * one. Otherwise it raises the containers and sidecars that exceed their requests, up to their limits.
+ */
 
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';

@@ -1,4 +1,10 @@
-/** Finds the smallest changes that keep the chosen pods from being evicted when a node loses memory. */
+/**
+ * Finds the smallest changes that keep the chosen pods from being evicted when a node loses memory.
+ *
+ * `protect` assumes that all pods are at their peak at once, and that pods younger than a day reach the peak of those they
+ * replaced. It raises a request to the recommended amount, or only to the current limit if that covers the peak. A leaking
+ * workload gets no higher priority class, and a higher request only if it has a limit.
+ */
 
 import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
 import { ownerText, workloadText } from '../../cluster/workload.ts';

@@ -1,6 +1,9 @@
 /**
  * Writes the commands that users paste. There is no command for a name that Kubernetes doesn't allow: labels can hold
  * anything, and a forged name must not run in a shell.
+ *
+ * A resize in place is offered from Kubernetes 1.33 on, if the node has room, the QoS class stays the same, and the pod has
+ * no pod-level resources.
  */
 
 import type { Node } from '../../cluster/cluster.ts';

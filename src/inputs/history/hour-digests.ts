@@ -1,4 +1,10 @@
-/** A short text for each hour that changes with the store's data. It reads far fewer samples than the totals of hour-totals.ts. */
+/**
+ * A short text for each hour that changes with the store's data. It reads far fewer samples than the totals of
+ * hour-totals.ts.
+ *
+ * A digest covers the number of scrapes of kubelets and kube-state-metrics, the samples that show OOM kills, the pods' total
+ * usage every five minutes, and their number, requests and limits every hour.
+ */
 import { createHash } from 'node:crypto';
 import { askHours, type HourlyQuery, type HoursQuestion } from '../queries/hours.ts';
 import { type QueryScope, series } from '../queries/scope.ts';

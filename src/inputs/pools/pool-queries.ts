@@ -1,4 +1,9 @@
-/** The queries about pools. Their series keep the node's name, so that nodes that are gone count too. */
+/**
+ * The queries about pools. Their series keep the node's name, so that nodes that are gone count too.
+ *
+ * Requests include sidecars and init containers. Past overhead and pod-level resources count only if kube-scheduler's
+ * `/metrics/resources` is scraped.
+ */
 import { groupBy, labelList, maxBy, overRange, sumBy } from '../../prometheus/promql.ts';
 import { nodeUsageQueries } from '../catalogue/node-peaks.ts';
 import { type Exporter, narrow, type QueryScope, series } from '../queries/scope.ts';

@@ -1,3 +1,7 @@
+/**
+ * Finds the cluster's Prometheus among its Services. It accepts a Service that has current series of this cluster's pods,
+ * and no nodes of another cluster. If a label tells this cluster apart from others, evictrank adds it to every query.
+ */
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import type { NamedService } from '../../config/service-choice.ts';
 import { describeError, EvictrankError } from '../../foundation/errors.ts';

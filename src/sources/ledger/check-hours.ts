@@ -1,6 +1,11 @@
 /**
  * Compares the ledger's hours with totals from the store, and marks hours that differ to be read again. This finds late samples,
  * backfilled hours and responses that were wrongly empty.
+ *
+ * The service counts an hour as complete once Prometheus has samples from two minutes after its end, and keeps comparing
+ * what it has read with what Prometheus has now. It checks the last three hours every 15 minutes, empty hours at least
+ * hourly, and every other hour once a day. If it finds a difference, as after a backfill, it checks all hours and rereads
+ * those that changed.
  */
 import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
 import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';

@@ -1,4 +1,8 @@
-/** Until the next read of all pods, reads those whose new peak, limit or kill would change an answer. */
+/**
+ * Until the next read of all pods, reads those whose new peak, limit or kill would change an answer.
+ *
+ * If more than 100 pods change at once, their peaks are read over several refreshes.
+ */
 
 import { recentMs } from '../../dangers/danger.ts';
 import { sortBy } from '../../foundation/sort.ts';

@@ -1,4 +1,9 @@
-/** Asks for the allocatable, requested and used amounts of nodes at the same moments. */
+/**
+ * Asks for the allocatable, requested and used amounts of nodes at the same moments.
+ *
+ * Allocatable and used memory are sampled every 5 minutes, or every 30 above 1,000 nodes. Requests are sampled every 5
+ * minutes up to 333 pods, 15 up to 1,000, 30 up to 2,000, and 60 above that.
+ */
 import pLimit from 'p-limit';
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { nodeFinder } from '../../cluster/nodes.ts';

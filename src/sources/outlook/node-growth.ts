@@ -1,4 +1,10 @@
-/** Reads how fast the memory of nodes grows. Pods are queried only on the few nodes where they can change the result. */
+/**
+ * Reads how fast the memory of nodes grows. Pods are queried only on the few nodes where they can change the result.
+ *
+ * When evictrank projects a node's growth, it leaves out the memory that containers take while they start, and lets each
+ * container grow only up to its own limit. It makes these corrections for up to 1,000 pods, beginning with the fullest of
+ * the growing nodes.
+ */
 import { joinKey, podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { valueAt } from '../../foundation/maps.ts';

@@ -1,6 +1,10 @@
 /**
  * A memory shortage ends in an eviction, an OOM kill, or a node that stops reporting ("silent"). This file finds what grew before
  * the last two, with the same analysis as for evictions.
+ *
+ * A node can hang when it runs out of memory, and then reports nothing. So a silent node stays a `memory` danger for up to a
+ * day if its last sample looked bad: less than 5% of its capacity was left, or less than its usage had just grown by. Other
+ * silent nodes have the state unknown.
  */
 import { causeOfShortage } from '../../advice/causes/node-memory.ts';
 import type { LastShortage, Node, ShortageCause } from '../../cluster/cluster.ts';

@@ -257,8 +257,11 @@ describe('the plan for the demo cluster', () => {
         .replace(/REQUEST (NEW RATIO|PEAK) WHY/, '')
         .replaceAll(/((?:none|\dMi) (?:→ \d+Mi|stays)) \S+/g, '$1');
     expect(withoutColumn(piped)).toContain(withoutColumn(short.slice(short.indexOf('\nChange '))));
-    for (const text of [await screen('review', '--verbose'), await screen('review', '--sort=name')])
-      expect(wordsOf(text).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
+    expect(wordsOf(await screen('review', '--sort=name')).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
+    // With --verbose, the list of changes grows in place.
+    const verbose = await screen('review', '--verbose');
+    expect(verbose).toContain(short.slice(0, short.indexOf('\nWORKLOAD')));
+    expect(verbose).not.toContain('Not shown');
     const priced = await screen('review', '--price-per-gib=4EUR');
     expect(
       wordsOf(
@@ -275,7 +278,7 @@ describe('the plan for the demo cluster', () => {
     const statuses = statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 })));
     const names = text.match(/(?<=^ {2})\S+(?= .*→)/gm) ?? [];
     expect(names.filter((name) => statuses[name] !== 'ready')).toEqual(['media/transcoder']);
-    const rest = /^Not shown: .*/m.exec(text)?.[0].replace('a leak', '1') ?? '';
+    const rest = /^Not shown: [^.]*/m.exec(text)?.[0].replace('a leak', '1') ?? '';
     const hidden = (rest.match(/\d+/g) ?? []).reduce((sum, number) => sum + Number(number), 0);
     expect(text.match(/^ {2}\S+\//gm)).toHaveLength(Object.keys(statuses).length - hidden);
   });
@@ -397,7 +400,7 @@ describe('the plan for the demo cluster', () => {
 
   test('has one line about data gaps, and none about other namespaces', async () => {
     const { stderr } = await run(['review', '-n', 'search']);
-    expect(stderr).toMatch(/^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+\n)?$/);
+    expect(stderr).toMatch(/^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+ --priority-classes=\S+\n)?$/);
   });
 
   test('keeps its statuses in a review of one namespace', async () => {

@@ -186,8 +186,8 @@ describe.skipIf(missingBuild())(`one cluster from every source${missingBuild()}`
         expect(withoutSteps(explained)).toEqual(withoutSteps(expected));
         if (raise === undefined) return;
         expect(raise.effect).toContain('Only the review checks that its pool has room');
-        expect(explained.verdict?.steps[0]?.command).toBe(
-          `kubectl evictrank review -n ${namespace} ${workload.name} --patch`,
+        expect(explained.verdict?.steps[0]?.command).toContain(
+          `kubectl evictrank review -n ${namespace} ${workload.name} --patch --prometheus.url=`,
         );
       },
     );

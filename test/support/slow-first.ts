@@ -11,6 +11,7 @@ const slowFiles: readonly string[] = [
   'past/demo-night',
   'demo/demo',
   'docs/demo-examples',
+  'cli/followed-commands',
   'dashboards/dashboards',
   'service/bad-backends',
   'past/recorded-incidents',

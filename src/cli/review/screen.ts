@@ -34,6 +34,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const { requestedBytes } = reviewTotals(report);
   const isWhole = listsAllChanges(report, layout);
   const groups = changeGroups(report, { isWhole });
+  const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
   const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
   const isBindingAsked =
@@ -49,10 +50,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
         : []),
       ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
     ],
-    [
-      ...planLines(groups, report, layout),
-      ...unlistedAlerts(groups, report, isWhole).flatMap((text) => wrap(text, layout, { hang: 2 })),
-    ],
+    [...planLines(groups, report, layout), ...(rest === '' ? [] : wrap(rest, layout))],
     [
       ...remarksOn(report, hiddenText(groups) === undefined).flatMap((text) => field('note', text, layout)),
       ...(command === undefined ? [] : applyLines(report, command, layout)),
@@ -114,7 +112,6 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   return [
     colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles),
     ...lines,
-    ...sentences(hiddenText(groups)).flatMap((text) => wrap(text, layout)),
   ];
 }
 

@@ -6,6 +6,7 @@
  * its suffix. If names read the same after that, they are cut around the characters in which they differ.
  */
 import { groupBy } from './maps.ts';
+import { compareText } from './text.ts';
 
 export type Shortener = (name: string) => string;
 
@@ -92,7 +93,7 @@ function hostShortener(names: readonly string[], width: number): Shortener {
 
 /** Keeps the start of a name, but leaves out the words that it shares with another name to show those that follow. */
 function wordCutter(names: readonly string[]): (name: string, width: number) => string {
-  const sorted = [...new Set(names)].sort();
+  const sorted = [...new Set(names)].sort(compareText);
   const sharedLengths = new Map(
     sorted.map((name, i) => {
       const neighbors = [sorted[i - 1], sorted[i + 1]];

@@ -51,7 +51,7 @@ test.each([
 
 test('keeps the column that it is sorted by on a narrow terminal', async () => {
   const narrow = startSession({ isTerminal: true, columns: 80 });
-  expect((await narrow.run('pods', ...history).finally(narrow.end)).stdout).toContain('EVICTED AFTER');
+  expect((await narrow.run('pods', '--sort-by=distance', ...history).finally(narrow.end)).stdout).toContain('EVICTED AFTER');
 });
 
 test('sorts by ratio, pods without a request first', async () => {
@@ -150,7 +150,8 @@ const demo = ['--snapshot', 'test/released/recorded/6548ed1/snapshot-peaks.json.
 test('folds the replicas of a node into one line with their first rank and highest ratio, above one note', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
   const [rows = '', note = ''] = stdout.split('\nRank 1');
-  expect(rows.split('\n')).toHaveLength(21);
+  expect(rows.split('\n')).toHaveLength(32);
+  expect(rows.match(/^shop\/checkout/gm)).toHaveLength(4);
   expect(rows).not.toMatch(/^ |^.{81}/m);
   expect(rows).toMatch(/^media\/captions ×8 +80% +Burstable +within +1\b/m);
   expect(note.replaceAll('\n', ' ')).toMatch(
@@ -162,7 +163,7 @@ test('folds the replicas of a node into one line with their first rank and highe
 
 test.each(['deploy/captions', '--sort-by=ratio', '--peaks'])('names each replica with %s', async (word) => {
   const { stdout } = await onTerminal(80, 'pods', '-n', 'media', word, ...demo);
-  expect(stdout.match(/^media\/captions-/gm)).toHaveLength(8);
+  expect(new Set(stdout.match(/^media\/captions[-…]\S+/gm)).size).toBe(8);
 });
 
 test('tells a pipe on standard error how to get the ratio, class and group', async () => {

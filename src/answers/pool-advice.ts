@@ -52,7 +52,9 @@ function failureText(pool: PoolCapacity, windowSeconds: number): string | undefi
   if (spareNodes === undefined) return uncountedText(pool);
   if (spareNodes === 0 && nodes === 1 && spareLimit?.kind === 'last_node')
     return 'Is a single node, so its pods stop if it fails.';
-  const effect = spareLimit && effectOf(spareLimit, windowSeconds);
+  // If the plan ends an overload, its cause needs no words.
+  const isSolved = failureRemedy?.kind === 'plan' && spareLimit?.node !== undefined;
+  const effect = isSolved ? `overload ${spareLimit.node}` : spareLimit && effectOf(spareLimit, windowSeconds);
   const parts = sentences(
     spareNodes === 0 && `Cannot lose a node${effect ? `: that would ${effect}` : ''}.`,
     spareNodes > 0 && plannedSpareNodes === 0 && 'After the plan, it cannot lose a node.',

@@ -40,7 +40,7 @@ const distribution = barGauge({
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Pods without a request have no ratio.',
   noValue: 'The peaks are unknown',
-  width: 9,
+  width: 10,
   height,
   bars: {
     '0–25%': { expr: countByRatio('<= 0.25'), color: colors.within },
@@ -102,8 +102,9 @@ export function overRequestGraph(spec: Pick<PanelSpec, 'title' | 'width' | 'heig
 }
 
 /** On an axis of a week, the hour after an install would be a dot. */
-const recentTrend = overRequestGraph({ title: 'Pods over their request', width: 8, height })
+const recentTrend = overRequestGraph({ title: 'Pods over their request', width: 7, height })
   .timeFrom('6h')
+  .hideTimeOverride(true)
   .showPoints(VisibilityMode.Never);
 
 export const podCharts = [distribution, classes, recentTrend];

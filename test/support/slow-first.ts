@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const slowFiles: readonly string[] = [
   'deploy/package',
   'web/views',
+  'cli/long-names',
   'real-cluster/current',
   'alerts/end-to-end',
   'alerts/classic/rules',

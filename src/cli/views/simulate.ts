@@ -106,7 +106,7 @@ export function simulationText(node: string, simulation: Simulation, layout: Lay
   const next = survivors.find(({ group }) => group !== null && group !== 'protected');
   const after =
     next === undefined || thresholdBytes === 0 ? '' : `; ${printable(nameOf(next))} would be next`;
-  lines.push(`${count(survivors.length, 'pod')} left${after}.`);
+  lines.push(...wrap(`${count(survivors.length, 'pod')} left${after}.`, layout));
   return `${[...lines, ...notes.flatMap((note) => wrap(note, layout).map(yellow))].join('\n')}\n`;
 }
 

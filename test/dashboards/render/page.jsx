@@ -51,7 +51,7 @@ function PanelBox({ panel, answers, range, marks }) {
       <PanelChrome
         title={panel.title}
         description={panel.description}
-        titleItems={panel.timeFrom && <OwnRange from={panel.timeFrom} />}
+        titleItems={panel.timeFrom && !panel.hideTimeOverride && <OwnRange from={panel.timeFrom} />}
         menu={<div />}
         width={box.width}
         height={box.height}

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import type { PoolWeek } from '../../src/ledger/pool-week.ts';
-import { todaysRequests } from '../../src/sources/pools/todays-requests.ts';
+import { todaysRequests } from '../../src/sources/extras/todays-requests.ts';
 import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };

@@ -15,13 +15,13 @@ import { type Review, reviewInSteps } from '../../review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import type { History } from '../../sizing/history.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
-import { todaysRequests } from '../pools/todays-requests.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';
 import { poolNames, poolWeek, volumes } from './pool-facts.ts';
 import { sizing } from './sizing.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
+import { todaysRequests } from './todays-requests.ts';
 
 /** A plan, and what it was made from. */
 export interface MadePlan {

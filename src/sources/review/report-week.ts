@@ -9,8 +9,8 @@ import type { Snapshot } from '../../ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';
+import { todaysRequests } from '../extras/todays-requests.ts';
 import { findEndHistory } from '../history/series-ends.ts';
-import { todaysRequests } from '../pools/todays-requests.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
 
 export interface ReportWeek {

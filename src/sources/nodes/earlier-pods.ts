@@ -21,7 +21,7 @@ import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import type { WeekSampling } from '../../ledger/pool-week.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
-import { askSteps } from '../nodes/moments.ts';
+import { askSteps } from './moments.ts';
 
 /** One pod held this request in every sample from the first to the last. */
 export interface PodSpan {

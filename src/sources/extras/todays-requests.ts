@@ -12,9 +12,9 @@ import { every } from '../../inputs/refresh/schedule.ts';
 import type { ChangedRequest } from '../../ledger/changed-requests.ts';
 import type { AddedRequests, PoolWeek } from '../../ledger/pool-week.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
-import { poolWeek } from '../extras/pool-facts.ts';
-import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
-import { type KnownPods, readEarlierPods } from './earlier-pods.ts';
+import { type KnownPods, readEarlierPods } from '../nodes/earlier-pods.ts';
+import { poolWeek } from './pool-facts.ts';
+import type { SnapshotExtra } from './snapshot-extra.ts';
 
 interface Restatement {
   readonly addedBytes: AddedRequests;

@@ -1,4 +1,5 @@
 /** The capacity of pools in the API and in the review's JSON. */
+
 import { z } from 'zod';
 import {
   keepReasons,
@@ -7,6 +8,7 @@ import {
   removalLimitKinds,
   spareLimitKinds,
 } from '../cluster/pool-figures.ts';
+import { planTotals } from './plan.ts';
 import { answerSchemas, bytes, bytesOrNull, cluster, sentences, time, type Unwritten } from './schema.ts';
 
 const capacity = z.object({
@@ -146,6 +148,10 @@ export const poolList = z
       .describe(
         'For each cluster, its pools and their sums without the reserved pools. Null until it is computed.',
       ),
+    plan: planTotals
+      .extend({ workloads: z.int().describe('All workloads with pods.') })
+      .nullable()
+      .describe('What the patches of all workloads do. Null while the service has no plan.'),
   })
   .register(answerSchemas, { id: 'PoolList' });
 

@@ -151,8 +151,8 @@ function pathShortener(paths: readonly string[], width: number): Shortener {
 export function nameShortener(column: Iterable<string>, width: number): Shortener {
   const names = [...new Set(column)];
   const shown = new Map<string, string>();
-  for (const [isPath, own] of groupBy(names, (name) => name.includes('/'))) {
-    const shorten = (isPath ? pathShortener : hostShortener)(own, width);
+  for (const [shape, own] of groupBy(names, (name) => (name.includes('/') ? 'path' : 'host'))) {
+    const shorten = (shape === 'path' ? pathShortener : hostShortener)(own, width);
     const groups = groupBy(own, shorten);
     const taken = new Set(groups.keys());
     for (const [short, alike] of groups) {

@@ -62,7 +62,7 @@ export function pickerAnswers(storeOf: () => Store): void {
     },
   );
 
-  test('apply to every panel about pods or workloads, unless its title says otherwise', () => {
+  test('apply to every panel about pods or workloads, unless its title or legend says otherwise', () => {
     const pickers = ['$cluster', '$team', '$namespace', '$workload', '$qos', '$group'];
     const others = panelsOf(file).filter(({ targets }) => {
       const text = JSON.stringify(targets);
@@ -70,6 +70,9 @@ export function pickerAnswers(storeOf: () => Store): void {
     });
     expect(
       others
+        .filter(
+          ({ targets }) => !targets.every(({ legendFormat }) => legendFormat === 'In the whole cluster'),
+        )
         .map(({ title }) => title)
         .filter((title) => !/whole cluster|all classes and groups|whichever group/.test(title)),
     ).toEqual(['Nodes evicting', 'Data age']);

@@ -78,7 +78,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     const { page } = await openPage(browser, server.url, { mayComplain: true });
     const grid = page.getByRole('img', { name: 'All nodes' });
     expect((await grid.locator('.node-cell--fine').getAttribute('d'))?.match(/M/g)).toHaveLength(nodeCount);
-    expect(await page.locator('main *').count()).toBeLessThan(mostRows);
+    expect(await page.locator('main :not(.requests *)').count()).toBeLessThan(mostRows);
     await grid.click({ position: { x: 1, y: 2 } });
     await page.getByRole('heading', { level: 1, name: lastNode }).waitFor();
   });

@@ -1,6 +1,8 @@
 import { capacityRows } from '../../answers/pool-rows.ts';
 import { poolList } from '../../answers/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
+import { workloadText } from '../../cluster/workload.ts';
+import { planTotalsOf } from '../../review/plan-totals.ts';
 import { operation, snapshotOf } from './operation.ts';
 
 export const listPools = operation({
@@ -12,12 +14,15 @@ export const listPools = operation({
   answer: poolList,
   isOfSnapshotAlone: true,
   answerTo({ cluster }, deps) {
-    const { evaluatedAtMs, windowSeconds, capacity } = snapshotOf(deps);
+    const { evaluatedAtMs, windowSeconds, capacity, plan, workloads } = snapshotOf(deps);
     const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
+    const own = workloads.filter(({ workload }) => cluster === undefined || workload.cluster === cluster);
+    const entries = own.flatMap(({ workload }) => plan?.get(workloadText(workload)) ?? []);
     return {
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,
       capacity: chosen && capacityRows(chosen, windowSeconds),
+      plan: plan && { ...planTotalsOf(entries), workloads: own.length },
     };
   },
 });

@@ -1,11 +1,9 @@
 /** The part of the overview that is about requests: a line for each further view, and the pods with the highest ratios. */
 import type { JSX } from 'preact';
-import { useRef } from 'preact/hooks';
 import { overRequestSentence } from '../../advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import type { PodList } from '../../answers/pods.ts';
 import type { PoolList } from '../../answers/pools.ts';
-import type { WorkloadList } from '../../answers/workloads.ts';
 import { planHeadline } from '../../review/plan-totals.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { Absent } from '../parts/layout.tsx';
@@ -14,8 +12,6 @@ import { type Resource, useHistoryKnown, useResource } from '../service.tsx';
 import { ratioColumns } from './pod-columns.tsx';
 
 const shownPods = 7;
-/** The list of workloads is large, and its plan changes slowly. */
-const planIntervalMs = 600_000;
 
 interface RequestsProps {
   readonly cluster: string | null;
@@ -28,10 +24,10 @@ function podsLine(nodes: RequestsProps['nodes']): string {
   return overRequestSentence(nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0));
 }
 
-function planLine({ data, error }: Resource<WorkloadList>): string {
+function planLine({ data, error }: Resource<PoolList>): string {
   if (data === undefined && error === undefined) return '…';
   return data?.plan
-    ? planHeadline(data.plan, data.workloads.length)
+    ? planHeadline(data.plan, data.plan.workloads)
     : 'The requests to change are not known yet.';
 }
 
@@ -45,14 +41,6 @@ function capacityLine({ data, error }: Resource<PoolList>): string {
     (pool) => pool.removableNodes.length + pool.removableNodesAfterPlan.length > 0,
   );
   return canShrink ? offer : verdict;
-}
-
-function usePlan(cluster: string | null): Resource<WorkloadList> {
-  const hasPlan = useRef(false);
-  const version = hasPlan.current ? String(Math.floor(Date.now() / planIntervalMs)) : undefined;
-  const list = useResource<WorkloadList>(apiPath(['workloads'], { cluster }), undefined, version);
-  hasPlan.current = Boolean(list.data?.plan);
-  return list;
 }
 
 /** Pods without a request have no ratio, so they only fill the rows that are left. */
@@ -82,9 +70,8 @@ function HighestRatios({ cluster }: Pick<RequestsProps, 'cluster'>): JSX.Element
 }
 
 export function OverviewRequests({ cluster, nodes }: RequestsProps): JSX.Element {
-  const plan = usePlan(cluster);
   const pools = useResource<PoolList>(apiPath(['pools'], { cluster }));
-  const lines = { Pods: podsLine(nodes), Workloads: planLine(plan), Capacity: capacityLine(pools) };
+  const lines = { Pods: podsLine(nodes), Workloads: planLine(pools), Capacity: capacityLine(pools) };
   return (
     <section class="card requests" aria-label="Requests">
       <ul class="rows">

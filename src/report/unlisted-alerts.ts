@@ -1,5 +1,7 @@
 /** Names the workloads that an alert may be about, but that have no row in the review's short list of changes. */
+
 import { enumerate } from '../advice/words/wording.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { belowRequestThresholds, isNeverEvicted, overRequestThresholds } from '../review/excess.ts';
 import { entryOf } from '../review/plan.ts';
 import type { WorkloadReview } from '../review/review.ts';
@@ -26,7 +28,9 @@ export function unlistedAlerts(
       )
       .map(({ review }) => review),
   );
-  const others = report.workloads.filter((review) => !named.has(review));
+  const unnamed = report.workloads.filter((review) => !named.has(review));
+  const sizeOf = ({ effect }: WorkloadReview): number => Math.abs(effect?.changeBytes ?? 0);
+  const others = sortBy(sortBy(unnamed, shortNameOf), sizeOf, { isDescending: true });
   return facts.flatMap((fact) => {
     const names = others.filter((review) => factOf(review, report) === fact).map(shortNameOf);
     if (names.length === 0) return [];

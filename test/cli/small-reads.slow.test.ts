@@ -100,9 +100,9 @@ it('previews one namespace from its own history, unless ranks at the peaks count
 });
 
 it.each([
-  ['no cut whose room a cut in another namespace takes', 'Job', 8000, 'No ratio alert'],
-  ['a cut whose memory a raise in another namespace takes', 'StatefulSet', 11_500, 'shop/small'],
-])('previews %s', async (_, kind, usage, expected) => {
+  ['no cut whose room a cut in another namespace takes', 'Job', 8000, true],
+  ['no cut that is safe only with the raise of another workload', 'StatefulSet', 11_500, false],
+])('previews %s', async (_, kind, usage, isLargeCut) => {
   const owner = { kind, name: 'greedy' };
   const crowded = await startMeteredStore(
     seriesFor({ 'web-0': [48] }, [
@@ -123,8 +123,8 @@ it.each([
   );
   onTestFinished(crowded.stop);
   const preview = 'alerts --preview --window.duration=47h -n';
-  expect((await crowded.run(`${preview} bulk`)).stdout).toMatch(/bulk\/large.*far below/);
-  expect((await crowded.run(`${preview} shop`)).stdout).toContain(expected);
+  expect(/bulk\/large.*far below/.test((await crowded.run(`${preview} bulk`)).stdout)).toBe(isLargeCut);
+  expect((await crowded.run(`${preview} shop`)).stdout).toContain('No ratio alert');
 });
 
 it.each([

@@ -257,7 +257,9 @@ describe('the plan for the demo cluster', () => {
         .replace(/REQUEST (NEW RATIO|PEAK) WHY/, '')
         .replaceAll(/((?:none|\dMi) (?:→ \d+Mi|stays)) \S+/g, '$1');
     expect(withoutColumn(piped)).toContain(withoutColumn(short.slice(short.indexOf('\nChange '))));
-    expect(wordsOf(await screen('review', '--sort=name')).slice(0, wordsOf(short).length)).toBe(wordsOf(short));
+    expect(wordsOf(await screen('review', '--sort=name')).slice(0, wordsOf(short).length)).toBe(
+      wordsOf(short),
+    );
     // With --verbose, the list of changes grows in place.
     const verbose = await screen('review', '--verbose');
     expect(verbose).toContain(short.slice(0, short.indexOf('\nWORKLOAD')));
@@ -400,7 +402,9 @@ describe('the plan for the demo cluster', () => {
 
   test('has one line about data gaps, and none about other namespaces', async () => {
     const { stderr } = await run(['review', '-n', 'search']);
-    expect(stderr).toMatch(/^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+ --priority-classes=\S+\n)?$/);
+    expect(stderr).toMatch(
+      /^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+ --priority-classes=\S+\n)?$/,
+    );
   });
 
   test('keeps its statuses in a review of one namespace', async () => {

@@ -38,8 +38,8 @@ describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
     const screen = screenOf(crowded, columns);
     expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 high2');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
-    expect(screen).toContain(
-      '\nNot shown: 2 raises, 1 reduction, 1 change held back and a leak in shop/leaking.\n',
+    expect(screen.replaceAll('\n', ' ')).toContain(
+      'Not shown: 2 raises, 1 reduction, 1 change held back and a leak in shop/leaking. Also over the request: shop/low2 and shop/low1. Also far below the request: shop/pinned.',
     );
   });
 

@@ -109,10 +109,7 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
       ...more,
     ];
   });
-  return [
-    colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles),
-    ...lines,
-  ];
+  return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
 
 function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {

@@ -21,7 +21,7 @@ export interface Replay {
 export function createReplay(
   url: string,
   { priorityClasses }: Pick<DemoCluster, 'priorityClasses'>,
-  settings: Readonly<Record<string, string>>,
+  settings: Readonly<Record<string, string | readonly string[]>>,
 ): Replay {
   const classes = Object.entries(priorityClasses).map((pair) => pair.join('='));
   const flags = { 'prometheus.url': url, 'priority-classes': classes.join(), ...settings };

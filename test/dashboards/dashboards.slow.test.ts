@@ -15,6 +15,7 @@ import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { workloadsWithPods } from '../../src/service/metrics/sum-gauges.ts';
 import { testFirstRelease } from '../alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
+import { dueExceptions } from '../support/review.ts';
 import { compactAnswers } from './compact-answers.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { guideRows } from './guide-rows.ts';
@@ -303,7 +304,8 @@ describe('on a real Prometheus with the demo cluster', () => {
   let store: Store;
   beforeAll(async () => {
     // Trends and hourly figures depend on the time of day.
-    store = await startStore({ nowMs: Date.parse('2025-10-14T11:50:00Z') });
+    const settings = { 'review.exception': dueExceptions };
+    store = await startStore({ nowMs: Date.parse('2025-10-14T11:50:00Z'), settings });
   });
   afterAll(() => store?.prometheus.stop());
 

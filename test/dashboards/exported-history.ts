@@ -14,7 +14,7 @@ interface ExportedHistory {
 interface Refreshes {
   readonly timesMs: readonly number[];
   readonly windowMs: number;
-  readonly settings?: Readonly<Record<string, string>>;
+  readonly settings?: Readonly<Record<string, string | readonly string[]>>;
 }
 
 /**

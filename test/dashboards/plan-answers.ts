@@ -6,7 +6,7 @@ import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { planStatuses } from '../../src/sizing/plan-entry.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
-import { type ReviewJson, reviewOutput } from '../support/review.ts';
+import { dueFlags, type ReviewJson, reviewOutput } from '../support/review.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { panelOf, rowsAt, valuesAt } from './shown.ts';
 import { answersOf, choices, type Store } from './store.ts';
@@ -25,7 +25,8 @@ export function planAnswers(storeOf: () => Store): void {
   async function reviewOf(...flags: string[]): Promise<ReviewJson> {
     const { cluster, prometheus, snapshot } = storeOf();
     const window = `--window.duration=${snapshot.windowSeconds}s`;
-    return JSON.parse(await reviewOutput(cluster, prometheus.url, ['--output=json', window, ...flags]));
+    const all = ['--output=json', window, ...dueFlags, ...flags];
+    return JSON.parse(await reviewOutput(cluster, prometheus.url, all));
   }
   let review: ReviewJson;
   beforeAll(async () => {

@@ -124,7 +124,7 @@ interface StoreOptions extends PrometheusServerOptions {
   /** Decides which series the store has. Default: those of the demo. */
   readonly scrape?: typeof seriesOf;
   /** Further settings of the service, by flag. */
-  readonly settings?: Readonly<Record<string, string>>;
+  readonly settings?: Readonly<Record<string, string | readonly string[]>>;
   /** The service's window. The store has five more hours of the cluster. */
   readonly windowMs?: number;
   /** If true, the store has only the metrics of `--metrics.compact`, under their real names. */

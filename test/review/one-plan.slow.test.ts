@@ -18,7 +18,7 @@ import { repositoryWith } from '../repository/sample-repository.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
-import { type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
+import { dueFlags, type ReviewJson, reviewOutput } from '../support/review.ts';
 import { startServiceAt, type TestService } from '../support/service.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
 
@@ -35,9 +35,10 @@ beforeAll(async () => {
   prometheus = await startPrometheusWith(
     seriesOf(cluster, { startMs: nowMs - 27 * hourMs, endMs: nowMs, usageStepMs: 4 * 60_000 }),
   ).then(remembering);
-  review = await runReview(cluster, prometheus.url);
+  review = JSON.parse(await output('--output=json'));
   service = await startServiceAt(nowMs, prometheus.url, [
     `--priority-classes=${classes.join(',')}`,
+    ...dueFlags,
     '--refresh.interval=1h',
   ]);
   await service.statusWhen(({ data }) => (data?.windowCoverageRatio ?? 0) > 0);
@@ -60,7 +61,8 @@ function statusesOf(rows: readonly Row[]): Record<string, string> {
   return Object.fromEntries(listed.map((row) => [`${row.namespace}/${row.workload}`, String(row.status)]));
 }
 
-const output = (...flags: string[]): Promise<string> => reviewOutput(cluster, prometheus.url, flags);
+const output = (...flags: string[]): Promise<string> =>
+  reviewOutput(cluster, prometheus.url, [...flags, ...dueFlags]);
 const freed = (): string => readableBytes(review.plan?.freedBytes ?? Number.NaN);
 const added = (): string => readableBytes(review.plan?.addedBytes ?? Number.NaN);
 
@@ -74,6 +76,7 @@ async function run(
     ...words,
     `--prometheus.url=${prometheus.url}`,
     `--priority-classes=${classes.join(',')}`,
+    ...dueFlags,
   );
   session.end();
   return result;
@@ -403,7 +406,7 @@ describe('the plan for the demo cluster', () => {
   test('has one line about data gaps, and none about other namespaces', async () => {
     const { stderr } = await run(['review', '-n', 'search']);
     expect(stderr).toMatch(
-      /^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=\S+ --priority-classes=\S+\n)?$/,
+      /^(evictrank: \d+ data gaps?: kubectl evictrank check --prometheus.url=.* --priority-classes=\S+\n)?$/,
     );
   });
 

@@ -33,3 +33,13 @@ export async function commandOutput(nowMs: number, args: readonly string[]): Pro
 export async function runReview(cluster: DemoCluster, url: string): Promise<ReviewJson> {
   return JSON.parse(await reviewOutput(cluster, url, ['--output=json'])) as ReviewJson;
 }
+
+/**
+ * The demo's requests for these two work, so the plan leaves them alone. These exceptions make both changes due, at the same
+ * amounts. That gives tests a cut that is unsafe, and a raise for a job between its runs.
+ */
+export const dueExceptions: readonly string[] = [
+  JSON.stringify({ workload: 'media/captions', cap: '1023Mi', reason: 'test' }),
+  JSON.stringify({ workload: 'batch/hourly-etl', floor: '1025Mi', reason: 'test' }),
+];
+export const dueFlags: readonly string[] = dueExceptions.map((entry) => `--review.exception=${entry}`);

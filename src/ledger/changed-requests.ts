@@ -3,6 +3,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { sortBy } from '../foundation/sort.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import type { MergedTemplate } from './families.ts';
 import { isService, type Template } from './ledger.ts';
@@ -18,6 +19,8 @@ export interface ChangedRequest {
   /** The hours in which the creator had pods with another request. */
   readonly hours: HourRange;
   readonly todayBytes: number;
+  /** If today's pods differ outside a rollout, as after the resize of one, these are their requests, the highest first. */
+  readonly unevenBytes?: readonly number[] | undefined;
   readonly isRaise: boolean;
   /** A higher request after this hour was not replaced by today's, so it may return. */
   readonly lastCutHour: number;
@@ -35,12 +38,51 @@ function creatorOf({ spec: { cluster, namespace, creator } }: Template): Workloa
 const partsOf = (template: Template | MergedTemplate): readonly Template[] =>
   'parts' in template ? template.parts : [template];
 
+/** After a raise, an operator's older pods are expected to end within this time. So are the steps of a single run. */
+const maxRunHours = 12;
+
+/** Returns the smaller templates that today's has replaced. Sizes that alternate, and the steps of one run, are different work. */
+function replacedBySize(
+  todayBytes: number,
+  { all, current }: WorkloadTemplates,
+  window: HourRange,
+): readonly Template[] {
+  const ofToday = all.filter(({ spec }) => requestOfSpec(spec) === todayBytes).flatMap(partsOf);
+  const [first] = sortBy(ofToday, ({ firstHour }) => firstHour);
+  if (first === undefined) return [];
+  return all.filter((template) => {
+    const { spec, firstHour, lastHour, podPeaks } = template;
+    if (current.includes(template) || (requestOfSpec(spec) ?? todayBytes) >= todayBytes) return false;
+    const alternates = (podPeaks?.lastHour ?? lastHour) > first.firstHour + maxRunHours;
+    const isEarlierStep =
+      spec.creator.name === first.spec.creator.name &&
+      firstHour > Math.max(window.first, first.firstHour - maxRunHours);
+    return !alternates && !isEarlierStep;
+  });
+}
+
+function unevenRequests(
+  running: readonly Pod[],
+  { lives }: WorkloadTemplates,
+  window: HourRange,
+): readonly number[] | undefined {
+  const requests = running.flatMap(({ requestBytes }) => requestBytes ?? []).sort((a, b) => b - a);
+  if (requests[0] === requests.at(-1)) return undefined;
+  const isRollingOut = running.some(({ requestBytes }, i) => {
+    const [created, resized] = lives[i]?.specs ?? [];
+    const isNew = created === undefined || created.template.firstHour >= window.last - 1;
+    return requestBytes === requests[0] && isNew && resized === undefined;
+  });
+  return isRollingOut ? undefined : requests;
+}
+
 /** Returns undefined if no request changed. During a rollout, the higher request counts as today's. */
 export function changedRequests(
-  { all, current }: WorkloadTemplates,
+  workload: WorkloadTemplates,
   running: readonly Pod[],
   window: HourRange,
 ): readonly ChangedRequest[] | undefined {
+  const { all, current } = workload;
   const requests = current.flatMap(({ spec }) => requestOfSpec(spec) ?? []);
   if (all.length < 2 || requests.length === 0) return undefined;
   const templateBytes = Math.max(...requests);
@@ -53,12 +95,12 @@ export function changedRequests(
   const isBuiltIn = current.every((one) => isService(one) || one.spec.creator.kind === 'CronJob');
   const raiseOf = ({ spec }: Template): number => templateBytes - (requestOfSpec(spec) ?? templateBytes);
   // Other controllers may size each pod anew, so a smaller pod today doesn't show that the larger ones are gone.
-  const earlier = all
-    .filter((template) => (isBuiltIn ? raiseOf(template) !== 0 : raiseOf(template) > 0))
-    .filter((template) => isBuiltIn || !current.includes(template))
-    .flatMap(partsOf)
-    .filter(({ lastHour }) => lastHour >= window.first);
+  const changed = isBuiltIn
+    ? all.filter((template) => raiseOf(template) !== 0)
+    : replacedBySize(templateBytes, workload, window);
+  const earlier = changed.flatMap(partsOf).filter(({ lastHour }) => lastHour >= window.first);
   if (earlier.length === 0) return undefined;
+  const unevenBytes = unevenRequests(running, workload, window);
   const byCreator = groupBy(earlier, (template) => creatorKey(creatorOf(template), template.spec.stem));
   return Array.from(byCreator, ([key, templates]) => ({
     key,
@@ -70,6 +112,7 @@ export function changedRequests(
       last: Math.max(...templates.map(({ lastHour }) => lastHour)) + 1,
     },
     todayBytes,
+    unevenBytes,
     isRaise: templates.some((template) => raiseOf(template) > 0),
     lastCutHour: isBuiltIn ? rolledOutHour : -Infinity,
   }));

@@ -6,6 +6,7 @@
 import { joinKey } from '../../cluster/keys.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { valueAt } from '../../foundation/maps.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { hourMs } from '../../inputs/queries/hours.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
@@ -37,7 +38,7 @@ export const todaysRequests: SnapshotExtra<Restatement, object, KnownPods> = {
     return (
       endMs !== snapshot.poolWeek?.endMs ||
       changes.length !== countedBytes.size ||
-      changes.some(({ key, todayBytes }) => countedBytes.get(key) !== todayBytes)
+      changes.some((change) => countedBytes.get(change.key) !== commonBytes(change))
     );
   },
   async run(question, { snapshot }, { memory: known }) {
@@ -46,13 +47,18 @@ export const todaysRequests: SnapshotExtra<Restatement, object, KnownPods> = {
     await readEarlierPods(question, changes, week.sampling, known);
     return {
       addedBytes: await finishInBackground(sumByPool(changes, known, week)),
-      countedBytes: new Map(changes.map(({ key, todayBytes }) => [key, todayBytes])),
+      countedBytes: new Map(changes.map((change) => [change.key, commonBytes(change)])),
       endMs: week.endMs,
     };
   },
   apply: withRestatement,
   applyMissing: withRestatement,
 };
+
+/** Returns the request that every earlier pod is raised to. It rises when a slow rollout ends. */
+function commonBytes({ todayBytes, unevenBytes }: ChangedRequest): number {
+  return unevenBytes?.at(-1) ?? todayBytes;
+}
 
 /** A run shares its past with its family, so each creator is listed once, with the highest request. */
 function changesIn({ workloads, resting = [] }: Snapshot): readonly ChangedRequest[] {
@@ -66,9 +72,9 @@ function changesIn({ workloads, resting = [] }: Snapshot): readonly ChangedReque
 /** The restatement may be missing, or older than a raise. */
 function withRestatement(snapshot: Snapshot, restatement?: Restatement): Snapshot {
   if (snapshot.poolWeek === undefined) return snapshot;
-  const lacksRaises = changesIn(snapshot).some(({ key, todayBytes, isRaise }) => {
-    const countedBytes = restatement?.countedBytes.get(key);
-    return countedBytes === undefined ? isRaise : countedBytes < todayBytes;
+  const lacksRaises = changesIn(snapshot).some((change) => {
+    const countedBytes = restatement?.countedBytes.get(change.key);
+    return countedBytes === undefined ? change.isRaise : countedBytes < commonBytes(change);
   });
   return {
     ...snapshot,
@@ -76,20 +82,30 @@ function withRestatement(snapshot: Snapshot, restatement?: Restatement): Snapsho
   };
 }
 
-function* sumByPool(
+/** If today's pods differ, the largest pod of each moment is raised to the highest request, the next to the second, and so on. */
+export function* sumByPool(
   changes: readonly ChangedRequest[],
   known: KnownPods,
   week: PoolWeek,
 ): Steps<AddedRequests> {
   const pools = new Map<string, Map<number, number>>();
-  for (const { key, creator, todayBytes, lastCutHour } of changes) {
+  for (const { key, creator, todayBytes, unevenBytes, lastCutHour } of changes) {
     yield;
-    for (const { node, requestBytes, firstMs, lastMs } of known.get(key)?.spans ?? []) {
+    const countedPods = new Map<number, number>();
+    function nextRequestAt(atMs: number): number {
+      if (unevenBytes === undefined) return todayBytes;
+      const place = countedPods.get(atMs) ?? 0;
+      countedPods.set(atMs, place + 1);
+      return unevenBytes[place] ?? unevenBytes.at(-1) ?? todayBytes;
+    }
+    const spans = sortBy(known.get(key)?.spans ?? [], ({ requestBytes }) => -requestBytes);
+    for (const { node, requestBytes, firstMs, lastMs } of spans) {
       const sums = valueAt(pools, joinKey(creator.cluster, week.poolOfNode.get(node)), () => new Map());
-      const addedBytes = todayBytes - requestBytes;
-      const untilMs = addedBytes > 0 ? lastMs : Math.min(lastMs, lastCutHour * hourMs);
-      for (let atMs = firstMs; atMs <= untilMs; atMs += week.sampling.requestsMs)
-        sums.set(atMs, (sums.get(atMs) ?? 0) + addedBytes);
+      for (let atMs = firstMs; atMs <= lastMs; atMs += week.sampling.requestsMs) {
+        const raiseBytes = Math.max(0, nextRequestAt(atMs) - requestBytes);
+        const cutBytes = atMs <= lastCutHour * hourMs ? Math.max(0, requestBytes - todayBytes) : 0;
+        sums.set(atMs, (sums.get(atMs) ?? 0) + raiseBytes - cutBytes);
+      }
     }
   }
   return pools;

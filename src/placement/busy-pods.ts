@@ -166,9 +166,10 @@ function guessedPods(extra: Amounts, today: PoolModel, hints: SizeHints): readon
   );
   const minCount = Math.ceil(isCounted ? extraPods : Math.max(1, extraPods, ...counts));
   // Jobs may have run while replicas were scaled down. The rise in the number of pods then shows too few and too large ones.
-  const knownBytes = hints.jobs.reduce((max, job) => Math.max(max, job.requestBytes), largestOf(podSizes, 0));
-  const ofKnownSize = Math.ceil((memoryIn(extra) * (1 - noiseRatio)) / knownBytes);
-  const isExplained = hints.jobs.length > 0 && ofKnownSize <= extraPods + hints.maxAbsentPods;
+  const jobBytes = hints.jobs.reduce((max, job) => Math.max(max, job.requestBytes), 0);
+  const podsOfSize = (bytes: number): number => Math.ceil((memoryIn(extra) * (1 - noiseRatio)) / bytes);
+  const isExplained = jobBytes > 0 && podsOfSize(jobBytes) <= extraPods + hints.maxAbsentPods;
+  const ofKnownSize = podsOfSize(Math.max(jobBytes, largestOf(podSizes, 0)));
   const count = isExplained ? Math.max(minCount, ofKnownSize) : minCount;
   const requests = extra.map((amount) => amount / count);
   const bytes = memoryIn(requests);

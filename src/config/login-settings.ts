@@ -70,6 +70,8 @@ export const loginOptions = {
     value: 'NAME=VALUE',
     schema: parameters,
     help: 'Extra parameter of the token request, such as audience=prometheus. Can be repeated.',
+    withoutSecret: (text) =>
+      /^(?:audience|resource)=[^=]*$/.test(text) ? text : `${/^[\w-]+(?==)/.exec(text) ?? 'NAME'}=VALUE`,
     isList: true,
   }),
   prometheusAzureWorkloadIdentity: flagOption({

@@ -116,6 +116,7 @@ test('only commands of evictrank repeat the settings, and none repeats a secret'
     'prometheus.header': ['Authorization: Bearer secret', 'X-Scope-OrgID: shop'],
     'prometheus.sigv4.externalId': 'secret',
     'prometheus.proxyUrl': 'http://me:secret@example.org',
+    'prometheus.oauth2.endpointParams': ['audience=metrics', 'client_assertion=secret'],
     'window.duration': '2d',
     'kubernetes.podSpecs': 'false',
     priorityClasses: ['high=1'],
@@ -125,5 +126,6 @@ test('only commands of evictrank repeat the settings, and none repeats a secret'
   expect(kubectl(['get', 'pods'], target)).toBe('kubectl get pods --context=prod');
   const command = kubectl(['evictrank', 'review', '--kubernetes.pod-specs=true'], target);
   expect(command).not.toMatch(/secret|team|false/);
+  expect(command).toMatch(/audience=metrics.*client_assertion=VALUE/);
   expect(command).toMatch(/Authorization: VALUE.*X-Scope-OrgID: shop.*duration=2d.*high=1 --context=prod$/);
 });

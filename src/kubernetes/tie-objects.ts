@@ -62,7 +62,8 @@ function keepReasonOf({ owner, isOwnedByNode, annotations, volumes }: Kubernetes
   // Next to a claim, or in any other kind of workload, an emptyDir is taken to be scratch space.
   const hasOnlyEmptyDir =
     volumes.some(({ emptyDir }) => emptyDir) && !volumes.some((volume) => volume.persistentVolumeClaim);
-  if (owner?.kind === 'StatefulSet' && hasOnlyEmptyDir) return 'empty_dir';
+  const isStateful = owner?.kind === 'StatefulSet' || owner?.kind === 'StrimziPodSet';
+  if (isStateful && hasOnlyEmptyDir) return 'empty_dir';
   return forbidsScaleDown(annotations) ? 'protected_pod' : undefined;
 }
 

@@ -328,6 +328,7 @@ const emptyDir = { name: 'scratch', emptyDir: {} };
 test.each<[string, object[], object, string | undefined]>([
   ['ReplicaSet', [hostPath], {}, 'host_path'],
   ['StatefulSet', [emptyDir], {}, 'empty_dir'],
+  ['StrimziPodSet', [emptyDir], {}, 'empty_dir'],
   ['Job', [], { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' }, 'protected_pod'],
   ['ReplicaSet', [], { 'karpenter.sh/do-not-disrupt': 'true' }, 'protected_pod'],
   ['DaemonSet', [hostPath], {}, undefined],

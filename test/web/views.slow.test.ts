@@ -84,8 +84,15 @@ describe('every view', () => {
   });
 });
 
-/** Names of the rows, top to bottom. */
-const names = (page: Page) => page.locator('tbody th a').allTextContents();
+/** Names of the rows, top to bottom. A shortened one is read from its tooltip. */
+const names = (page: Page) =>
+  page.locator('tbody th a').evaluateAll((links) =>
+    links.map((link) => {
+      const short = link.querySelector<HTMLElement>('.short-name');
+      const text = link.textContent ?? '';
+      return short ? text.replace(short.textContent ?? '', short.title) : text;
+    }),
+  );
 
 describe('a pasted message', () => {
   it.each([

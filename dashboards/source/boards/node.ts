@@ -177,7 +177,7 @@ const trends = [
     description: `Ephemeral storage of the largest pods. ${needsExporter}`,
     noValue: 'Needs ephemeral_storage_pod_usage',
     ...bytes,
-    leading: { legend: podName, expr: diskUsage },
+    leading: { legend: '{{cluster}} {{pod}}', expr: diskUsage },
   }),
 ].map((panel) => panel.interval('1m'));
 

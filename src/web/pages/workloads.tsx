@@ -255,7 +255,7 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '18.5%',
+    width: '19.5%',
     names: { of: ({ workload }) => withoutNamespace(workload), length: 26 },
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,

@@ -85,7 +85,7 @@ const columns: readonly Column<KillRow>[] = [
     label: 'Node',
     names: { of: ({ node }) => node ?? '', length: 20 },
     kind: 'long',
-    width: '130px',
+    width: '200px',
     value: ({ node }) => node,
     cell: ({ node, cluster, time }) =>
       node !== null && <NodeLink node={node} cluster={cluster} at={time ?? undefined} />,

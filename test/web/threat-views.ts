@@ -46,7 +46,13 @@ export async function dangersOnPage(
   const rows = await page.locator('tbody tr:not(.gap)').evaluateAll(
     (all, label) =>
       all.map((row) => ({
-        name: row.querySelector('th a')?.textContent ?? '',
+        name: [...(row.querySelector('th a')?.childNodes ?? [])]
+          .map(
+            (part) =>
+              (part instanceof Element && part.querySelector('.short-name')?.getAttribute('title')) ||
+              part.textContent,
+          )
+          .join(''),
         cause: row.querySelector('.chip[title]')?.getAttribute('title') ?? 'memory.available',
         amount: row.querySelector(`td[data-label="${label}"]`)?.textContent ?? '',
       })),

@@ -57,7 +57,7 @@ const creatorOf = ({ createdBy }: BenchPod): Labels => ({
 /** The first match wins. Other queries get no series, as if nothing exported the metric. */
 export const wireRules: readonly WireRule[] = [
   { matches: /kube_(pod|namespace)_labels/, rows: () => [] },
-  { matches: /kube_storageclass_info/, rows: () => [[{ tie: 'storage_class' }, 1]] },
+  { matches: /kube_storageclass_info/, rows: () => [[{ constraint: 'storage_class' }, 1]] },
   {
     matches: /^topk\(\d+, count by/,
     rows: perPodWhere(

@@ -132,10 +132,10 @@ export function workloadListOf(
 ): Unwritten<WorkloadList> {
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
   // Only by name, because its alert links here. Lists and their totals have the workloads with pods.
-  const resting = (snapshot.resting ?? [])
+  const scaledToZero = (snapshot.scaledToZero ?? [])
     .filter(({ workload }) => workload.name === name)
     .map((summary) => ({ summary, findings: [], amounts: undefined }));
-  const inScope = [...reviewed, ...resting].filter(
+  const inScope = [...reviewed, ...scaledToZero].filter(
     ({ summary: { workload } }) =>
       (cluster === undefined || workload.cluster === cluster) &&
       (namespace === undefined || workload.namespace === namespace) &&

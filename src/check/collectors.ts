@@ -34,7 +34,7 @@ const cadvisorMetrics = [
 ];
 
 /** A review reads these before it offers a node for removal. */
-const tieMetrics = [stagedInputs.volumes, stagedInputs.disruption_budgets].flatMap(({ metric }) =>
+const constraintMetrics = [stagedInputs.volumes, stagedInputs.disruption_budgets].flatMap(({ metric }) =>
   metric.split(', '),
 );
 
@@ -144,7 +144,7 @@ clusterMetrics:
         - kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode
         - kube_horizontalpodautoscaler_info
         - kube_horizontalpodautoscaler_spec_target_metric
-${tieMetrics.map((name) => `        - ${name}`).join('\n')}
+${constraintMetrics.map((name) => `        - ${name}`).join('\n')}
   kubelet:
     metricsTuning:
       includeMetrics:
@@ -173,7 +173,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: (labels = allowListOf()) => `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${tieMetrics.join('|')}"
+  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${constraintMetrics.join('|')}"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
   cadvisor = "${cadvisorMetrics.join('|')}"
 # For pools and teams, also add this option to az aks update --enable-azure-monitor-metrics:

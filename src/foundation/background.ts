@@ -6,14 +6,14 @@ import type { Steps } from './steps.ts';
 const restFactor = 30;
 
 let urgentTasks = 0;
-const resting = new Set<() => void>();
+const scaledToZero = new Set<() => void>();
 
 export async function urgently<Result>(task: () => Result | Promise<Result>): Promise<Result> {
   urgentTasks++;
   try {
     return await task();
   } finally {
-    if (--urgentTasks === 0) for (const wake of resting) wake();
+    if (--urgentTasks === 0) for (const wake of scaledToZero) wake();
   }
 }
 
@@ -32,9 +32,9 @@ function rest(mostMs: number): Promise<void> {
     const timer = setTimeout(wake, mostMs);
     function wake(): void {
       clearTimeout(timer);
-      resting.delete(wake);
+      scaledToZero.delete(wake);
       resolve();
     }
-    resting.add(wake);
+    scaledToZero.add(wake);
   });
 }

@@ -1,7 +1,7 @@
 /** The week has only sums for each node. This turns what the busiest time had beyond today's pods into pods that can be placed. */
 import { workloadText } from '../cluster/workload.ts';
 import { sortBy } from '../foundation/sort.ts';
-import type { RestingWorkload } from '../ranking/snapshot.ts';
+import type { ScaledToZeroWorkload } from '../ranking/snapshot.ts';
 import {
   type Amounts,
   isRestricted,
@@ -20,7 +20,7 @@ export interface PoolPast {
   readonly past: readonly Moment[];
   readonly now: Moment;
   /** The workloads that last ran in this pool, and have no pods now. */
-  readonly resting: readonly RestingWorkload[];
+  readonly scaledToZero: readonly ScaledToZeroWorkload[];
 }
 
 /** The ledger keeps 32 bits of each amount, so a smaller share of a sum is noise. */
@@ -50,7 +50,7 @@ export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose)
   const extra = extraRequests(today, week, purpose).map(
     (amount, i) => amount + total(runs, ({ requests }) => requests[i]),
   );
-  const known = jobsOf(week.resting, runs);
+  const known = jobsOf(week.scaledToZero, runs);
   const jobs = jobPods(extra, known);
   const rest = extra.map((amount, i) => Math.max(0, amount - total(jobs, ({ requests }) => requests[i])));
   const guessed = guessedPods(rest, today, { jobs: known, maxAbsentPods: maxAbsentPods(week) });
@@ -62,9 +62,9 @@ export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose)
   return withUsageOf(week.past, { ...today, busyPods, idlePods });
 }
 
-function jobsOf(resting: readonly RestingWorkload[], runs: readonly ModelPod[]): readonly Job[] {
+function jobsOf(scaledToZero: readonly ScaledToZeroWorkload[], runs: readonly ModelPod[]): readonly Job[] {
   const jobs = [
-    ...resting.map(({ workload, requestBytes = 0, peakBytes = 0 }) => ({
+    ...scaledToZero.map(({ workload, requestBytes = 0, peakBytes = 0 }) => ({
       key: workloadText(workload),
       requestBytes,
       peakBytes,
@@ -79,14 +79,14 @@ function jobsOf(resting: readonly RestingWorkload[], runs: readonly ModelPod[]):
 }
 
 /** A load that only a larger pool could hold has left with its nodes. It would hold back every raise, even one that ends kills. */
-function withoutLargerPool({ past, now, resting }: PoolPast): PoolPast {
+function withoutLargerPool({ past, now, scaledToZero }: PoolPast): PoolPast {
   const wasLarger = ({ allocatableBytes }: Moment): boolean =>
     allocatableBytes > now.allocatableBytes * (1 + noiseRatio);
   const hasShrunk = past.some(
     (moment) => wasLarger(moment) && (moment.requests?.memory ?? 0) > now.allocatableBytes,
   );
-  if (!hasShrunk) return { past, now, resting };
-  return { past: past.filter((moment) => !wasLarger(moment)), now, resting };
+  if (!hasShrunk) return { past, now, scaledToZero };
+  return { past: past.filter((moment) => !wasLarger(moment)), now, scaledToZero };
 }
 
 /** Each resource counts with its own highest amount. */
@@ -152,7 +152,7 @@ interface SizeHints {
 /** Splits the amounts evenly. The pods count as replicas of today's workloads of that size, or else of all workloads. */
 function guessedPods(extra: Amounts, today: PoolModel, hints: SizeHints): readonly ModelPod[] {
   if (extra.every((amount) => amount === 0)) return [];
-  const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.rivals);
+  const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.antiAffinity);
   const largestOf = (sizes: readonly Amounts[], i: number): number =>
     sizes.reduce((most, size) => Math.max(most, size[i] ?? 0), 0);
   const nodeSizes = today.nodes.map(({ allocatable }) => allocatable);

@@ -1,13 +1,14 @@
 /** Finds the nodes that must not be removed, however much room the others have. */
+
+import type { Constraints } from '../cluster/constraints.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { type KeptNode, keepReasons, type RemovalLimit } from '../cluster/pool-figures.ts';
 import type { SchedulingFacts } from '../cluster/scheduling.ts';
-import type { Ties } from '../cluster/ties.ts';
 import { kindOfDriver } from '../cluster/volume-drivers.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
-import type { ClosedBudget } from '../kubernetes/tie-objects.ts';
+import type { ClosedBudget } from '../kubernetes/constraint-objects.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { movingPods } from './node-loss.ts';
 import { isOfNode, type KnownTraits } from './node-pools.ts';
@@ -17,16 +18,18 @@ import { isReachUnknown, podNameOf } from './volumes.ts';
 /** Returns one reason for each such node, by its name. @param nodes all of one cluster. */
 export function keptNodes(
   nodes: readonly RankedNode[],
-  ties: Ties,
+  constraints: Constraints,
   facts: SchedulingFacts,
   traits: KnownTraits | undefined,
 ): ReadonlyMap<string, KeptNode> {
   const byNamespace = groupBy(
-    ties.closedBudgets.length > 0 ? nodes.flatMap(movingPods) : [],
+    constraints.closedBudgets.length > 0 ? nodes.flatMap(movingPods) : [],
     (pod) => pod.namespace,
   );
   const guarded = new Set(
-    ties.closedBudgets.flatMap((budget) => podsUnder(budget, byNamespace.get(budget.namespace) ?? [], facts)),
+    constraints.closedBudgets.flatMap((budget) =>
+      podsUnder(budget, byNamespace.get(budget.namespace) ?? [], facts),
+    ),
   );
   function reasonOf(pod: Pod): KeptNode['reason'] | undefined {
     if (facts.ofPod(pod).volumes?.some(({ kind }) => kind === 'local')) return 'local_volume';
@@ -43,10 +46,11 @@ export function keptNodes(
     if (node && reason) found.push({ node, holder: podNameOf(holder), reason });
   }
   for (const { pods } of nodes) for (const { pod } of pods) keep(pod.node, pod, reasonOf(pod));
-  for (const pod of ties.podRules?.values() ?? []) keep(pod.node, pod, pod.keepReason);
-  for (const node of ties.protectedNodes ?? []) found.push({ node, holder: node, reason: 'protected_node' });
+  for (const pod of constraints.podRules?.values() ?? []) keep(pod.node, pod, pod.keepReason);
+  for (const node of constraints.protectedNodes ?? [])
+    found.push({ node, holder: node, reason: 'protected_node' });
   const nodeAt = nodesByAddress(nodes, traits);
-  for (const [holder, { dataNodes = [], server }] of ties.volumes) {
+  for (const [holder, { dataNodes = [], server }] of constraints.volumes) {
     for (const node of dataNodes) found.push({ node, holder, reason: 'unused_volume' });
     const node = server && nodeAt.get(hostOf(server));
     if (node) found.push({ node, holder, reason: 'volume_server' });
@@ -91,7 +95,7 @@ function podsUnder(
 /** Data in an unknown place could be on any node of the cluster, so none is offered. @param nodes all of one cluster. */
 export function unplacedData(
   nodes: readonly RankedNode[],
-  { volumes, claims }: Ties,
+  { volumes, claims }: Constraints,
 ): RemovalLimit | undefined {
   const unplaced = [...volumes].filter(([, { dataNodes }]) => dataNodes === undefined);
   const drivers = new Set(unplaced.flatMap(([, { driver }]) => driver ?? []));

@@ -6,7 +6,7 @@ import { ownerTextLookup } from '../cluster/workload.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { arePortsInConflict } from '../kubernetes/host-ports.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
-import type { ModelWorkload, Tie } from '../rehearsal/model.ts';
+import type { ModelWorkload, NodeAffinity } from '../rehearsal/model.ts';
 import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';
 import type { Pool } from './cluster-pools.ts';
 import { nodeObstacle } from './node-filters.ts';
@@ -16,7 +16,7 @@ import { podNameOf } from './volumes.ts';
 export interface ModelRules {
   workloadOf(pod: Pod): ModelWorkload;
   /** The lookup returns undefined for a pod that may start on all of these nodes. */
-  tiesAmong(nodes: readonly RankedNode[]): (pod: Pod) => Tie | undefined;
+  affinitiesAmong(nodes: readonly RankedNode[]): (pod: Pod) => NodeAffinity | undefined;
 }
 
 interface Replicas extends Member {
@@ -24,7 +24,7 @@ interface Replicas extends Member {
   readonly nodes: string[];
   runsInScalingPool: boolean;
   /** The keys of the workloads with which it can't share a node. */
-  rivals?: Set<string>;
+  conflicts?: Set<string>;
   /** The labels by which it must keep apart from other pods, if they name more than one node, as a zone does. */
   domains?: Set<string>;
 }
@@ -59,20 +59,20 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
         replicas.nodes.push(pod.node);
         replicas.runsInScalingPool ||= isAutoscaled;
       }
-  markRivals([...all.values()]);
+  markAntiAffinity([...all.values()]);
 
   function describe(pod: Pod): ModelWorkload {
-    const { key, nodes, scheduling, rivals, runsInScalingPool } = replicasOf(pod);
+    const { key, nodes, scheduling, conflicts, runsInScalingPool } = replicasOf(pod);
     const { kind } = pod.workload;
     const name = `${pod.namespace}/${pod.workload.name}`;
     // No series shows anti-affinity, but replicated databases usually require it.
     const mayKeepApart = !scheduling.rules && nodes.length > 1 && new Set(nodes).size === nodes.length;
     const seemsExclusive = mayKeepApart && kind === 'StatefulSet';
-    const keys = seemsExclusive ? new Set([key]) : rivals;
+    const keys = seemsExclusive ? new Set([key]) : conflicts;
     return {
       key,
       isBound: isOfNode(pod),
-      rivals: keys && { keys, of: name, isGuessed: seemsExclusive },
+      antiAffinity: keys && { keys, of: name, isGuessed: seemsExclusive },
       possibleQuorum: mayKeepApart && nodes.length === 3 && spreadKinds.has(kind) ? name : undefined,
       isSpread: spreadKinds.has(kind),
       needsSurge: kind === 'Deployment' && nodes.length < minReplicasWithoutSurge,
@@ -81,7 +81,7 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
     };
   }
 
-  function tiesAmong(ranked: readonly RankedNode[]): (pod: Pod) => Tie | undefined {
+  function affinitiesAmong(ranked: readonly RankedNode[]): (pod: Pod) => NodeAffinity | undefined {
     const hosts = new Map(ranked.map(({ node }) => [node.name, facts.ofNode(node)]));
     const known = new Map<string, ReadonlySet<string>>();
     return (pod) => {
@@ -114,13 +114,13 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
   }
 
   const workloads = new Map<string, ModelWorkload>();
-  return { workloadOf: (pod) => valueAt(workloads, keyOf(pod), () => describe(pod)), tiesAmong };
+  return { workloadOf: (pod) => valueAt(workloads, keyOf(pod), () => describe(pod)), affinitiesAmong };
 }
 
 /** Required anti-affinity and host ports work both ways. One pod stands for all replicas. */
-function markRivals(all: readonly Replicas[]): void {
+function markAntiAffinity(all: readonly Replicas[]): void {
   function keepApart(own: Replicas, other: Replicas, label: string): void {
-    if (label === hostLabel) own.rivals = (own.rivals ?? new Set()).add(other.key);
+    if (label === hostLabel) own.conflicts = (own.conflicts ?? new Set()).add(other.key);
     else own.domains = (own.domains ?? new Set()).add(label);
   }
   const withRules = all.filter(({ scheduling }) => scheduling.rules);

@@ -5,24 +5,24 @@
  * is unknown, some trials take it to be none. The others take the pod's limit, or its peak if that is unknown too.
  */
 
+import { type Constraints, unknownConstraints } from '../cluster/constraints.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { isControlPlane } from '../cluster/pools.ts';
 import { restrictionScheduling, type SchedulingFacts } from '../cluster/scheduling.ts';
-import { type Ties, unknownTies } from '../cluster/ties.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { mapInSteps, type Steps } from '../foundation/steps.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { idleWorkloads } from '../ranking/idle-workloads.ts';
-import type { RankedNode, RestingWorkload, Snapshot } from '../ranking/snapshot.ts';
+import type { RankedNode, ScaledToZeroWorkload, Snapshot } from '../ranking/snapshot.ts';
 import {
   basicResources,
   type ModelNode,
   type ModelPod,
+  type NodeAffinity,
   type PoolModel,
-  type Tie,
 } from '../rehearsal/model.ts';
 import { comesInRuns } from '../sizing/time-over.ts';
 import { atBusiest, type Purpose } from './busy-pods.ts';
@@ -31,20 +31,20 @@ import { modelRules } from './model-rules.ts';
 import { isCordoned } from './node-pools.ts';
 import { type Moment, sumMoments } from './pool-moments.ts';
 import { allocatableOf, total, withoutGoneDaemons } from './pool-sums.ts';
-import { withTies } from './volumes.ts';
+import { withConstraints } from './volumes.ts';
 
 export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
   Partial<
     Pick<
       Snapshot,
       | 'workloads'
-      | 'resting'
+      | 'scaledToZero'
       | 'poolTraits'
       | 'poolWeek'
       | 'evaluatedAtMs'
       | 'inputs'
       | 'plan'
-      | 'ties'
+      | 'constraints'
       | 'waitingPods'
       | 'kubectlFlags'
       | 'ownFlags'
@@ -56,15 +56,15 @@ export function poolsOf(snapshot: PoolSnapshot): readonly (readonly Pool[])[] {
   return machinesByCluster(snapshot.nodes).map((machines) => clusterPools(machines, snapshot).pools);
 }
 
-export interface ClusterTies {
-  readonly ties: Ties;
+export interface ClusterConstraints {
+  readonly constraints: Constraints;
   readonly facts: SchedulingFacts;
 }
 
 /** @param pools those of one cluster. */
-export function tiesOf(snapshot: PoolSnapshot, pools: readonly Pool[]): ClusterTies {
-  const ties = snapshot.ties?.get(pools[0]?.nodes[0]?.node.cluster ?? '') ?? unknownTies;
-  return { ties, facts: withTies(restrictionScheduling, ties, snapshot.poolTraits) };
+export function constraintsOf(snapshot: PoolSnapshot, pools: readonly Pool[]): ClusterConstraints {
+  const constraints = snapshot.constraints?.get(pools[0]?.nodes[0]?.node.cluster ?? '') ?? unknownConstraints;
+  return { constraints, facts: withConstraints(restrictionScheduling, constraints, snapshot.poolTraits) };
 }
 
 /**
@@ -104,7 +104,7 @@ export type ModelMaker = (pools: readonly Pool[], purpose: Purpose) => Steps<Poo
 interface PoolTraits {
   readonly resources: readonly string[];
   readonly poolTaints: string;
-  readonly tieOf: (pod: Pod) => Tie | undefined;
+  readonly affinityOf: (pod: Pod) => NodeAffinity | undefined;
 }
 
 const nodesAtOnce = 100;
@@ -114,8 +114,8 @@ const settledHours = 24;
 /** @param all the pools of one cluster. */
 export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelMaker {
   const cluster = all[0]?.nodes[0]?.node.cluster;
-  const { facts } = tiesOf(snapshot, all);
-  const { workloadOf, tiesAmong } = modelRules(all, facts);
+  const { facts } = constraintsOf(snapshot, all);
+  const { workloadOf, affinitiesAmong } = modelRules(all, facts);
   const peaks = new Map(
     snapshot.workloads?.map(({ workload, peakBytes }) => [workloadText(workload), peakBytes]),
   );
@@ -124,9 +124,9 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
       ?.filter((one) => one.workload.kind === 'Job' || comesInRuns(one))
       .map(({ workload }) => workloadText(workload)),
   );
-  const resting = idleWorkloads(snapshot).filter(({ workload }) => workload.cluster === cluster);
+  const scaledToZero = idleWorkloads(snapshot).filter(({ workload }) => workload.cluster === cluster);
 
-  function podsOn({ pods, scheduling }: RankedNode, { resources, tieOf }: PoolTraits): ModelPod[] {
+  function podsOn({ pods, scheduling }: RankedNode, { resources, affinityOf }: PoolTraits): ModelPod[] {
     const modeled = pods.map(({ pod, peak, observedHours = 0 }, i): ModelPod => {
       const workload = workloadOf(pod);
       const workloadPeak = observedHours < settledHours && !workload.isBound ? peaks.get(workload.key) : 0;
@@ -141,7 +141,7 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
         workload,
         requests,
         peakBytes,
-        tie: tieOf(pod),
+        nodeAffinity: affinityOf(pod),
         isRequestUnknown: pod.requestBytes === undefined,
         isShortLived,
       };
@@ -184,21 +184,24 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
     for (const { requests } of [now, ...past]) for (const resource in requests) requested.add(resource);
     const resources = [...requested];
     const [poolTaints = ''] = sortBy(ranked.map(taintsOf), ({ length }) => length);
-    const traits = { resources, poolTaints, tieOf: tiesAmong(ranked) };
+    const traits = { resources, poolTaints, affinityOf: affinitiesAmong(ranked) };
     const nodes = yield* mapInSteps(ranked, nodesAtOnce, (node) => nodeOf(node, traits));
     const name = sortBy(pools, (pool) => -pool.now.allocatableBytes)[0]?.name ?? '';
-    const ranHere = ({ lastNode }: RestingWorkload): boolean =>
+    const ranHere = ({ lastNode }: ScaledToZeroWorkload): boolean =>
       pools.some((pool) => pool.name === snapshot.poolWeek?.poolOfNode.get(joinKey(cluster, lastNode)));
     return atBusiest(
       { name, resources, nodes, busyPods: [] },
-      { past, now, resting: resting.filter(ranHere) },
+      { past, now, scaledToZero: scaledToZero.filter(ranHere) },
       purpose,
     );
   };
 }
 
-export function runsControlPlane({ node, pods }: RankedNode, { poolTraits, ties }: PoolSnapshot): boolean {
-  const labels = Object.keys(ties?.get(node.cluster ?? '')?.nodeLabels?.get(node.name) ?? {});
+export function runsControlPlane(
+  { node, pods }: RankedNode,
+  { poolTraits, constraints }: PoolSnapshot,
+): boolean {
+  const labels = Object.keys(constraints?.get(node.cluster ?? '')?.nodeLabels?.get(node.name) ?? {});
   const { roles = [] } = poolTraits?.get(joinKey(node.cluster, node.name)) ?? {};
   return (
     isControlPlane({ roles: [...roles, ...labels], taints: node.restrictions?.taints ?? [] }) ||

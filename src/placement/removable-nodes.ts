@@ -12,7 +12,7 @@ import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import type { Pool } from './cluster-pools.ts';
 import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
 import { isDrained, isOfNode } from './node-pools.ts';
-import { modelMaker, type PoolSnapshot, poolsOf, runsControlPlane, tiesOf } from './pool-model.ts';
+import { constraintsOf, modelMaker, type PoolSnapshot, poolsOf, runsControlPlane } from './pool-model.ts';
 import { total } from './pool-sums.ts';
 import { awaitsSamples, longestGapHours, missingEvidence } from './removal-evidence.ts';
 import { lacksMemory, unscheduledPods } from './shortage.ts';
@@ -26,15 +26,15 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
   for (const pools of poolsOf(snapshot)) {
     const modelOf = modelMaker(snapshot, pools);
     const hasWaitingPods = unscheduledPods(pools, snapshot.waitingPods).some(lacksMemory);
-    const { ties, facts } = tiesOf(snapshot, pools);
+    const { constraints, facts } = constraintsOf(snapshot, pools);
     const allNodes = pools.flatMap(({ nodes }) => nodes);
-    const keptByName = keptNodes(allNodes, ties, facts, snapshot.poolTraits);
-    const unplaced = unplacedData(allNodes, ties);
+    const keptByName = keptNodes(allNodes, constraints, facts, snapshot.poolTraits);
+    const unplaced = unplacedData(allNodes, constraints);
     for (const pool of pools) {
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
       const about = {
         ofNodes: pool.nodes.filter((node) => !isDrained(node)).length,
-        unlisted: ties.unlisted,
+        unlisted: constraints.unlisted,
       };
       const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
       const obstacle = kind
@@ -89,7 +89,7 @@ export function withRemovals(
   }));
 }
 
-function changesOf({ plan, resting = [] }: PoolSnapshot): Changes {
+function changesOf({ plan, scaledToZero = [] }: PoolSnapshot): Changes {
   const changes = new Map<string, Change>();
   for (const [key, entry] of plan ?? []) {
     const { changeBytes, ...advised } = advisedChange(entry);
@@ -97,7 +97,7 @@ function changesOf({ plan, resting = [] }: PoolSnapshot): Changes {
     if (requestBytes !== undefined) changes.set(key, { requestBytes, isRaise: changeBytes >= 0 });
   }
   // The service's plan has only workloads with pods, but its alerts advise raises for the others too.
-  for (const summary of resting) {
+  for (const summary of scaledToZero) {
     const key = workloadText(summary.workload);
     const requestBytes = dueRaiseBytes(summary);
     if (requestBytes !== undefined && !plan?.has(key)) changes.set(key, { requestBytes, isRaise: true });

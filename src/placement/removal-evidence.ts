@@ -18,7 +18,7 @@ const isMeasured = ({ requests, measuredBytes, allocatableBytes }: Moment): bool
 
 export function missingEvidence(
   { nodes, past, tookOver }: Pool,
-  { poolWeek: week, plan, inputs, waitingPods, ties }: PoolSnapshot,
+  { poolWeek: week, plan, inputs, waitingPods, constraints }: PoolSnapshot,
 ): RemovalLimit | undefined {
   const hasCpu = past.some(({ requests }) => requests?.cpu);
   const isKnown = nodes.every(
@@ -27,7 +27,7 @@ export function missingEvidence(
         (ranked.node.hasUsageData && ranked.node.allocatableBytes !== undefined)) &&
       (!hasCpu || ranked.scheduling?.allocatable?.cpu !== undefined),
   );
-  if (!isKnown || !week || !plan || !waitingPods || !ties || !areRestrictionsRead(inputs))
+  if (!isKnown || !week || !plan || !waitingPods || !constraints || !areRestrictionsRead(inputs))
     return { kind: 'missing_data' };
   if (week.lacksRaises) return { kind: 'missing_data' };
   if (tookOver) return { kind: 'took_over' };

@@ -1,36 +1,46 @@
 /** Turns each volume into node terms, so that `nodeObstacle` treats it like a required node affinity. */
+
+import { type ClaimedVolume, type Constraints, dataNodesOf } from '../cluster/constraints.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { zoneLabel } from '../cluster/pools.ts';
 import type { SchedulingFacts, Volume } from '../cluster/scheduling.ts';
-import { type ClaimedVolume, dataNodesOf, type Ties } from '../cluster/ties.ts';
 import { kindOfDriver } from '../cluster/volume-drivers.ts';
 import { valueAt } from '../foundation/maps.ts';
+import type {
+  ClosedBudget,
+  ConstraintObjects,
+  PodRules,
+  VolumeObject,
+} from '../kubernetes/constraint-objects.ts';
 import type { KubernetesNode } from '../kubernetes/objects.ts';
-import type { ClosedBudget, PodRules, TieObjects, VolumeObject } from '../kubernetes/tie-objects.ts';
 import type { KnownTraits } from './node-pools.ts';
 import { matchesNodeTerm } from './selectors.ts';
 
 export const podNameOf = ({ namespace, name }: Pick<Pod, 'namespace' | 'name'>): string =>
   `${namespace}/${name}`;
 
-/** Adds the ties of one cluster to what a source knows. A pod without any keeps its object, which replicas may share. */
-export function withTies(facts: SchedulingFacts, ties: Ties, traits?: KnownTraits): SchedulingFacts {
+/** Adds the constraints of one cluster to what a source knows. A pod without any keeps its object, which replicas may share. */
+export function withConstraints(
+  facts: SchedulingFacts,
+  constraints: Constraints,
+  traits?: KnownTraits,
+): SchedulingFacts {
   const zoneOf = (cluster: string | undefined, node: string): string | undefined =>
-    ties.nodeLabels?.get(node)?.[zoneLabel] ?? traits?.get(joinKey(cluster, node))?.zone;
+    constraints.nodeLabels?.get(node)?.[zoneLabel] ?? traits?.get(joinKey(cluster, node))?.zone;
   return {
-    knowsClaims: ties.claims !== undefined,
+    knowsClaims: constraints.claims !== undefined,
     ofNode(node) {
       const known = facts.ofNode(node);
-      const labels = known.labels ?? ties.nodeLabels?.get(node.name);
+      const labels = known.labels ?? constraints.nodeLabels?.get(node.name);
       return { ...known, labels, zone: zoneOf(node.cluster, node.name) };
     },
     ofPod(pod) {
       const known = facts.ofPod(pod);
-      const { labels, rules } = ties.podRules?.get(podNameOf(pod)) ?? known;
-      const volumes = ties.claims
+      const { labels, rules } = constraints.podRules?.get(podNameOf(pod)) ?? known;
+      const volumes = constraints.claims
         ?.get(podNameOf(pod))
-        ?.map((claim) => withTerms(ties.volumes.get(claim), pod.node, zoneOf(pod.cluster, pod.node)));
+        ?.map((claim) => withTerms(constraints.volumes.get(claim), pod.node, zoneOf(pod.cluster, pod.node)));
       return volumes || rules !== known.rules ? { ...known, labels, rules, volumes } : known;
     },
   };
@@ -52,11 +62,11 @@ export function isReachUnknown({ kind, nodeTerms }: Volume): boolean {
 }
 
 /** Adds the objects of the Kubernetes API to the series. The other objects mean nothing without the labels of nodes and pods. */
-export function withTieObjects(
-  series: Ties,
-  { nodes, pods, volumes, closedBudgets = [] }: TieObjects,
+export function withConstraintObjects(
+  series: Constraints,
+  { nodes, pods, volumes, closedBudgets = [] }: ConstraintObjects,
   offNodeDrivers?: readonly string[],
-): Ties {
+): Constraints {
   const unlisted = Object.entries({ nodes, pods, persistentvolumes: volumes }).flatMap(([resource, list]) =>
     list === undefined ? resource : [],
   );
@@ -86,7 +96,7 @@ function mergeBudgets(series: readonly ClosedBudget[], listed: readonly ClosedBu
   return [...byName.values()];
 }
 
-type Volumes = Ties['volumes'];
+type Volumes = Constraints['volumes'];
 
 /** A node stays if either source has data on it. Only the series have finished pods, and kubectl may point at a twin of the cluster. */
 function mergeVolumes(series: Volumes, listed: Volumes, objects: readonly VolumeObject[]): Volumes {

@@ -1,11 +1,11 @@
 import type { Node } from '../cluster/cluster.ts';
+import type { ConstraintsByCluster } from '../cluster/constraints.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import type { ClusterCapacity } from '../cluster/pool-figures.ts';
 import type { NodeTraits } from '../cluster/pools.ts';
 import type { InputProblem } from '../cluster/problem.ts';
 import type { KeptScheduling } from '../cluster/scheduling.ts';
 import type { OwnerLabels } from '../cluster/teams.ts';
-import type { TiesByCluster } from '../cluster/ties.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import type {
   Abstention,
@@ -151,7 +151,7 @@ export function isRunOfFamily({ family, workload }: WorkloadSummary): boolean {
 }
 
 /** A workload that exists without pods: a CronJob between runs, one that is scaled to zero, or a family of runs. */
-export interface RestingWorkload extends WorkloadSummary {
+export interface ScaledToZeroWorkload extends WorkloadSummary {
   /** The last hour in which it had usage. */
   readonly lastHour: number;
   /** The node of its last pod, if that is known. */
@@ -206,7 +206,7 @@ export interface Snapshot extends OwnerLabels {
   readonly nodes: readonly RankedNode[];
   readonly workloads: readonly WorkloadSummary[];
   /** They keep their ratio and their alerts, but are in no sum or count. Never stored. */
-  readonly resting?: readonly RestingWorkload[] | undefined;
+  readonly scaledToZero?: readonly ScaledToZeroWorkload[] | undefined;
   /** By `workloadText`, for the workloads that need a change. Only the service has it, and it is never stored. */
   readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
   /** The workloads that are new or have changed since the plan was made, so that it says nothing about them. */
@@ -218,7 +218,7 @@ export interface Snapshot extends OwnerLabels {
   /** These four are what the plan and the capacity know about pools. Traits are by cluster and node. Never stored. */
   readonly poolTraits?: ReadonlyMap<string, NodeTraits> | undefined;
   readonly poolWeek?: PoolWeek | undefined;
-  readonly ties?: TiesByCluster | undefined;
+  readonly constraints?: ConstraintsByCluster | undefined;
   readonly waitingPods?: readonly WaitingPod[] | undefined;
   readonly priorities: readonly PriorityCount[];
   readonly inputs: readonly InputState[];
@@ -228,9 +228,9 @@ export interface Snapshot extends OwnerLabels {
 /** With and without pods. */
 export function allWorkloads({
   workloads,
-  resting,
-}: Pick<Snapshot, 'workloads' | 'resting'>): readonly WorkloadSummary[] {
-  return resting === undefined ? workloads : workloads.concat(resting);
+  scaledToZero,
+}: Pick<Snapshot, 'workloads' | 'scaledToZero'>): readonly WorkloadSummary[] {
+  return scaledToZero === undefined ? workloads : workloads.concat(scaledToZero);
 }
 
 /** Returns a snapshot in which each workload, with or without pods, is converted. */
@@ -238,11 +238,11 @@ export function mapWorkloads(
   snapshot: Snapshot,
   convert: <Summary extends WorkloadSummary>(summary: Summary) => Summary,
 ): Snapshot {
-  const { workloads, resting } = snapshot;
+  const { workloads, scaledToZero } = snapshot;
   return {
     ...snapshot,
     workloads: Object.freeze(workloads.map(convert)),
-    ...(resting && { resting: resting.map(convert) }),
+    ...(scaledToZero && { scaledToZero: scaledToZero.map(convert) }),
   };
 }
 

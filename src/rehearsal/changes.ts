@@ -12,11 +12,11 @@
  */
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { luckOf, trialsFor } from './luck.ts';
 import { type Changes, changesIn, type ModelPod, memoryIn, type PoolModel } from './model.ts';
 import { type PendingPod, type RolloutOrder, rollOut } from './rollout.ts';
 import { hasPlentyOfRoom, podsPerNewNode } from './room.ts';
 import { atBusiestTime, type Host } from './scheduler.ts';
+import { randomOfTrial, trialsFor } from './trial-random.ts';
 
 /** Why a change is held back. */
 export type Shortage = { readonly pool: string } & (
@@ -54,8 +54,8 @@ export function* rehearseChanges(pools: readonly PoolModel[], changes: Changes):
     if ([...ready.values()].every(({ isRaise }) => isRaise)) continue;
     for (let trial = 0; trial < trialsFor(pool); trial++) {
       yield;
-      const luck = luckOf(trial);
-      const { pending } = yield* rollOut(atBusiestTime(pool, luck).hosts, ready, 'any', luck);
+      const random = randomOfTrial(trial);
+      const { pending } = yield* rollOut(atBusiestTime(pool, random).hosts, ready, 'any', random);
       for (const key of pending.keys()) if (ready.get(key)?.isRaise) afterCuts.add(key);
     }
   }
@@ -129,12 +129,12 @@ function* playTrials({ pool, changes }: Stage, heldBack: Shortages): Steps<Outco
   const withoutSurge = new Set<string>();
   for (let trial = 0; trial <= trialsFor(pool); trial++) {
     yield;
-    const luck = luckOf(trial);
-    const { hosts, pending } = atBusiestTime(pool, luck);
+    const random = randomOfTrial(trial);
+    const { hosts, pending } = atBusiestTime(pool, random);
     const sound = hosts.filter((host) => !isOverloaded(host, changes));
     // If the raises can't all fit, an additional first trial leaves the room to the most urgent ones.
     const order: RolloutOrder = trial === 0 ? 'urgency' : 'cuts_first';
-    const result = yield* rollOut(hosts, ready, order, luck, pending.concat(pool.idlePods ?? []));
+    const result = yield* rollOut(hosts, ready, order, random, pending.concat(pool.idlePods ?? []));
     for (const key of result.withoutSurge) withoutSurge.add(key);
     const overloaded = sound.filter((host) => isOverloaded(host, changes));
     const shortages =
@@ -165,7 +165,7 @@ function shortagesOf(pending: ReadonlyMap<string, readonly PendingPod[]>, model:
   const perNodeOf = podsPerNewNode(model);
   function shortageOf(pods: readonly PendingPod[]): Shortage {
     const { pod, host } = pods[0] as PendingPod;
-    if (host && (pod.workload.isBound || pod.tie?.nodes.size === 1))
+    if (host && (pod.workload.isBound || pod.nodeAffinity?.nodes.size === 1))
       return { kind: 'full_node', pool, node: host.node.name };
     if (perNodeOf(pod) < 1) return { kind: 'larger_nodes', pool };
     return { kind: 'more_nodes', pool, nodes: Math.max(1, Math.ceil(pods.length / perNodeOf(pod))) };

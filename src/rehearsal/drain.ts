@@ -9,7 +9,6 @@ import type { RemovalLimit } from '../cluster/pool-figures.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { type Luck, luckOf, trialsFor, unluckyOrder } from './luck.ts';
 import {
   type Changes,
   cpuIn,
@@ -17,8 +16,8 @@ import {
   type ModelNode,
   type ModelPod,
   memoryIn,
+  type NodeAffinity,
   type PoolModel,
-  type Tie,
 } from './model.ts';
 import { rollOut } from './rollout.ts';
 import {
@@ -31,11 +30,12 @@ import {
   schedule,
   unbind,
 } from './scheduler.ts';
+import { randomOfTrial, type TrialRandom, trialsFor, unluckyOrder } from './trial-random.ts';
 
 export interface Failure {
   readonly limit: RemovalLimit;
   /** Set if the Pending pod may use only some nodes. */
-  readonly tie?: Tie | undefined;
+  readonly nodeAffinity?: NodeAffinity | undefined;
 }
 
 /** The outcome is undefined if the trial passes. */
@@ -66,7 +66,14 @@ export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonl
     for (let number = round * trials; number < (round + 1) * trials; number++) {
       for (const planTime of planTimes) {
         yield;
-        const failure = yield* play({ pool, changes, drained, stuck, planTime, luck: luckOf(number) });
+        const failure = yield* play({
+          pool,
+          changes,
+          drained,
+          stuck,
+          planTime,
+          random: randomOfTrial(number),
+        });
         if (failure !== undefined)
           return { ...failure, limit: { ...failure.limit, isAfterPlan: planTime !== 'never' } };
       }
@@ -82,39 +89,39 @@ function quorumIn({ nodes }: PoolModel): string | undefined {
   return undefined;
 }
 
-function stuckToday({ nodes }: PoolModel): ReadonlySet<Tie | undefined> {
+function stuckToday({ nodes }: PoolModel): ReadonlySet<NodeAffinity | undefined> {
   const hosts = nodes.map((node) => hostOf(node));
   const stuck = hosts.flatMap((host, i) =>
-    host.pods.filter((pod) => pod.tie && fitsNowhere(pod, hosts.toSpliced(i, 1))),
+    host.pods.filter((pod) => pod.nodeAffinity && fitsNowhere(pod, hosts.toSpliced(i, 1))),
   );
-  return new Set(stuck.map(({ tie }) => tie));
+  return new Set(stuck.map(({ nodeAffinity }) => nodeAffinity));
 }
 
 interface Trial {
   readonly pool: PoolModel;
   readonly changes: Changes;
   readonly drained: ReadonlySet<ModelNode>;
-  /** The ties of the pods that would wait today if their node failed. */
-  readonly stuck: ReadonlySet<Tie | undefined>;
+  /** The node affinities of the pods that would wait today if their node failed. */
+  readonly stuck: ReadonlySet<NodeAffinity | undefined>;
   readonly planTime: PlanTime;
-  readonly luck: Luck;
+  readonly random: TrialRandom;
 }
 
 const movingOn = ({ pods }: Host): ModelPod[] => pods.filter(({ workload }) => !workload.isBound);
 
 function* play(trial: Trial): Outcome {
-  const { pool, changes, drained, planTime, luck } = trial;
-  const { hosts, pending } = atBusiestTime(pool, luck);
+  const { pool, changes, drained, planTime, random } = trial;
+  const { hosts, pending } = atBusiestTime(pool, random);
   if (pending[0] !== undefined) return failureOf(pending[0], hosts, pool);
   const left = hosts.filter(({ node }) => !drained.has(node));
   function* planAt(time: PlanTime, among: readonly Host[]): Outcome {
     if (time !== planTime) return undefined;
     const limits = left.map(({ node, peakBytes }) => Math.max(node.usableBytes, peakBytes));
-    const result = yield* rollOut(among, changes, 'cuts_first', luck, pool.idlePods);
+    const result = yield* rollOut(among, changes, 'cuts_first', random, pool.idlePods);
     const [stranded] = [...result.pending.values()].flat();
     // The plan changes only memory, so that is what a restarted pod lacks.
     if (stranded !== undefined)
-      return { limit: { kind: 'requests', resource: 'memory' }, tie: stranded.pod.tie };
+      return { limit: { kind: 'requests', resource: 'memory' }, nodeAffinity: stranded.pod.nodeAffinity };
     const overloaded = left.find(({ peakBytes }, i) => peakBytes > (limits[i] ?? 0) + 1);
     return overloaded && { limit: { kind: 'overload', node: overloaded.node.name } };
   }
@@ -134,11 +141,13 @@ function* loseEach(hosts: readonly Host[], trial: Trial): Outcome {
   const mostLoaded = new Set(
     sortBy(restricted, (host) => -memoryLoad(host)).slice(0, maxAntiAffinityNodesToLose),
   );
-  const tried = restricted.filter((host) => mostLoaded.has(host) || host.pods.some(({ tie }) => tie));
+  const tried = restricted.filter(
+    (host) => mostLoaded.has(host) || host.pods.some(({ nodeAffinity }) => nodeAffinity),
+  );
   for (const lost of new Set([...fullest, ...tried])) {
     yield;
     const moved: BoundPod[] = [];
-    const pods = movingOn(lost).filter(({ tie }) => !trial.stuck.has(tie));
+    const pods = movingOn(lost).filter(({ nodeAffinity }) => !trial.stuck.has(nodeAffinity));
     const failure = yield* move(
       pods,
       hosts.filter((host) => host !== lost),
@@ -155,12 +164,12 @@ function* loseEach(hosts: readonly Host[], trial: Trial): Outcome {
 function* move(
   pods: readonly ModelPod[],
   hosts: readonly Host[],
-  { pool, luck }: Trial,
+  { pool, random }: Trial,
   moved?: BoundPod[],
 ): Outcome {
-  for (const [i, pod] of unluckyOrder(pods, (same) => same, luck).entries()) {
+  for (const [i, pod] of unluckyOrder(pods, (same) => same, random).entries()) {
     if (i % podsAtOnce === podsAtOnce - 1) yield;
-    const host = schedule(pod, hosts, luck);
+    const host = schedule(pod, hosts, random);
     if (host === undefined) return failureOf(pod, hosts, pool);
     if (host.peakBytes > host.node.usableBytes) return { limit: { kind: 'overload', node: host.node.name } };
     moved?.push({ pod, host });
@@ -170,14 +179,18 @@ function* move(
 
 /** If a node has room for a Pending pod, a rule keeps it out. Otherwise this names the resource that most nodes lack. */
 function failureOf(pod: ModelPod, hosts: readonly Host[], { resources }: PoolModel): Failure {
-  const { tie, workload } = pod;
+  const { nodeAffinity, workload } = pod;
   const open = hosts.filter(({ node }) => node.accepts === 'all');
   const byResource = groupBy(open, (host) => resources[lackingResource(pod, host)] ?? '');
   const [resource] = sortBy([...byResource.keys()], (name) => -(byResource.get(name)?.length ?? 0));
   if (resource === undefined) return { limit: { kind: 'last_nodes' } };
-  if (!byResource.has('')) return { limit: { kind: 'requests', resource }, tie };
-  if (tie !== undefined) return { limit: { kind: 'placement', holder: tie.pod }, tie };
+  if (!byResource.has('')) return { limit: { kind: 'requests', resource }, nodeAffinity };
+  if (nodeAffinity !== undefined)
+    return { limit: { kind: 'placement', holder: nodeAffinity.pod }, nodeAffinity };
   return {
-    limit: { kind: workload.rivals?.isGuessed ? 'stateful_set' : 'placement', holder: workload.rivals?.of },
+    limit: {
+      kind: workload.antiAffinity?.isGuessed ? 'stateful_set' : 'placement',
+      holder: workload.antiAffinity?.of,
+    },
   };
 }

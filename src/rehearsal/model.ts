@@ -13,7 +13,7 @@ export const memoryIn = (amounts: Amounts): number => amounts[0] as number;
 export const cpuIn = (amounts: Amounts): number => amounts[1] as number;
 
 /** The workloads whose pods can't share a node with those of one workload, which may be among them. */
-export interface Rivals {
+export interface AntiAffinity {
   readonly keys: ReadonlySet<string>;
   /** The name of that workload, for people. */
   readonly of: string;
@@ -21,7 +21,7 @@ export interface Rivals {
 }
 
 /** The only nodes on which one pod may start. */
-export interface Tie {
+export interface NodeAffinity {
   readonly pod: string;
   readonly nodes: ReadonlySet<string>;
 }
@@ -31,7 +31,7 @@ export interface ModelWorkload {
   readonly key: string;
   /** Its pods belong to their nodes, as those of a DaemonSet do. */
   readonly isBound?: boolean;
-  readonly rivals?: Rivals | undefined;
+  readonly antiAffinity?: AntiAffinity | undefined;
   /** Its name, if it has three replicas on three nodes and unknown rules. Charts often require that for a quorum. */
   readonly possibleQuorum?: string | undefined;
   /** The scheduler spreads its pods over the nodes by default. */
@@ -46,7 +46,7 @@ export interface ModelPod {
   readonly workload: ModelWorkload;
   readonly requests: Amounts;
   readonly peakBytes: number;
-  readonly tie?: Tie | undefined;
+  readonly nodeAffinity?: NodeAffinity | undefined;
   /** True for one run of a job. */
   readonly isShortLived?: boolean;
   /** If set, its memory request is a high estimate, and some trials take it to be none. */
@@ -90,8 +90,8 @@ export interface Change {
 /** The changes by workload key, the most urgent first. */
 export type Changes = ReadonlyMap<string, Change>;
 
-export function isRestricted({ tie, workload }: ModelPod): boolean {
-  return !workload.isBound && (tie ?? workload.rivals) !== undefined;
+export function isRestricted({ nodeAffinity, workload }: ModelPod): boolean {
+  return !workload.isBound && (nodeAffinity ?? workload.antiAffinity) !== undefined;
 }
 
 export function podsOf({ nodes, busyPods }: PoolModel): readonly ModelPod[] {
@@ -122,7 +122,7 @@ function differOnlyInMemory(a: Amounts, b: Amounts): boolean {
 
 /** @param replica another pod with this change. Replicas share their amounts, because trials change very many pods. */
 export function changedPod(pod: ModelPod, { requestBytes }: Change, replica?: ModelPod): ModelPod {
-  const { workload, requests, peakBytes, tie, guessedFromBytes } = pod;
+  const { workload, requests, peakBytes, nodeAffinity, guessedFromBytes } = pod;
   if (guessedFromBytes === undefined) {
     const isAlike =
       replica &&
@@ -132,10 +132,10 @@ export function changedPod(pod: ModelPod, { requestBytes }: Change, replica?: Mo
       workload,
       requests: isAlike ? replica.requests : requests.with(0, requestBytes),
       peakBytes,
-      tie,
+      nodeAffinity,
     };
   }
   const share = guessedFromBytes > memoryIn(requests) ? memoryIn(requests) / guessedFromBytes : 1;
   const addedBytes = share * Math.max(0, requestBytes - guessedFromBytes);
-  return { workload, requests: requests.with(0, memoryIn(requests) + addedBytes), peakBytes, tie };
+  return { workload, requests: requests.with(0, memoryIn(requests) + addedBytes), peakBytes, nodeAffinity };
 }

@@ -99,7 +99,7 @@ function* longestList(pool: PoolModel, judge: DrainJudge, start: Choice): Steps<
     }
     limit ??= found.limit;
     const overloaded = pool.nodes.find(({ name }) => name === found.limit.node && !kept.has(name));
-    const needed = order.slice(high).filter(({ name }) => found.tie?.nodes.has(name));
+    const needed = order.slice(high).filter(({ name }) => found.nodeAffinity?.nodes.has(name));
     if (overloaded && !first.includes(overloaded)) first.push(overloaded);
     else if (needed.length === 0) break;
     else exhausted = found.limit;

@@ -2,9 +2,9 @@
 import { valueAt } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { type Luck, unluckyOrder } from './luck.ts';
 import { type Change, type Changes, changedPod, type ModelPod, memoryIn, raisedPods } from './model.ts';
 import { type BoundPod, bind, fitsNowhere, type Host, schedule, unbind } from './scheduler.ts';
+import { type TrialRandom, unluckyOrder } from './trial-random.ts';
 
 export interface PendingPod {
   readonly pod: ModelPod;
@@ -36,7 +36,7 @@ export function* rollOut(
   hosts: readonly Host[],
   changes: Changes,
   order: RolloutOrder,
-  luck: Luck,
+  random: TrialRandom,
   idlePods: readonly ModelPod[] = [],
 ): Steps<RolloutResult> {
   const running = new Map<string, BoundPod[]>();
@@ -49,18 +49,18 @@ export function* rollOut(
     if (oldPods?.[0]) rollouts.push({ key, change, oldPods, newPod: changedPod(oldPods[0].pod, change) });
   }
   const result: RolloutResult = { pending: new Map(), withoutSurge: new Set() };
-  for (const [i, rollout] of inOrder(rollouts, order, luck).entries()) {
+  for (const [i, rollout] of inOrder(rollouts, order, random).entries()) {
     if (i % rolloutsAtOnce === rolloutsAtOnce - 1) yield;
-    replacePods(rollout, hosts, luck, result);
+    replacePods(rollout, hosts, random, result);
   }
   for (const pod of raisedPods(idlePods, changes))
     if (fitsNowhere(pod, hosts)) result.pending.set(pod.workload.key, [{ pod }]);
   return result;
 }
 
-function inOrder(rollouts: readonly Rollout[], order: RolloutOrder, luck: Luck): readonly Rollout[] {
-  const mixed = order === 'urgency' ? rollouts : unluckyOrder(rollouts, ({ newPod }) => newPod, luck);
-  if (order === 'any' && luck.trial % 4 > 1) return mixed;
+function inOrder(rollouts: readonly Rollout[], order: RolloutOrder, random: TrialRandom): readonly Rollout[] {
+  const mixed = order === 'urgency' ? rollouts : unluckyOrder(rollouts, ({ newPod }) => newPod, random);
+  if (order === 'any' && random.trial % 4 > 1) return mixed;
   return sortBy(mixed, ({ change }) => Number(change.isRaise), { isDescending: order === 'any' });
 }
 
@@ -68,21 +68,21 @@ function inOrder(rollouts: readonly Rollout[], order: RolloutOrder, luck: Luck):
 function replacePods(
   { key, change, oldPods, newPod }: Rollout,
   hosts: readonly Host[],
-  luck: Luck,
+  random: TrialRandom,
   result: RolloutResult,
 ): void {
   const { needsSurge, canLeave } = newPod.workload;
-  const isRolling = luck.trial % 2 === 0;
+  const isRolling = random.trial % 2 === 0;
   const surges = isRolling && needsSurge && !canLeave;
   const started: BoundPod[] = [];
   const pending: BoundPod[] = [];
   if (!isRolling) for (const { pod, host } of oldPods) unbind(pod, host);
   for (const old of oldPods) {
     const pod = changedPod(old.pod, change, newPod);
-    let host = surges ? schedule(pod, hosts, luck, old.host) : undefined;
+    let host = surges ? schedule(pod, hosts, random, old.host) : undefined;
     if (surges && host === undefined) result.withoutSurge.add(key);
     if (isRolling) unbind(old.pod, old.host);
-    host ??= schedule(pod, hosts, luck, old.host);
+    host ??= schedule(pod, hosts, random, old.host);
     if (host !== undefined) started.push({ pod, host });
     else if (!canLeave) pending.push({ pod, host: old.host });
   }

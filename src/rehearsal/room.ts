@@ -18,7 +18,7 @@ export function hasPlentyOfRoom(pool: PoolModel, changes: Changes): boolean {
   if (changed.length === 0) return true;
   if (pods.some(({ isRequestUnknown }) => isRequestUnknown)) return false;
   if (changed.some(({ workload }) => workload.isBound && changes.get(workload.key)?.isRaise)) return false;
-  if (changed.some(({ tie }) => tie)) return false;
+  if (changed.some(({ nodeAffinity }) => nodeAffinity)) return false;
   const fullAt = pool.resources.map(
     (_, i) =>
       open.reduce((least, { allocatable }) => Math.min(least, allocatable[i] ?? 0), Infinity) -
@@ -28,10 +28,10 @@ export function hasPlentyOfRoom(pool: PoolModel, changes: Changes): boolean {
   const shareOf = ({ requests }: ModelPod): number =>
     requests.reduce((most, amount, i) => Math.max(most, amount / (fullAt[i] ?? 0)), 0);
   const avoided = new Set(
-    changed.flatMap(({ workload }) => (workload.isBound ? [] : [...(workload.rivals?.keys ?? [])])),
+    changed.flatMap(({ workload }) => (workload.isBound ? [] : [...(workload.antiAffinity?.keys ?? [])])),
   );
-  const takenByRivals = pods.filter(({ workload }) => avoided.has(workload.key)).length;
-  return pods.reduce((sum, pod) => sum + shareOf(pod), takenByRivals) < open.length;
+  const takenByAntiAffinity = pods.filter(({ workload }) => avoided.has(workload.key)).length;
+  return pods.reduce((sum, pod) => sum + shareOf(pod), takenByAntiAffinity) < open.length;
 }
 
 /** How many such pods a new node takes next to its DaemonSets, if it is like the pool's largest. */
@@ -47,6 +47,6 @@ export function podsPerNewNode({ nodes }: PoolModel): (pod: ModelPod) => number 
   return ({ requests, workload }) =>
     requests.reduce(
       (least, amount, i) => (amount > 0 ? Math.min(least, Math.floor((largest[i] ?? 0) / amount)) : least),
-      workload.rivals?.keys.has(workload.key) ? 1 : Infinity,
+      workload.antiAffinity?.keys.has(workload.key) ? 1 : Infinity,
     );
 }

@@ -1,7 +1,7 @@
 /** Places the pods of a trial roughly as kube-scheduler does with its default profile. */
 import { mebibyte } from '../foundation/byte-units.ts';
-import type { Luck } from './luck.ts';
 import { cpuIn, type ModelNode, type ModelPod, memoryIn, type PoolModel } from './model.ts';
+import type { TrialRandom } from './trial-random.ts';
 
 /** For scoring only, the scheduler counts a missing request as these amounts (pkg/scheduler/util/pod_resources.go). */
 export const scoredBytes = (requestBytes: number): number => requestBytes || 200 * mebibyte;
@@ -70,11 +70,15 @@ export function lackingResource({ requests }: ModelPod, { free }: Host): number 
   return -1;
 }
 
-function isRuledOut({ tie, workload: { rivals, isBound } }: ModelPod, { node, pods }: Host): boolean {
-  if (tie !== undefined && !tie.nodes.has(node.name)) return true;
-  if (rivals === undefined || isBound) return false;
-  // Rivalry is mutual, which spares most pods the lookup.
-  for (const { workload } of pods) if (workload.rivals && rivals.keys.has(workload.key)) return true;
+function isRuledOut(
+  { nodeAffinity, workload: { antiAffinity, isBound } }: ModelPod,
+  { node, pods }: Host,
+): boolean {
+  if (nodeAffinity !== undefined && !nodeAffinity.nodes.has(node.name)) return true;
+  if (antiAffinity === undefined || isBound) return false;
+  // Anti-affinity is mutual, which spares most pods the lookup.
+  for (const { workload } of pods)
+    if (workload.antiAffinity && antiAffinity.keys.has(workload.key)) return true;
   return false;
 }
 
@@ -95,14 +99,19 @@ function replicasOn({ pods }: Host, { workload }: ModelPod): number {
  * BalancedAllocation add up to a preference for the node whose fuller resource, memory or CPU, is least full.
  * @param home the node of the pod that this one replaces.
  */
-export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home?: Host): Host | undefined {
+export function schedule(
+  pod: ModelPod,
+  hosts: readonly Host[],
+  random: TrialRandom,
+  home?: Host,
+): Host | undefined {
   const { isBound, isSpread } = pod.workload;
   const choice = isBound && home ? [home] : hosts;
   const bytes = scoredBytes(memoryIn(pod.requests));
   const cpu = scoredCpu(cpuIn(pod.requests));
   // Spreading usually outweighs free room, but it counts less in a cluster with zones.
-  const spreadWeight = luck.trial % 5 === 1 ? 0.3 : 1;
-  const start = Math.floor(luck.draw() * choice.length);
+  const spreadWeight = random.trial % 5 === 1 ? 0.3 : 1;
+  const start = Math.floor(random.draw() * choice.length);
   let best: Host | undefined;
   let bestCost = Infinity;
   let scored = 0;
@@ -119,7 +128,7 @@ export function schedule(pod: ModelPod, hosts: readonly Host[], luck: Luck, home
     if (host.isFavored) cost -= zoneLead;
     // Checking the rules costs most, so it is left to the nodes that could win.
     if (cost >= bestCost || isRuledOut(pod, host)) continue;
-    cost += scoreNoise * luck.draw();
+    cost += scoreNoise * random.draw();
     if (cost >= bestCost) continue;
     if (isSpread) cost += spreadWeight * replicasOn(host, pod);
     if (cost >= bestCost) continue;
@@ -137,14 +146,18 @@ export interface BusiestState {
 }
 
 /** Every trial starts from this state. */
-export function atBusiestTime({ nodes, busyPods }: PoolModel, luck: Luck): BusiestState {
+export function atBusiestTime({ nodes, busyPods }: PoolModel, random: TrialRandom): BusiestState {
   const lowest = (pod: ModelPod): ModelPod =>
     pod.isRequestUnknown ? { ...pod, requests: pod.requests.with(0, 0) } : pod;
   // A high request can leave pods Pending, and a low one can overload a node, so trials try both.
-  const hosts = nodes.map((node) => hostOf(node, luck.trial % 7 === 0 ? node.pods : node.pods.map(lowest)));
+  const hosts = nodes.map((node) => hostOf(node, random.trial % 7 === 0 ? node.pods : node.pods.map(lowest)));
   // A full zone harms only the pods that can't leave it.
-  const zones = [...new Set(nodes.filter(({ pods }) => pods.some(({ tie }) => tie)).map(({ zone }) => zone))];
-  const favored = zones.length > 0 ? zones[Math.floor(luck.draw() * zones.length)] : undefined;
+  const zones = [
+    ...new Set(
+      nodes.filter(({ pods }) => pods.some(({ nodeAffinity }) => nodeAffinity)).map(({ zone }) => zone),
+    ),
+  ];
+  const favored = zones.length > 0 ? zones[Math.floor(random.draw() * zones.length)] : undefined;
   for (const host of hosts) host.isFavored = favored !== undefined && host.node.zone === favored;
-  return { hosts, pending: busyPods.filter((pod) => schedule(pod, hosts, luck) === undefined) };
+  return { hosts, pending: busyPods.filter((pod) => schedule(pod, hosts, random) === undefined) };
 }

@@ -72,7 +72,7 @@ function limitNotes(report: Report): readonly string[] {
 
 export function reviewNotes(report: Report): readonly string[] {
   const { cluster, filters, price, workloads, matching = workloads } = report;
-  const resting = matching.length - reviewTotals(report).workloads;
+  const scaledToZero = matching.length - reviewTotals(report).workloads;
   const shown = shownTotals(report, workloads);
   const [freed, added] = [totalText(shown.freedBytes ?? 0), totalText(shown.addedBytes ?? 0)];
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
@@ -80,7 +80,7 @@ export function reviewNotes(report: Report): readonly string[] {
     ...limitNotes(report),
     workloads.length < matching.length &&
       `--top leaves out ${count(matching.length - workloads.length, 'workload')}. Those shown free ${freed} and add ${added}.`,
-    resting > 0 && `Not counted: ${count(resting, 'workload')} without pods now.`,
+    scaledToZero > 0 && `Not counted: ${count(scaledToZero, 'workload')} without pods now.`,
     low > 0 &&
       `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
     filters === undefined && memoryText(cluster),

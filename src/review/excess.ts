@@ -56,7 +56,7 @@ export interface JudgedWorkload extends WorkloadWithPods {
 export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWithPods[]): JudgedWorkload[] {
   const runsOf = groupBy(running, ({ summary: { family } }) => (family ? workloadText(family) : ''));
   const workloads = running.concat(
-    (snapshot.resting ?? []).map((summary) => ({
+    (snapshot.scaledToZero ?? []).map((summary) => ({
       summary,
       pods: runsOf.get(workloadText(summary.workload))?.flatMap(({ pods }) => pods) ?? [],
     })),

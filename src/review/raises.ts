@@ -17,7 +17,7 @@ function raiseOf(
   const { cluster, namespace, kind, name } = workload;
   const bounds = boundsOf?.(workload) ?? noBounds;
   const raise = { cluster, namespace, subject: `${kind}/${name}`, bounds, newRequestBytes };
-  // The next pod of a resting workload needs its whole request, because the quota counts none of it now.
+  // The next pod of a workload that is scaled to zero needs its whole request, because the quota counts none of it now.
   if (pods.length === 0) return newRequestBytes > requestBytes ? [{ ...raise, requestsBytes: [0] }] : [];
   const requestsBytes = pods.map(({ pod }) => pod.requestBytes ?? requestBytes);
   if (before === undefined) return [{ ...raise, requestsBytes }];

@@ -125,11 +125,11 @@ export function* reviewInSteps(
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
-  const resting = summarizeResting(snapshot, facts).map((one) =>
+  const scaledToZero = summarizeScaledToZero(snapshot, facts).map((one) =>
     isMixed ? { ...one, isDoubted: true } : one,
   );
   const exceptionOf = exceptionLookup(exceptions);
-  const reviewed = yield* mapInSteps([...workloads, ...resting], reviewedAtOnce, (known) => {
+  const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {
     // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
@@ -232,13 +232,13 @@ export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }
 }
 
 /** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
-function summarizeResting(
-  { nodes, resting = [] }: ReviewedSnapshot,
-  { restingWorkloads, historyOf }: ReviewFacts,
+function summarizeScaledToZero(
+  { nodes, scaledToZero = [] }: ReviewedSnapshot,
+  { scaledToZeroWorkloads, historyOf }: ReviewFacts,
 ): SummarizedWorkload[] {
-  const boundsOf = nodeBoundsLookup(nodes, { isResting: true });
-  const sized = new Map(resting.map((summary) => [workloadText(summary.workload), summary]));
-  return restingWorkloads.flatMap((workload): SummarizedWorkload | [] => {
+  const boundsOf = nodeBoundsLookup(nodes, { isScaledToZero: true });
+  const sized = new Map(scaledToZero.map((summary) => [workloadText(summary.workload), summary]));
+  return scaledToZeroWorkloads.flatMap((workload): SummarizedWorkload | [] => {
     const summary = sized.get(workloadText(workload));
     if (summary?.requestBytes !== undefined) return summary;
     // A snapshot lacks a job whose runs were never sampled, but its kills still count.

@@ -4,7 +4,7 @@ import { rankCluster, type SnapshotParts, type SnapshotSettings } from '../ranki
 import { coverageOf, peakCoverageOf, type Snapshot, type WindowCoverage } from '../ranking/snapshot.ts';
 import { type SizingParts, summarizeWorkloads } from './workload-summary.ts';
 
-export type Sizes = Pick<Snapshot, 'workloads' | 'resting'> & WindowCoverage;
+export type Sizes = Pick<Snapshot, 'workloads' | 'scaledToZero'> & WindowCoverage;
 
 export const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
 
@@ -13,10 +13,10 @@ export function* sizesOf(
   parts: SizingParts,
 ): Steps<Sizes> {
   const rule = { margin: requestMargin, exceptions };
-  const { workloads, resting } = yield* summarizeWorkloads({ nodes, evaluatedAtMs }, parts, rule);
+  const { workloads, scaledToZero } = yield* summarizeWorkloads({ nodes, evaluatedAtMs }, parts, rule);
   return {
     workloads: Object.freeze(workloads),
-    ...(resting.length > 0 && { resting }),
+    ...(scaledToZero.length > 0 && { scaledToZero }),
     ...coverageOf(parts.history),
   };
 }

@@ -3,11 +3,11 @@ import { hasRole } from '../cluster/role.ts';
 import { idleWorkloads } from '../ranking/idle-workloads.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
-const restingKinds = new Set(['CronJob', 'Deployment', 'DeploymentConfig', 'Rollout', 'StatefulSet']);
+const scaledToZeroKinds = new Set(['CronJob', 'Deployment', 'DeploymentConfig', 'Rollout', 'StatefulSet']);
 
 /** Whether an owner without pods gets them again from the same template, so that a plan must cover it. */
 export function getsPodsAgain({ kind, name }: WorkloadKey): boolean {
-  return restingKinds.has(kind) && !hasRole(name);
+  return scaledToZeroKinds.has(kind) && !hasRole(name);
 }
 
 export function familiesBetweenRuns(snapshot: Snapshot): readonly WorkloadKey[] {

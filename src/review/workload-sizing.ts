@@ -26,7 +26,7 @@ export interface ReviewFacts
   readonly source: 'prometheus' | 'snapshot';
   readonly setterOf?: SetterLookup | undefined;
   /** CronJobs between two runs, and workloads that are scaled to zero. */
-  readonly restingWorkloads: readonly WorkloadKey[];
+  readonly scaledToZeroWorkloads: readonly WorkloadKey[];
 }
 
 export const noFacts: ReviewFacts = {
@@ -36,7 +36,7 @@ export const noFacts: ReviewFacts = {
   nodeCpuCores: () => undefined,
   defaultRequestsBytes: () => [],
   waitingPods: [],
-  restingWorkloads: [],
+  scaledToZeroWorkloads: [],
   gaps: [
     'Snapshot review: containers, CPU, pending pods and hourly data are not available, so patches, the node estimate and some findings are omitted.',
   ],

@@ -12,7 +12,7 @@ import {
   coverageOf,
   isHistoryKnown,
   type RankedPod,
-  type RestingWorkload,
+  type ScaledToZeroWorkload,
   type Snapshot,
   type WorkloadSummary,
 } from '../ranking/snapshot.ts';
@@ -67,7 +67,7 @@ const workloadsAtOnce = 1_000;
 /** Both are sorted by cluster, namespace, kind and name. */
 export interface Summaries {
   readonly workloads: WorkloadSummary[];
-  readonly resting: RestingWorkload[];
+  readonly scaledToZero: ScaledToZeroWorkload[];
 }
 
 export function* summarizeWorkloads(
@@ -89,9 +89,9 @@ export function* summarizeWorkloads(
       valueAt(tallies, workloadText(owner), () => emptyTally({ ...owner, workload: owner, isStatic: false }));
   }
   const boundsOf = nodeBoundsLookup(nodes);
-  let restingBoundsOf: typeof boundsOf | undefined;
+  let scaledToZeroBoundsOf: typeof boundsOf | undefined;
   const exceptionOf = exceptionLookup(rule.exceptions);
-  const { workloads, resting }: Summaries = { workloads: [], resting: [] };
+  const { workloads, scaledToZero }: Summaries = { workloads: [], scaledToZero: [] };
   let done = 0;
   for (const tally of tallies.values()) {
     if (done++ % workloadsAtOnce === 0) yield;
@@ -100,16 +100,16 @@ export function* summarizeWorkloads(
     if (tally.pods.length > 0)
       workloads.push(summarize({ tally, week }, known, rule, boundsOf(tally.workload)));
     else if (week.hourly !== undefined) {
-      restingBoundsOf ??= nodeBoundsLookup(nodes, { isResting: true });
-      const summary = summarize({ tally, week }, known, rule, restingBoundsOf(tally.workload));
-      resting.push(
+      scaledToZeroBoundsOf ??= nodeBoundsLookup(nodes, { isScaledToZero: true });
+      const summary = summarize({ tally, week }, known, rule, scaledToZeroBoundsOf(tally.workload));
+      scaledToZero.push(
         Object.assign(summary, { lastHour: hourAt(evaluatedAtMs) - week.idleHours, lastNode: week.lastNode }),
       );
     }
   }
   for (const key of known.weeks?.keys() ?? []) if (!tallies.has(key)) known.weeks?.delete(key);
   yield;
-  return { workloads: workloads.sort(compareWorkloads), resting: resting.sort(compareWorkloads) };
+  return { workloads: workloads.sort(compareWorkloads), scaledToZero: scaledToZero.sort(compareWorkloads) };
 }
 
 function emptyTally({

@@ -49,17 +49,17 @@ export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly 
 /**
  * Looks up how large a workload's pods can be. A DaemonSet must fit on each of its nodes, any other workload on one node of its
  * cluster whose taints it tolerates.
- * @param isResting true for workloads without pods. Their node may have been scaled down with their last pod, so every node of
+ * @param isScaledToZero true for workloads without pods. Their node may have been scaled down with their last pod, so every node of
  * the window counts.
  */
 export function nodeBoundsLookup(
   nodes: readonly NodeWithPods[],
-  { isResting = false } = {},
+  { isScaledToZero = false } = {},
 ): (workload: WorkloadKey) => NodeBounds {
   const lookups = new Map(
     [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, own]) => [
       cluster,
-      inCluster(own, isResting),
+      inCluster(own, isScaledToZero),
     ]),
   );
   return (workload) =>
@@ -75,7 +75,7 @@ interface SizedNode extends NodeSize, Pick<NodeWithPods, 'pods'> {
 
 function inCluster(
   nodes: readonly NodeWithPods[],
-  isResting: boolean,
+  isScaledToZero: boolean,
 ): (workload: WorkloadKey) => NodeBounds {
   const sized = nodes.map(
     (one): SizedNode => ({
@@ -99,7 +99,7 @@ function inCluster(
     }
   }
   const roomOf = toleratedRoomLookup(sized);
-  const passingBytes = passingRoomBytes(nodes, isResting);
+  const passingBytes = passingRoomBytes(nodes, isScaledToZero);
   return (workload) => {
     const daemonBytes = workload.kind === 'DaemonSet' ? daemonRooms.get(workloadText(workload)) : undefined;
     return {
@@ -113,11 +113,11 @@ function inCluster(
  * The room on a node that is gone but may return, or 0 if it was not larger than all current nodes. Its taints are unknown, and
  * it is assumed to run the same DaemonSets as the largest current node.
  */
-function passingRoomBytes(nodes: readonly NodeWithPods[], isResting: boolean): number {
+function passingRoomBytes(nodes: readonly NodeWithPods[], isScaledToZero: boolean): number {
   const allocatableOf = ({ node }: NodeWithPods): number => node.allocatableBytes ?? Infinity;
   const largest = nodes.reduce((a, b) => (allocatableOf(b) > allocatableOf(a) ? b : a));
   const { largestBytes = 0, largestPassingBytes = 0 } = largest.node.pastNodes ?? {};
-  const moreBytes = (isResting ? largestBytes : largestPassingBytes) - allocatableOf(largest);
+  const moreBytes = (isScaledToZero ? largestBytes : largestPassingBytes) - allocatableOf(largest);
   return moreBytes > 0 ? sizeOfNode(largest).roomBytes + moreBytes : 0;
 }
 

@@ -164,7 +164,7 @@ test('a workload without pods keeps its ratio, team and opt-out, and is in no su
   expect(workloadListOf(snapshot, { workload: 'etl' }).workloads).toMatchObject([
     { replicas: 0, team: 'data' },
   ]);
-  expect(snapshot.resting?.map((summary) => requestAdviceOf(summary, snapshot)?.step).join()).toMatch(
+  expect(snapshot.scaledToZero?.map((summary) => requestAdviceOf(summary, snapshot)?.step).join()).toMatch(
     /^Raise/,
   );
   expect(workloadsOf(gauges, 'memory_peak_request_ratio')).toEqual(['other', 'etl', 'api']);
@@ -318,7 +318,7 @@ test.each([
     const { gauges, snapshot } = await start().at(0);
     expect(workloadsOf(gauges, 'team_info')).toContain(family);
     expect(workloadsOf(gauges, 'memory_total_usage_bytes')).not.toContain(family);
-    const amount = snapshot.resting?.[0]?.recommendedRequestBytes;
+    const amount = snapshot.scaledToZero?.[0]?.recommendedRequestBytes;
     const screen = await command(`shop/${family}`);
     expect(screen).toContain(`Raise the request of shop/${family} from 200Mi to ${(amount ?? 0) / mi(1)}Mi`);
     expect(snapshot.workloads.map(conditionLookup(snapshot))).toEqual([undefined, 'over_request']);

@@ -388,9 +388,9 @@ describe('on a real Prometheus with the demo cluster', () => {
       ({ summary }) => summary.workload.kind !== 'Node',
     );
     expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
-    const resting = (store.snapshot.resting ?? []).map(({ workload }) => workload.name);
-    expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(resting));
-    expect(rows).toHaveLength(listed.length + resting.length);
+    const scaledToZero = (store.snapshot.scaledToZero ?? []).map(({ workload }) => workload.name);
+    expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(scaledToZero));
+    expect(rows).toHaveLength(listed.length + scaledToZero.length);
     for (const { summary, pods } of listed) {
       const { workload, peakBytes, requestBytes } = summary;
       const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);

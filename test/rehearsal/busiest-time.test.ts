@@ -67,20 +67,20 @@ test('the pods of a job that runs while replicas are scaled down keep their size
       today,
       hoursAgo,
     );
-  const resting = sample(
+  const scaledToZero = sample(
     nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 2 }] }),
   ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
-  expect(sample(byDay, past, { resting }).pool?.removableNodes).toHaveLength(3);
+  expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(3);
 });
 
 test('a small job does not explain a large pod of the past', () => {
   const even = nodesOf(6, { size: 16, pods: [api, api] });
   const past: Past = (today, hoursAgo) =>
     busier(hoursAgo < 52 ? { memory: gi(11), pods: 2 } : { memory: -gi(16), pods: -8 }, 8)(today, hoursAgo);
-  const resting = sample(
+  const scaledToZero = sample(
     nodesOf(1, { pods: [{ name: 'backup', kind: 'CronJob', request: 0.125 }] }),
   ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
-  expect(sample(even, past, { resting }).pool?.removableNodes).toEqual([]);
+  expect(sample(even, past, { scaledToZero }).pool?.removableNodes).toEqual([]);
 });
 
 test('three replicas in three pools keep no third node in any', () => {

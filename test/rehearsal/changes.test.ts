@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { rehearseChanges } from '../../src/rehearsal/changes.ts';
-import { luckOf } from '../../src/rehearsal/luck.ts';
 import { basicResources, podsOf } from '../../src/rehearsal/model.ts';
 import { rollOut } from '../../src/rehearsal/rollout.ts';
 import { hasPlentyOfRoom } from '../../src/rehearsal/room.ts';
 import { hostOf } from '../../src/rehearsal/scheduler.ts';
+import { randomOfTrial } from '../../src/rehearsal/trial-random.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
 import { busier, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
@@ -173,7 +173,7 @@ test('if the bound shows plenty of room, no trial fails', () => {
           nodes.map((node) => hostOf(node)),
           changes,
           'any',
-          luckOf(trial),
+          randomOfTrial(trial),
         ),
       );
       expect(result).toEqual({ pending: new Map(), withoutSurge: new Set() });

@@ -168,10 +168,10 @@ test.each([
   ['n4', 2],
 ])('a large job between its runs counts in the pool of its last node, %s', (lastNode, removable) => {
   const nodes = [...nodesOf(4, light), { ...light, label: 'batch' }];
-  const resting = sample([
+  const scaledToZero = sample([
     { pods: [{ name: 'report', kind: 'CronJob', request: 8 }] },
   ]).review.pools?.workloads?.map((job) => ({ ...job, lastHour: 0, lastNode }));
-  expect(sample(nodes, undefined, { resting }).pool?.removableNodes).toHaveLength(removable);
+  expect(sample(nodes, undefined, { scaledToZero }).pool?.removableNodes).toHaveLength(removable);
 });
 
 test('a gap whose hours other days show is a caution', () => {

@@ -2,9 +2,9 @@
 
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { capacityRows } from '../../src/answers/pool-rows.ts';
+import { unknownConstraints } from '../../src/cluster/constraints.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import type { NodeTraits } from '../../src/cluster/pools.ts';
-import { unknownTies } from '../../src/cluster/ties.ts';
 import { groupBy } from '../../src/foundation/maps.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import type { PoolMoment } from '../../src/ledger/pool-week.ts';
@@ -113,7 +113,7 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
       poolOfNode: new Map([...poolTraits].map(([key, { label = '' }]) => [key, label])),
     },
     waitingPods: [],
-    ties: new Map([['', { ...unknownTies, claims: new Map() }]]),
+    constraints: new Map([['', { ...unknownConstraints, claims: new Map() }]]),
     ...more,
   };
   const review = reviewCapacity(

@@ -36,7 +36,11 @@ const snapshot = {
 const nightly = { cluster: undefined, namespace: 'payments', kind: 'CronJob', name: 'nightly' };
 const review = reviewCapacity(
   snapshot,
-  { ...noFacts, restingWorkloads: [nightly], historyOf: () => ({ facts: {}, lastRequestBytes: mi(64) }) },
+  {
+    ...noFacts,
+    scaledToZeroWorkloads: [nightly],
+    historyOf: () => ({ facts: {}, lastRequestBytes: mi(64) }),
+  },
   settings,
 );
 const waiting = ['payments', 'shop'].map((namespace) => ({

@@ -122,14 +122,14 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
       needsWeek: isReport,
       needsMarks: true,
     });
-    const seen = [...workloadsIn(snapshot), ...facts.restingWorkloads];
+    const seen = [...workloadsIn(snapshot), ...facts.scaledToZeroWorkloads];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
     const families = snapshot.workloads.flatMap(({ family }) => family ?? []);
-    const resting = [...facts.restingWorkloads, ...families].map((workload) => ({
+    const scaledToZero = [...facts.scaledToZeroWorkloads, ...families].map((workload) => ({
       namespace: workload.namespace,
       workload,
     }));
-    for (const name of names) if (!resting.some(workloadMatcher(name))) requireWorkload(snapshot, name);
+    for (const name of names) if (!scaledToZero.some(workloadMatcher(name))) requireWorkload(snapshot, name);
     requireHistory(snapshot, 'workloads');
     const exceptions =
       source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;

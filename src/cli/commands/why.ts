@@ -9,7 +9,7 @@ import { explainEnd, listEndsOfNode } from '../explain-end.ts';
 import { explainNodes } from '../explain-node.ts';
 import { explainPending } from '../explain-pending.ts';
 import { explainPod } from '../explain-pod.ts';
-import { explainResting } from '../explain-resting.ts';
+import { explainScaledToZero } from '../explain-scaled-to-zero.ts';
 import { loadOwnPrometheus } from '../load-pods.ts';
 import { type LoadedSource, load, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
@@ -103,13 +103,13 @@ async function explainName(
   if (records === undefined) return requirePendingWorkload();
   // The first part of `jobs/report` can be a namespace, although it names a kind.
   const home = asPodName(name, given.namespace).namespace;
-  const isResting =
-    advises && home !== undefined && (await explainResting({ name, namespace: home }, records, context));
+  const isScaledToZero =
+    advises && home !== undefined && (await explainScaledToZero({ name, namespace: home }, records, context));
   try {
     await explainEnd(name, search, records, context);
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
-    if (isResting || (reading.source.kind === 'live' && (await isPending()))) return;
+    if (isScaledToZero || (reading.source.kind === 'live' && (await isPending()))) return;
     if (name.includes('/') || !(await listEndsOfNode(name, search, records, context)))
       await requirePendingWorkload();
   }

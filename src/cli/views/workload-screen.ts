@@ -12,7 +12,7 @@ import type { PodVerdict } from '../../dangers/pod-verdict.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { formatAmount } from '../../foundation/byte-text.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
-import type { RankedPod, RestingWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import type { RankedPod, ScaledToZeroWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { firstPlaces } from '../../review/excess.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
 import { peaksOverRequest } from '../../sizing/time-over.ts';
@@ -66,7 +66,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
 }
 
 /** Shows a workload without pods, or a family of runs. */
-export function restingText(facts: WorkloadFacts<RestingWorkload>, layout: Layout): string {
+export function scaledToZeroText(facts: WorkloadFacts<ScaledToZeroWorkload>, layout: Layout): string {
   const advice = adviceOf(facts);
   return screenText(
     leadLines(facts, advice, layout),
@@ -155,7 +155,10 @@ function dangerText({
   return state === 'steady' ? `${pod}: ${reason}` : `${pod} is on ${node}, which ${danger.predicate}.`;
 }
 
-function lastRunText({ summary: { family, lastHour }, snapshot }: WorkloadFacts<RestingWorkload>): string {
+function lastRunText({
+  summary: { family, lastHour },
+  snapshot,
+}: WorkloadFacts<ScaledToZeroWorkload>): string {
   const idleHours = hourAt(snapshot.evaluatedAtMs) - lastHour;
   const last = idleHours === 0 ? 'in this hour' : `about ${spanText(idleHours * hourMs)} ago`;
   return `${family ? 'Its runs have generated names.' : 'It has no pod now.'} The last one ran ${last}.`;

@@ -2,7 +2,7 @@
 import { groupBy, labelList, overRange } from '../../prometheus/promql.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
 
-export type TieKind = 'mount' | 'node' | 'claim' | 'volume' | 'storage_class' | 'budget';
+export type ConstraintKind = 'mount' | 'node' | 'claim' | 'volume' | 'storage_class' | 'budget';
 
 /** A volume without a CSI driver has one of these labels in `kube_persistentvolume_info`. The values are the sources' names in the API. */
 export const builtInDrivers: Readonly<Record<string, string>> = {
@@ -18,12 +18,12 @@ export const builtInDrivers: Readonly<Record<string, string>> = {
 /** A restart of kube-state-metrics must not hide a volume, and a rollout closes a budget only for a short time. */
 const range = '15m';
 
-/** The label `tie` has the kind of each row. */
-export function tiesQuery(scope: QueryScope): string {
+/** The label `constraint` has the kind of each row. */
+export function constraintsQuery(scope: QueryScope): string {
   const { cluster, namespace, pod, node } = scope.labels.ksm;
   const seen = (metric: string): string => overRange(series(scope, metric), range);
-  const part = (kind: TieKind, by: readonly string[], rows: string): string =>
-    `label_replace(${groupBy([cluster, ...by], rows)}, "tie", "${kind}", "", "")`;
+  const part = (kind: ConstraintKind, by: readonly string[], rows: string): string =>
+    `label_replace(${groupBy([cluster, ...by], rows)}, "constraint", "${kind}", "", "")`;
   const mounts = seen('kube_pod_spec_volumes_persistentvolumeclaims_info');
   const mountingPods = `${series(scope, 'kube_pod_info')} and on (${labelList([cluster, namespace, pod])}) ${mounts}`;
   const allowed = series(scope, 'kube_poddisruptionbudget_status_pod_disruptions_allowed');

@@ -20,7 +20,7 @@ export interface PlannedWorkload {
 
 export function plannedWorkloads({
   workloads,
-  resting = [],
+  scaledToZero = [],
   plan,
   unplanned,
 }: Snapshot): readonly PlannedWorkload[] {
@@ -31,7 +31,7 @@ export function plannedWorkloads({
     return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
   });
   return running.concat(
-    resting.map((summary) => ({
+    scaledToZero.map((summary) => ({
       summary,
       entry: plan?.get(workloadText(summary.workload)),
       isPending: false,

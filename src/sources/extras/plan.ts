@@ -60,7 +60,7 @@ export const previewPlan = withoutRoom((review) => review);
 export const workloadPlan = withoutRoom((review) => ({ ...review, rankedNodes: [] }));
 
 /** A workload without pods gets no patch, so its screen needs no policies. */
-export const restingPlan: SnapshotExtra<MadePlan> = {
+export const scaledToZeroPlan: SnapshotExtra<MadePlan> = {
   ...workloadPlan,
   isReady: ({ snapshot }) => isHistoryKnown(snapshot),
 };
@@ -77,8 +77,8 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
   return async (question, { snapshot, runner, ledger, podSpecs }) => {
     const withoutLimits = await clustersWithoutLimits(snapshot, question);
     const queried = runner.resultOf(policies);
-    const owners = snapshot.resting?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
-    const restingWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
+    const owners = snapshot.scaledToZero?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
+    const scaledToZeroWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
     const review = await ledger.read(question.timeMs, (history) => {
       // The reviewed workloads would keep their hours in memory, and the plan doesn't need them.
       const ofWorkload: History['ofWorkload'] = (key, pods) => ({
@@ -90,7 +90,7 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
         ofWorkload,
         podSpecs,
         withoutLimits,
-        queried: { ...queried, restingWorkloads },
+        queried: { ...queried, scaledToZeroWorkloads },
       });
       return finishInBackground(
         reviewInSteps(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false }),
@@ -144,11 +144,11 @@ function withPlan(snapshot: Snapshot, made: MadePlan): Snapshot {
   return { ...snapshot, unplanned, plan: new Map([...made.entries].filter(([key]) => !unplanned.has(key))) };
 }
 
-function circumstancesOf({ nodes, poolTraits, poolWeek: week, ties }: Snapshot): string {
+function circumstancesOf({ nodes, poolTraits, poolWeek: week, constraints }: Snapshot): string {
   const states = nodes.map(
     ({ requestsBytes, signals }) => `${requestsBytes} ${signals['memory.available'].state}`,
   );
-  return [states, poolTraits?.size, week?.endMs, week?.lacksRaises, ties?.size].join();
+  return [states, poolTraits?.size, week?.endMs, week?.lacksRaises, constraints?.size].join();
 }
 
 function premiseOf({

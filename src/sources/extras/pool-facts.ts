@@ -1,6 +1,6 @@
 /** The extras that read the facts about pools. */
-import { type TiesByCluster, tiesInSeries } from '../../cluster/ties.ts';
-import { tiesQuery } from '../../inputs/pools/volume-queries.ts';
+import { type ConstraintsByCluster, constraintsInSeries } from '../../cluster/constraints.ts';
+import { constraintsQuery } from '../../inputs/pools/volume-queries.ts';
 import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { createNodeWeek } from '../../ledger/node-week.ts';
@@ -33,7 +33,7 @@ export const poolNames: SnapshotExtra<PoolNames, object> = {
   apply: (snapshot, { traits }) => ({ ...snapshot, poolTraits: traits }),
 };
 
-export const volumes: SnapshotExtra<TiesByCluster, object> = {
+export const volumes: SnapshotExtra<ConstraintsByCluster, object> = {
   name: 'volumes',
   what: 'volumes and disruption budgets',
   cost: 'No node is offered for removal, and the room for raises is judged without volumes.',
@@ -41,10 +41,10 @@ export const volumes: SnapshotExtra<TiesByCluster, object> = {
   interval: every(15, 'Volumes and disruption budgets'),
   async run(question) {
     const { scope } = question;
-    const samples = await askSamples('volumes', tiesQuery(scope), question);
-    return tiesInSeries(samples, scope.labels.ksm, scope.offNodeDrivers);
+    const samples = await askSamples('volumes', constraintsQuery(scope), question);
+    return constraintsInSeries(samples, scope.labels.ksm, scope.offNodeDrivers);
   },
-  apply: (snapshot, ties) => ({ ...snapshot, ties }),
+  apply: (snapshot, constraints) => ({ ...snapshot, constraints }),
 };
 
 /** The service reads the history of pods first. */

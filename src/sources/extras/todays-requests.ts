@@ -61,9 +61,9 @@ function commonBytes({ todayBytes, unevenBytes }: ChangedRequest): number {
 }
 
 /** A run shares its past with its family, so each creator is listed once, with the highest request. */
-function changesIn({ workloads, resting = [] }: Snapshot): readonly ChangedRequest[] {
+function changesIn({ workloads, scaledToZero = [] }: Snapshot): readonly ChangedRequest[] {
   const changes = new Map<string, ChangedRequest>();
-  for (const { changedRequests = [] } of [...workloads, ...resting])
+  for (const { changedRequests = [] } of [...workloads, ...scaledToZero])
     for (const change of changedRequests)
       if (change.todayBytes >= (changes.get(change.key)?.todayBytes ?? 0)) changes.set(change.key, change);
   return [...changes.values()];

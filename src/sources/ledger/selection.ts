@@ -23,7 +23,7 @@ export type PodSelection =
   | { readonly namespaces: readonly string[]; readonly podPrefix?: string };
 
 /** Whether the subject includes the workloads that have no pod now. */
-export function hasRestingWorkloads(subject: PodSelection): boolean {
+export function hasScaledToZeroWorkloads(subject: PodSelection): boolean {
   return subject === 'all' || (typeof subject === 'object' && 'namespaces' in subject);
 }
 

@@ -22,7 +22,7 @@ import {
   unreadHours,
 } from './reading.ts';
 import { hasUnreadCluster } from './returned-clusters.ts';
-import { hasRestingWorkloads, mostPodsSideBySide } from './selection.ts';
+import { hasScaledToZeroWorkloads, mostPodsSideBySide } from './selection.ts';
 
 /** Each examined kill costs several queries, and newer kills must not wait for them. */
 const killsAtOnce = 50;
@@ -117,7 +117,7 @@ export const ledgerTasks = {
     what: 'workloads without pods',
     cost: 'They may have no ratio.',
     steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
-      timer.isDue(timeMs) && hasRestingWorkloads(reading.subject)
+      timer.isDue(timeMs) && hasScaledToZeroWorkloads(reading.subject)
         ? [() => readLastingOwners(reading, timeMs)]
         : [],
   },

@@ -63,14 +63,17 @@ function circumstancesOf({
   plan: entries,
   poolWeek: week,
   waitingPods: waiting,
-  ties,
+  constraints,
 }: Snapshot): string {
   const states = nodes.map((ranked) => [ranked.node.name, isCordoned(ranked), ranked.node.notReady]);
   const requests = [...(entries?.values() ?? [])].reduce(
     (sum, { requestBytes = 0 }) => sum + requestBytes,
     0,
   );
-  const volumes = ties && [ties.size, ...[...ties.values()].map((own) => own.volumes.size)];
+  const volumes = constraints && [
+    constraints.size,
+    ...[...constraints.values()].map((own) => own.volumes.size),
+  ];
   return [states, entries && requests, week?.endMs, week?.lacksRaises, waiting?.length, volumes].join();
 }
 

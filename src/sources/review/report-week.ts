@@ -64,7 +64,7 @@ export async function withPools(
     ...snapshot,
     poolTraits: runner.resultOf(poolNames)?.traits,
     poolWeek: runner.resultOf(poolWeek),
-    ties: runner.resultOf(volumes),
+    constraints: runner.resultOf(volumes),
     waitingPods: runner.resultOf(waitingPods),
   };
   return applyExtras<object>([cpu, todaysRequests], backend, { snapshot: known, runner });

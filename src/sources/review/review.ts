@@ -20,9 +20,9 @@ import { readPodSpecs } from '../pod-specs.ts';
 import { measuredSpec } from '../pods/measured-spec.ts';
 import { readPrometheus } from '../prometheus.ts';
 import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
+import { withClusterConstraints } from './constraints.ts';
 import { readHighWaterMarks } from './high-water-marks.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
-import { withClusterTies } from './ties.ts';
 
 export interface ReviewReading {
   readonly snapshot: Snapshot;
@@ -69,7 +69,7 @@ export async function readForReview(
     const [read, planned] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copyHistory(history, snapshot) }, backend),
       week
-        ? withPools(snapshot, week, backend).then((own) => withClusterTies(own, source, context))
+        ? withPools(snapshot, week, backend).then((own) => withClusterConstraints(own, source, context))
         : snapshot,
     ]);
     // A report lists these failures itself.
@@ -136,14 +136,14 @@ export async function readReviewFacts(
   const collected = await collectReviewInputs({ ...backend, timeMs: snapshot.evaluatedAtMs });
   const joined = joinWorkloadFacts(collected, pods);
   const clusters = clustersIn(snapshot.nodes);
-  const restingWorkloads = withoutPods
+  const scaledToZeroWorkloads = withoutPods
     .filter((key) => clusters.includes(key.cluster) && joined.stillExists(key))
     .concat(familiesBetweenRuns(snapshot));
   return buildFacts({
     snapshot,
     podSpecs,
     ofWorkload: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
-    queried: { ...joined, source: 'prometheus', restingWorkloads },
+    queried: { ...joined, source: 'prometheus', scaledToZeroWorkloads },
   });
 }
 

@@ -81,8 +81,8 @@ export function createLabelReader(key: string, ledger?: Kills): LabelReader {
   // Bridges the time from the start of the next run until its pods are read.
   const keepPast = createMemory();
   let current: LabelValues | undefined;
-  const pastIn = ({ resting = [], evaluatedAtMs }: Snapshot): PastWorkload[] =>
-    [...killedWorkloads(ledger, evaluatedAtMs), ...resting].filter(
+  const pastIn = ({ scaledToZero = [], evaluatedAtMs }: Snapshot): PastWorkload[] =>
+    [...killedWorkloads(ledger, evaluatedAtMs), ...scaledToZero].filter(
       ({ workload }) => !current?.workloads.has(workloadText(workload)),
     );
   return {

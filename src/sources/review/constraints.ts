@@ -1,9 +1,9 @@
 /** Reads what ties pods to nodes, for a command. The service has only the series. */
 
+import { unknownConstraints } from '../../cluster/constraints.ts';
 import type { SchedulingFacts } from '../../cluster/scheduling.ts';
-import { unknownTies } from '../../cluster/ties.ts';
-import { listTieObjects, listVolumes, podRulesOf } from '../../kubernetes/tie-objects.ts';
-import { withTieObjects, withTies } from '../../placement/volumes.ts';
+import { listConstraintObjects, listVolumes, podRulesOf } from '../../kubernetes/constraint-objects.ts';
+import { withConstraintObjects, withConstraints } from '../../placement/volumes.ts';
 import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
 import { poolNames, volumes } from '../extras/pool-facts.ts';
@@ -17,14 +17,14 @@ import type { Loaded, PrometheusSource, Source, SourceContext } from '../source.
  * `--kubernetes.pod-specs`.
  * @throws KubernetesApiError
  */
-export async function withClusterTies(
+export async function withClusterConstraints(
   snapshot: Snapshot,
   source: PrometheusSource,
   context: SourceContext,
 ): Promise<Snapshot> {
   const [cluster = '', ...others] = clustersIn(snapshot.nodes);
   const hasAccess = source.service !== undefined || source.config.kubernetesPodSpecs;
-  if (!hasAccess || !snapshot.ties) return snapshot;
+  if (!hasAccess || !snapshot.constraints) return snapshot;
   if (context.presentMs !== undefined || others.length > 0) {
     const step =
       context.presentMs === undefined ? 'choose its series with --prometheus.selector' : 'leave out --at';
@@ -34,19 +34,19 @@ export async function withClusterTies(
   }
   const failures = new Set<string>();
   const objects = await withClusterApi(source, context, (api) =>
-    listTieObjects(api, ({ message }) => failures.add(message)),
+    listConstraintObjects(api, ({ message }) => failures.add(message)),
   );
   const names = new Set(objects.nodes?.map(({ name }) => name));
   const isOtherCluster = objects.nodes && !snapshot.nodes.some(({ node }) => names.has(node.name));
   if (isOtherCluster) failures.add('the Kubernetes API has none of the nodes in Prometheus');
   for (const failure of failures) context.note(`${failure}; the review uses only the series for that`);
   if (isOtherCluster) return snapshot;
-  const ties = withTieObjects(
-    snapshot.ties.get(cluster) ?? unknownTies,
+  const constraints = withConstraintObjects(
+    snapshot.constraints.get(cluster) ?? unknownConstraints,
     objects,
     source.config.offNodeDrivers,
   );
-  return { ...snapshot, ties: new Map([[cluster, ties]]) };
+  return { ...snapshot, constraints: new Map([[cluster, constraints]]) };
 }
 
 /** Adds the volumes of pods to the facts of one cluster, as far as its source shows them. @throws KubernetesApiError */
@@ -64,12 +64,15 @@ export async function withVolumes(
           )
         : undefined;
     const nodes = [...kubernetes.nodeObjects.values()];
-    return withTies(scheduling, withTieObjects(unknownTies, { nodes, pods, volumes: listed }));
+    return withConstraints(
+      scheduling,
+      withConstraintObjects(unknownConstraints, { nodes, pods, volumes: listed }),
+    );
   }
   if (source.kind !== 'prometheus') return scheduling;
   const { snapshot: read } = await withPrometheus(source, context, (backend) =>
     applyExtrasOnce<object>([poolNames, volumes], backend, { snapshot }),
   );
   const [cluster = ''] = clustersIn(snapshot.nodes);
-  return withTies(scheduling, read.ties?.get(cluster) ?? unknownTies, read.poolTraits);
+  return withConstraints(scheduling, read.constraints?.get(cluster) ?? unknownConstraints, read.poolTraits);
 }

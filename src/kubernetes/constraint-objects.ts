@@ -41,7 +41,7 @@ export interface ClosedBudget {
 }
 
 /** A list that could not be read is undefined. */
-export interface TieObjects {
+export interface ConstraintObjects {
   readonly nodes: readonly KubernetesNode[] | undefined;
   readonly pods: readonly PodRules[] | undefined;
   readonly volumes: readonly VolumeObject[] | undefined;
@@ -160,11 +160,14 @@ async function listAll<Schema extends z.ZodType>(
   }
 }
 
-export function listVolumes(api: KubernetesApi, onFailure: OnFailure): Promise<TieObjects['volumes']> {
+export function listVolumes(api: KubernetesApi, onFailure: OnFailure): Promise<ConstraintObjects['volumes']> {
   return listAll(api, volumeKind, onFailure);
 }
 
-export async function listTieObjects(api: KubernetesApi, onFailure: OnFailure): Promise<TieObjects> {
+export async function listConstraintObjects(
+  api: KubernetesApi,
+  onFailure: OnFailure,
+): Promise<ConstraintObjects> {
   const [nodes, pods, volumes, budgets] = await Promise.all([
     listAll(api, kinds.nodes, onFailure),
     listAll(api, podKind(), onFailure),

@@ -3,13 +3,13 @@
 import { sortBy } from '../foundation/sort.ts';
 import { cpuIn, type ModelPod, memoryIn, type PoolModel } from './model.ts';
 
-export interface Luck {
+export interface TrialRandom {
   readonly trial: number;
   /** Returns a number from 0 up to 1. */
   draw(): number;
 }
 
-export function luckOf(trial: number): Luck {
+export function randomOfTrial(trial: number): TrialRandom {
   // This is Marsaglia's xorshift generator, whose state must not be 0.
   let state = Math.imul(trial + 1, 0x9e3779b1);
   return {
@@ -33,9 +33,9 @@ export function trialsFor({ nodes, busyPods }: PoolModel): number {
 export function unluckyOrder<Item>(
   items: readonly Item[],
   podOf: (item: Item) => ModelPod,
-  luck: Luck,
+  random: TrialRandom,
 ): Item[] {
-  const shuffled = sortBy(items, luck.draw);
-  const sizeIn = [memoryIn, cpuIn][luck.trial % 3];
+  const shuffled = sortBy(items, random.draw);
+  const sizeIn = [memoryIn, cpuIn][random.trial % 3];
   return sizeIn ? sortBy(shuffled, (item) => sizeIn(podOf(item).requests)) : shuffled;
 }

@@ -1,11 +1,11 @@
 // cspell:ignore topolvm dobs linstor linbit microk8s controlplane
 import { expect, test } from 'vitest';
+import { type Constraints, constraintsInSeries, unknownConstraints } from '../../src/cluster/constraints.ts';
 import { restrictionScheduling } from '../../src/cluster/scheduling.ts';
-import { type Ties, tiesInSeries, unknownTies } from '../../src/cluster/ties.ts';
 import { KubernetesApiError } from '../../src/kubernetes/api.ts';
-import { listTieObjects } from '../../src/kubernetes/tie-objects.ts';
+import { listConstraintObjects } from '../../src/kubernetes/constraint-objects.ts';
 import { loseNodes } from '../../src/placement/node-loss.ts';
-import { withTieObjects, withTies } from '../../src/placement/volumes.ts';
+import { withConstraintObjects, withConstraints } from '../../src/placement/volumes.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { nodesOf, type SampleNode, sample } from './sample-pools.ts';
 
@@ -15,21 +15,22 @@ const db = { name: 'db', request: 0.5 };
 const six: SampleNode[] = [{ pods: [db] }, ...nodesOf(5, { pods: [api] })];
 const zoned = six.map((node, i) => ({ ...node, zone: `zone-${i % 3}` }));
 
-const review = (nodes: SampleNode[], ties: Ties) => sample(nodes, undefined, { ties: new Map([['', ties]]) });
+const review = (nodes: SampleNode[], constraints: Constraints) =>
+  sample(nodes, undefined, { constraints: new Map([['', constraints]]) });
 
 const offNodeDrivers = ['san.example.com'];
 
 function inSeries(...rows: Record<string, string>[]) {
   const samples = rows.map((labels) => ({ labels: { namespace: 'shop', ...labels }, value: 1 }));
-  return tiesInSeries(samples, plainScope.labels.ksm, offNodeDrivers).get('') ?? unknownTies;
+  return constraintsInSeries(samples, plainScope.labels.ksm, offNodeDrivers).get('') ?? unknownConstraints;
 }
-const claim = { tie: 'claim', persistentvolumeclaim: 'data', volumename: 'pv' };
+const claim = { constraint: 'claim', persistentvolumeclaim: 'data', volumename: 'pv' };
 const mounted = (source: Record<string, string>) =>
   inSeries(
-    { tie: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' },
-    { tie: 'node', pod: 'db-0-0', node: 'n0' },
+    { constraint: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' },
+    { constraint: 'node', pod: 'db-0-0', node: 'n0' },
     claim,
-    { tie: 'volume', persistentvolume: 'pv', ...source },
+    { constraint: 'volume', persistentvolume: 'pv', ...source },
   );
 const local = mounted({ local_path: '/data' });
 const zonal = mounted({ csi_driver: 'ebs.csi.aws.com' });
@@ -65,32 +66,40 @@ test('a pod that has no second node today does not keep the nodes of other zones
 test.each([
   ['unknown_zones', zonal],
   ['unknown_volume_node', mounted({ persistentvolume: 'another' })],
-  ['unknown_volume_node', inSeries({ tie: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' })],
-  ['unknown_volume_node', inSeries({ tie: 'volume', persistentvolume: 'released', local_path: '/data' })],
-  ['unknown_volume_node', inSeries(claim, { tie: 'volume', persistentvolume: 'pv', local_path: '/data' })],
-])('offers no node, and says what would tell: %s', (kind, ties) => {
-  const { pool } = review(six, ties);
+  ['unknown_volume_node', inSeries({ constraint: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' })],
+  [
+    'unknown_volume_node',
+    inSeries({ constraint: 'volume', persistentvolume: 'released', local_path: '/data' }),
+  ],
+  [
+    'unknown_volume_node',
+    inSeries(claim, { constraint: 'volume', persistentvolume: 'pv', local_path: '/data' }),
+  ],
+])('offers no node, and says what would tell: %s', (kind, constraints) => {
+  const { pool } = review(six, constraints);
   expect(pool).toMatchObject({ removableNodesAfterPlan: [], removalLimit: { kind } });
   expect(pool?.advice).toContain('--kubernetes.pod-specs');
 });
 
 test('without series about storage, a StatefulSet may have a local volume', () => {
   const nodes = six.with(0, { pods: [{ ...db, kind: 'StatefulSet' }] });
-  const { pool, cluster } = review(nodes, unknownTies);
+  const { pool, cluster } = review(nodes, unknownConstraints);
   expect(pool?.keptNodes).toEqual([{ node: 'n0', holder: 'shop/db-0-0', reason: 'unknown_volume' }]);
   expect(cluster?.namingCommand).toContain('--kubernetes.pod-specs');
-  expect(review(nodes, inSeries({ tie: 'storage_class' })).pool?.keptNodes).toEqual([]);
+  expect(review(nodes, inSeries({ constraint: 'storage_class' })).pool?.keptNodes).toEqual([]);
 });
 
 test('offers no node if the query for volumes failed', () => {
-  expect(sample(six, undefined, { ties: undefined }).pool?.removalLimit.kind).toBe('missing_data');
+  expect(sample(six, undefined, { constraints: undefined }).pool?.removalLimit.kind).toBe('missing_data');
 });
 
 test.each([
   ['db-primary', 1],
   ['critical', 6],
 ])('the closed budget %s keeps %i nodes, judged by its name', (poddisruptionbudget, kept) => {
-  expect(review(six, inSeries({ tie: 'budget', poddisruptionbudget })).pool?.keptNodes).toHaveLength(kept);
+  expect(review(six, inSeries({ constraint: 'budget', poddisruptionbudget })).pool?.keptNodes).toHaveLength(
+    kept,
+  );
 });
 
 test.each([false, true])(
@@ -114,10 +123,10 @@ test.each([
   [local, ['n0'], ['local volume']],
   [zonal, ['n0'], []],
   [zonal, ['n0', 'n3'], ['zonal volume']],
-])('lose-node follows the same volumes (%#)', (ties, names, reasons) => {
+])('lose-node follows the same volumes (%#)', (constraints, names, reasons) => {
   const { nodes, poolTraits } = sample(zoned).snapshot;
   const lost = nodes.filter(({ node }) => names.includes(node.name));
-  const { pending } = loseNodes(nodes, lost, withTies(restrictionScheduling, ties, poolTraits));
+  const { pending } = loseNodes(nodes, lost, withConstraints(restrictionScheduling, constraints, poolTraits));
   expect(pending.map(({ obstacles }) => obstacles[0]?.reason)).toEqual(reasons);
 });
 
@@ -127,7 +136,7 @@ const host = 'kubernetes.io/hostname';
 async function inApi(
   specs: Record<string, object>,
   lists: Record<string, object[] | null> = {},
-  series = unknownTies,
+  series = unknownConstraints,
 ) {
   const all: typeof lists = {
     nodes: six.map((_, i) => ({
@@ -145,7 +154,7 @@ async function inApi(
     ...lists,
   };
   const failures: string[] = [];
-  const objects = await listTieObjects(
+  const objects = await listConstraintObjects(
     (path) => {
       const items = all[/(\w+)\?/.exec(path)?.[1] ?? ''];
       return items === null
@@ -154,7 +163,7 @@ async function inApi(
     },
     ({ message }) => failures.push(message),
   );
-  return { ...review(six, withTieObjects(series, objects, offNodeDrivers)), failures };
+  return { ...review(six, withConstraintObjects(series, objects, offNodeDrivers)), failures };
 }
 
 const apartFrom = (app: string, topologyKey = host) => ({
@@ -306,7 +315,7 @@ test.each([listed({ hostPath: {} }), listed({ nfs: { server: 'files' } }), {}])(
 );
 
 test('a local volume that was never claimed keeps no node, which only the API shows', async () => {
-  const series = inSeries({ tie: 'volume', persistentvolume: 'pv', local_path: '/data' });
+  const series = inSeries({ constraint: 'volume', persistentvolume: 'pv', local_path: '/data' });
   const { pool } = await inApi({}, { persistentvolumes: [{ spec: { local: {} } }] }, series);
   expect(pool?.removableNodes).toHaveLength(4);
 });

@@ -1,9 +1,9 @@
 /** What ties the pods of a cluster to nodes, apart from room: volumes, disruption budgets, and the rules in their specs. */
 import { groupBy } from '../foundation/maps.ts';
-import { builtInDrivers, type TieKind } from '../inputs/pools/volume-queries.ts';
+import { builtInDrivers, type ConstraintKind } from '../inputs/pools/volume-queries.ts';
 import type { LabelKeys } from '../inputs/queries/scope.ts';
+import type { ClosedBudget, PodRules } from '../kubernetes/constraint-objects.ts';
 import type { LabelMap } from '../kubernetes/scheduling-rules.ts';
-import type { ClosedBudget, PodRules } from '../kubernetes/tie-objects.ts';
 import type { Labels, Sample } from '../prometheus/client.ts';
 import { clusterOf } from './keys.ts';
 import type { Volume } from './scheduling.ts';
@@ -19,7 +19,7 @@ export interface ClaimedVolume extends Volume {
 }
 
 /** Pods and claims are keyed by `namespace/name`. */
-export interface Ties {
+export interface Constraints {
   /** The claims of each pod that has any. Undefined if the source doesn't show them. */
   readonly claims: ReadonlyMap<string, readonly string[]> | undefined;
   /** A volume is keyed by its claim, or by its own name if the series show no claim. */
@@ -34,31 +34,33 @@ export interface Ties {
 }
 
 /** The key is '' without a cluster label. */
-export type TiesByCluster = ReadonlyMap<string, Ties>;
+export type ConstraintsByCluster = ReadonlyMap<string, Constraints>;
 
-export const unknownTies: Ties = {
+export const unknownConstraints: Constraints = {
   claims: undefined,
   volumes: new Map(),
   closedBudgets: [],
 };
 
-/** @param samples the rows of `tiesQuery`. */
-export function tiesInSeries(
+/** @param samples the rows of `constraintsQuery`. */
+export function constraintsInSeries(
   samples: readonly Sample[],
   keys: LabelKeys,
   offNodeDrivers?: readonly string[],
-): TiesByCluster {
+): ConstraintsByCluster {
   const byCluster = groupBy(samples, (sample) => clusterOf(sample, keys) ?? '');
-  return new Map([...byCluster].map(([cluster, own]) => [cluster, tiesOfCluster(own, keys, offNodeDrivers)]));
+  return new Map(
+    [...byCluster].map(([cluster, own]) => [cluster, constraintsOfCluster(own, keys, offNodeDrivers)]),
+  );
 }
 
-function tiesOfCluster(
+function constraintsOfCluster(
   samples: readonly Sample[],
   keys: LabelKeys,
   offNodeDrivers?: readonly string[],
-): Ties {
-  const rows = (kind: TieKind): Labels[] =>
-    samples.map(({ labels }) => labels).filter(({ tie }) => tie === kind);
+): Constraints {
+  const rows = (kind: ConstraintKind): Labels[] =>
+    samples.map(({ labels }) => labels).filter(({ constraint }) => constraint === kind);
   const podOf = (labels: Labels): string => `${labels[keys.namespace]}/${labels[keys.pod]}`;
   const claimOf = (labels: Labels): string => `${labels[keys.namespace]}/${labels.persistentvolumeclaim}`;
   const mounts = rows('mount');

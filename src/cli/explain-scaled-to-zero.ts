@@ -3,7 +3,7 @@
 import { ownerNameOf } from '../cluster/role.ts';
 import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
 import { pageCache } from '../sources/extras/page-cache.ts';
-import { restingPlan } from '../sources/extras/plan.ts';
+import { scaledToZeroPlan } from '../sources/extras/plan.ts';
 import { timeOver } from '../sources/extras/time-over.ts';
 import type { Needs, Source } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
@@ -11,7 +11,7 @@ import { loadOwnPrometheus } from './load-pods.ts';
 import { load } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { asScreen, print } from './terminal/output.ts';
-import { restingText } from './views/workload-screen.ts';
+import { scaledToZeroText } from './views/workload-screen.ts';
 
 export interface NameInNamespace {
   /** The name is as the user wrote it, and may include the namespace and the kind. */
@@ -20,7 +20,7 @@ export interface NameInNamespace {
 }
 
 /** Prints the week and the advice of each such workload. Returns false if the name has none. */
-export async function explainResting(
+export async function explainScaledToZero(
   { name, namespace }: NameInNamespace,
   source: Source,
   context: CommandContext,
@@ -29,7 +29,7 @@ export async function explainResting(
     needsWindow: true,
     subject: { namespaces: [namespace], podPrefix: ownerNameOf(readWorkloadName(name).name) },
     isAbout: () => false,
-    extras: [timeOver, pageCache, restingPlan],
+    extras: [timeOver, pageCache, scaledToZeroPlan],
   };
   const loaded =
     source.kind === 'prometheus'
@@ -38,12 +38,12 @@ export async function explainResting(
   if (loaded === undefined) return false;
   const { snapshot, history } = loaded;
   const isNamed = workloadMatcher(name);
-  const found = snapshot.resting?.filter(({ workload }) => isNamed({ namespace, workload })) ?? [];
+  const found = snapshot.scaledToZero?.filter(({ workload }) => isNamed({ namespace, workload })) ?? [];
   for (const summary of found) {
     const hours = history?.ofWorkload(summary.workload, []).measuredHours;
     const facts = { summary, snapshot, hours };
     const formats = withClusterHead(summary.workload.cluster, {
-      table: (layout) => restingText(facts, layout),
+      table: (layout) => scaledToZeroText(facts, layout),
     });
     if (summary !== found[0]) context.terminal.write('\n');
     print(context.terminal, 'table', asScreen(undefined, formats));

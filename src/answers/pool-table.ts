@@ -1,6 +1,6 @@
 /** The table of pools, in the words that the terminal, the report and the web UI share. */
 import { enumerate, sentences, windowName } from '../advice/words/wording.ts';
-import { isEvidenceMissing, mostSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
+import { isEvidenceMissing, maxSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { wholePercent } from './pool-wording.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
@@ -89,7 +89,7 @@ function shareText(bytes: Amount, { allocatableBytes, unknownRequests }: PoolRow
 function spareText({ spareNodes, plannedSpareNodes: planned, isAutoscaled }: PoolRow): string {
   if (typeof spareNodes !== 'number') return isAutoscaled ? 'scales' : '-';
   const counts = [...new Set([spareNodes, planned ?? spareNodes])];
-  return counts.map((count) => `${count}${count === mostSpareNodes ? '+' : ''}`).join(' → ');
+  return counts.map((count) => `${count}${count === maxSpareNodes ? '+' : ''}`).join(' → ');
 }
 
 const nodes: PoolColumn = { title: 'Nodes', align: 'right', dropOrder: 3, text: (row) => String(row.nodes) };

@@ -250,4 +250,4 @@ export interface ClusterCapacity extends Capacity {
 }
 
 /** Counting stops here: a higher count would not change the advice, and takes longer to simulate. */
-export const mostSpareNodes = 10;
+export const maxSpareNodes = 10;

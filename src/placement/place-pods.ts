@@ -264,7 +264,7 @@ function needsOf({ pod, scheduling, needsWindows, poolTaints }: NewPod): string 
 }
 
 /** The most searches to cache. Pods are placed in order of size, so older searches are rarely needed again. */
-const mostSearches = 32;
+const maxSearches = 32;
 
 /**
  * Like `chooseHost` without anti-affinity, but pods with the same needs share one search instead of each scanning all
@@ -274,7 +274,7 @@ function openHostSearch(hosts: readonly Host[]): (one: NewPod) => Host | undefin
   const searches = new Map<string, Tournament>();
   return (one) => {
     const bytes = requestedBytes(one.pod, one.scheduling);
-    if (searches.size > mostSearches) searches.clear();
+    if (searches.size > maxSearches) searches.clear();
     const shares = valueAt(
       searches,
       needsOf(one),

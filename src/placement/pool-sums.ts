@@ -1,5 +1,5 @@
 /** Sums over today's nodes, and how many of them the sums of the window leave spare. */
-import { type Capacity, mostSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
+import { type Capacity, maxSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { isCordoned, isOfNode } from './node-pools.ts';
 import { lastingMoments, type Moment, podsUsage } from './pool-moments.ts';
@@ -105,7 +105,7 @@ export function spareBySums(
     for (const size of own
       .map(sizeOf)
       .sort((a, b) => b - a)
-      .slice(0, mostSpareNodes)) {
+      .slice(0, maxSpareNodes)) {
       free -= size;
       if (free >= 0) count++;
     }

@@ -2,7 +2,7 @@
 
 import { excessiveSystemUse } from '../advice/causes/system-use.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { mostSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
+import { maxSpareNodes, type SpareLimit } from '../cluster/pool-figures.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { schedulingInputs } from '../inputs/catalogue/scheduling-inputs.ts';
@@ -29,7 +29,7 @@ export function fewest(counts: readonly Spare[]): Spare {
 
 /** Where counting stops for so many nodes. The pods of a single node may fit on other pools. */
 export function mostOf(nodes: number): Spare {
-  if (nodes > mostSpareNodes) return { count: mostSpareNodes, limit: { kind: 'counted_to_10' } };
+  if (nodes > maxSpareNodes) return { count: maxSpareNodes, limit: { kind: 'counted_to_10' } };
   return { count: Math.max(1, nodes - 1), limit: { kind: 'last_node' } };
 }
 

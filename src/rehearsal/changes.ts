@@ -40,8 +40,8 @@ export interface RehearsedChanges {
 }
 
 /** After this many failed rounds, changes are held back in batches, which bounds the time for a large, full pool. */
-const mostExactRounds = 20;
-const mostSecondChances = 8;
+const maxExactRounds = 20;
+const maxSecondChances = 8;
 
 export function* rehearseChanges(pools: readonly PoolModel[], changes: Changes): Steps<RehearsedChanges> {
   const tight = pools
@@ -84,14 +84,14 @@ function* holdBack(stages: readonly Stage[], changes: Changes): Steps<Omit<Rehea
   let round = yield* playRound(stages, heldBack);
   for (let failures = 1; round.shortages.size > 0; failures++) {
     for (const [key, shortage] of round.shortages) heldBack.set(key, shortage);
-    if (failures >= mostExactRounds)
+    if (failures >= maxExactRounds)
       for (const { pool, changes: inPool } of stages.filter(({ last }) => last?.outcome.shortages.size))
         for (const key of largestChanges(without(inPool, heldBack)))
           heldBack.set(key, { kind: 'more_nodes', pool: pool.name, nodes: undefined });
     round = yield* playRound(stages, heldBack);
   }
   // A change may have failed only because of another that was held back later.
-  for (const key of [...changes.keys()].filter((held) => heldBack.has(held)).slice(0, mostSecondChances)) {
+  for (const key of [...changes.keys()].filter((held) => heldBack.has(held)).slice(0, maxSecondChances)) {
     const fewer = new Map([...heldBack].filter(([other]) => other !== key));
     const retried = yield* playRound(stages, fewer);
     if (retried.shortages.size > 0) continue;

@@ -38,7 +38,7 @@ interface TriedPod extends PodPlace {
 }
 
 /** On the nodes of the chosen pods. More would take a minute to plan for. */
-const mostPods = 20_000;
+const maxPods = 20_000;
 
 /** Undefined for a whole cluster, several clusters, too many pods, or if no chosen pod can be evicted. */
 export function* tradeOffInSteps(
@@ -53,8 +53,7 @@ export function* tradeOffInSteps(
   const nodes = snapshot.nodes.filter(({ pods }) =>
     pods.some(({ pod }) => isChosen(pod) && !isCriticalPod(pod)),
   );
-  if (nodes.length === 0 || nodes.reduce((sum, { pods }) => sum + pods.length, 0) > mostPods)
-    return undefined;
+  if (nodes.length === 0 || nodes.reduce((sum, { pods }) => sum + pods.length, 0) > maxPods) return undefined;
   const { summary, pods, evictedBefore, evictedAfter, changes, unprotected } = yield* planInSteps(
     snapshot,
     isChosen,

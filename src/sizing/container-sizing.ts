@@ -105,11 +105,11 @@ export function applyPodLevel(spec: PodSpec, podLevel: ContainerSizing | undefin
 
 /** The API server rejects a pod-level request or limit below that of the containers. */
 function podLevelNeed(spec: PodSpec, need: PodNeed): PodNeed {
-  const leastBytes = quantityToNumber(containersRequest(spec, 'memory')) + (memoryOf(spec.overhead) ?? 0);
+  const minBytes = quantityToNumber(containersRequest(spec, 'memory')) + (memoryOf(spec.overhead) ?? 0);
   const hasLimits = listContainers(spec).some(({ container }) => container.limits?.memory !== undefined);
   return {
     ...need,
-    neededBytes: Math.max(need.neededBytes, leastBytes),
+    neededBytes: Math.max(need.neededBytes, minBytes),
     onlyRaisesLimits: hasLimits || need.onlyRaisesLimits,
   };
 }

@@ -86,7 +86,9 @@ function overRequestLines({ nodes, isPast }: Snapshot, layout: Layout): Block {
 }
 
 function nextCommands(snapshot: Snapshot, { colors }: Layout): Block {
-  if (snapshot.isPast || snapshot.nodes.length === 0) return [];
+  // A command can't repeat files, and would ask kubectl's current cluster instead.
+  const isFromFiles = snapshot.ownFlags === undefined;
+  if (isFromFiles || snapshot.isPast || snapshot.nodes.length === 0) return [];
   return [
     `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`,
     `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`,

@@ -36,11 +36,12 @@ function capacityLine({ data, error }: Resource<PoolList>): string {
   const [first, ...others] = data?.capacity ?? [];
   if (first === undefined) return 'The capacity of the pools is not known yet.';
   if (others.length > 0) return `Each of the ${others.length + 1} clusters has its own review of capacity.`;
-  const [verdict = '', offer = verdict] = first.summary;
+  const [verdict = '', offer = ''] = first.summary;
   const canShrink = first.pools.some(
     (pool) => pool.removableNodes.length + pool.removableNodesAfterPlan.length > 0,
   );
-  return canShrink ? offer : verdict;
+  // One pool may be short of memory while another can shrink, so the verdict stays.
+  return canShrink ? `${verdict} ${offer}` : verdict;
 }
 
 /** Pods without a request have no ratio, so they only fill the rows that are left. */

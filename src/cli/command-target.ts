@@ -16,7 +16,7 @@ export function withTarget(snapshot: Snapshot, source: Source, { given = {} }: C
   return {
     ...snapshot,
     kubectlFlags: printedFlags(source),
-    ownFlags: isRemote ? repeatedSettings(given) : undefined,
+    ownFlags: isRemote ? repeatedSettings(given) : [],
   };
 }
 

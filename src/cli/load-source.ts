@@ -115,7 +115,8 @@ export function noteProblems(
   const inDanger = (node: RankedNode): boolean => isDanger(worstSignal(node).state);
   const names = new Set(snapshot.nodes.map(({ node }) => node.name));
   const telling = (isOverview ? problemsOf(nodes.filter(inDanger), snapshot) : problems).filter(
-    (one) => problems.includes(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
+    (one) =>
+      problems.includes(one) && (!isOfWorkloads || (one.nodes === undefined && !names.has(one.subject))),
   );
   const isListed = source.kind === 'prometheus';
   // A problem with these pods or nodes says more than one with the whole cluster.

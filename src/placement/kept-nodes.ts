@@ -8,6 +8,7 @@ import type { SchedulingFacts } from '../cluster/scheduling.ts';
 import { kindOfDriver } from '../cluster/volume-drivers.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { compareText } from '../foundation/text.ts';
 import type { ClosedBudget } from '../kubernetes/constraint-objects.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { movingPods } from './node-loss.ts';
@@ -100,14 +101,14 @@ export function unplacedData(
   const unplaced = [...volumes].filter(([, { dataNodes }]) => dataNodes === undefined);
   const drivers = new Set(unplaced.flatMap(([, { driver }]) => driver ?? []));
   const unknownDrivers = [...drivers].filter((driver) => kindOfDriver(driver) === 'unknown');
-  if (unknownDrivers.length > 0) return { kind: 'unknown_driver', drivers: unknownDrivers.sort() };
+  if (unknownDrivers.length > 0) return { kind: 'unknown_driver', drivers: unknownDrivers.sort(compareText) };
   const mounted = claims?.size
     ? nodes.flatMap(movingPods).flatMap((pod) => claims.get(podNameOf(pod)) ?? [])
     : [];
   const [holder] = [
     ...unplaced.map(([claim]) => claim),
     ...mounted.filter((claim) => !volumes.has(claim)),
-  ].sort();
+  ].sort(compareText);
   return holder === undefined ? undefined : { kind: 'unknown_volume_node', holder };
 }
 
@@ -117,6 +118,6 @@ export function unknownZone(nodes: readonly RankedNode[], facts: SchedulingFacts
     .flatMap(movingPods)
     .filter((pod) => facts.ofPod(pod).volumes?.some(isReachUnknown))
     .map(podNameOf)
-    .sort();
+    .sort(compareText);
   return holder === undefined ? undefined : { kind: 'unknown_zones', holder };
 }

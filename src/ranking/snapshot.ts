@@ -181,7 +181,7 @@ export interface Snapshot extends OwnerLabels {
   /** The options that direct printed kubectl commands to this cluster. Never stored. */
   readonly kubectlFlags?: readonly string[];
   /** Printed evictrank commands also repeat these settings. They are never stored. */
-  readonly ownFlags?: readonly string[] | undefined;
+  readonly ownFlags?: readonly string[];
   readonly windowSeconds: number;
   /** Share of the window's hours that have been read and have no gap in the store. */
   readonly windowCoverageRatio: number;

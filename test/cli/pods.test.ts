@@ -51,7 +51,9 @@ test.each([
 
 test('keeps the column that it is sorted by on a narrow terminal', async () => {
   const narrow = startSession({ isTerminal: true, columns: 80 });
-  expect((await narrow.run('pods', '--sort-by=distance', ...history).finally(narrow.end)).stdout).toContain('EVICTED AFTER');
+  expect((await narrow.run('pods', '--sort-by=distance', ...history).finally(narrow.end)).stdout).toContain(
+    'EVICTED AFTER',
+  );
 });
 
 test('sorts by ratio, pods without a request first', async () => {

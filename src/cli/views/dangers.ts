@@ -86,9 +86,7 @@ function overRequestLines({ nodes, isPast }: Snapshot, layout: Layout): Block {
 }
 
 function nextCommands(snapshot: Snapshot, { colors }: Layout): Block {
-  // A command can't repeat files, and would ask kubectl's current cluster instead.
-  const isFromFiles = snapshot.ownFlags === undefined;
-  if (isFromFiles || snapshot.isPast || snapshot.nodes.length === 0) return [];
+  if (snapshot.isPast || snapshot.nodes.length === 0) return [];
   return [
     `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`,
     `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`,

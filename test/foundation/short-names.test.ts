@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { nameShortener } from '../../src/foundation/short-names.ts';
 import { buildOrdinaryCluster } from '../ordinary/cluster.ts';
 import { nameStyles } from '../ordinary/node-names.ts';
+import { assertProperty } from '../property.ts';
 
 const shorten = (names: readonly string[], width: number): string[] => names.map(nameShortener(names, width));
 
@@ -59,7 +60,7 @@ test('names that differ in one character stay apart, wherever it is', () => {
 
 test('any name fits, and one that fitted before is unchanged', () => {
   const name = fc.string({ unit: fc.constantFrom(...'ab2-./'), maxLength: 60, size: 'max' });
-  fc.assert(
+  assertProperty(
     fc.property(fc.array(name), fc.integer({ min: 5, max: 50 }), (names, width) => {
       for (const [i, short] of shorten(names, width).entries()) {
         expect(short.length).toBeLessThanOrEqual(width);

@@ -45,7 +45,7 @@ export const cautions = {
 } as const;
 
 /** The cluster that commands are for. */
-export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags'>;
+export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags'> & Partial<Pick<Snapshot, 'workloads'>>;
 
 /** RFC 1123 */
 const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
@@ -123,29 +123,50 @@ const afterDeletion: ReadonlyMap<string, string> = new Map([
   ['DaemonSet', 'It comes back on this node'],
 ]);
 
-export function deletePod(
-  { namespace, name, workload }: Pod,
-  effect: string,
-  target: Target,
-): readonly Action[] {
+/** A Deployment starts the new pod of a rollout first, but a StatefulSet can't. */
+const kindsWithDowntime = { deletion: ['Deployment', 'StatefulSet'], rollout: ['StatefulSet'] };
+
+/** A command may have read only some nodes, so the warning says no more than what is known. */
+function downtimeWarnings(
+  pod: Pod,
+  cause: keyof typeof kindsWithDowntime,
+  { workloads }: Target,
+): readonly string[] {
+  const { kind, name } = pod.workload;
+  if (!kindsWithDowntime[cause].includes(kind)) return [];
+  const own = workloads?.find(
+    ({ workload }) =>
+      workload.name === name &&
+      workload.kind === kind &&
+      workload.namespace === pod.namespace &&
+      workload.cluster === pod.cluster,
+  );
+  return own?.replicas === 1 ? ['This stops the only known replica'] : [];
+}
+
+export function deletePod(pod: Pod, effect: string, target: Target): readonly Action[] {
+  const { namespace, name, workload } = pod;
   const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
   return ifValid([namespace, name], {
     kind: 'delete_pod',
     command,
-    effect: withWarnings(effect, sentences(afterDeletion.get(workload.kind))),
+    effect: withWarnings(
+      effect,
+      sentences(afterDeletion.get(workload.kind), ...downtimeWarnings(pod, 'deletion', target)),
+    ),
     ...(workload.kind === 'Pod' && { isFinal: true }),
   });
 }
 
-export function restartWorkload(
-  { namespace, workload }: Pod,
-  effect: string,
-  target: Target,
-): readonly Action[] {
+export function restartWorkload(pod: Pod, effect: string, target: Target): readonly Action[] {
+  const { namespace, workload } = pod;
   if (!rollingKinds.has(workload.kind)) return [];
   const object = `${workload.kind.toLowerCase()}/${workload.name}`;
   const command = kubectl(['rollout', 'restart', '-n', namespace, object], target);
-  return ifValid([namespace, workload.name], { command, effect });
+  return ifValid([namespace, workload.name], {
+    command,
+    effect: withWarnings(effect, downtimeWarnings(pod, 'rollout', target)),
+  });
 }
 
 /** A new request and limit of one container. */
@@ -157,11 +178,8 @@ export interface LimitOffer {
   readonly exceeded: readonly string[];
 }
 
-export function raiseLimit(
-  { namespace, workload }: Pod,
-  offer: LimitOffer,
-  target: Target,
-): readonly Action[] {
+export function raiseLimit(pod: Pod, offer: LimitOffer, target: Target): readonly Action[] {
+  const { namespace, workload } = pod;
   if (!rollingKinds.has(workload.kind)) return [];
   const { memory } = memoryList(offer.bytes);
   const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name, '-c', offer.container];
@@ -169,7 +187,7 @@ export function raiseLimit(
   return ifValid([namespace, workload.name, offer.container], {
     kind: 'set_memory',
     command: kubectl(['set', 'resources', ...object, ...amounts], target),
-    effect: withWarnings(offer.effect, offer.exceeded),
+    effect: withWarnings(offer.effect, [...offer.exceeded, ...downtimeWarnings(pod, 'rollout', target)]),
   });
 }
 
@@ -203,7 +221,8 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
     { cluster: pod.cluster, namespace: pod.namespace, ...pod.workload },
     change.patch,
   );
-  const words = { effect: `${effect}; ${restart}`, warnings: exceeded?.byWorkload };
+  const warnings = [...(exceeded?.byWorkload ?? []), ...downtimeWarnings(pod, 'rollout', target)];
+  const words = { effect: `${effect}; ${restart}`, warnings };
   const rollout = planned ?? (patch ? applyPatch(patch, words, target) : []);
   const resize = ifValid([...names, pod.name], {
     kind: 'set_memory',

@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { environmentName } from '../../src/config/load.ts';
 import { options } from '../../src/config/options.ts';
+import { valueAt } from '../../src/foundation/maps.ts';
 import { startSession } from '../cli/session.ts';
 import { missingFields } from './fields.ts';
 import { missing, recorded, releases } from './releases.ts';
@@ -13,6 +14,10 @@ afterAll(() => session.end());
 /** `--compare` refuses a review from the future, and the newest recorded one is from January 1. */
 const laterSession = startSession({ nowMs: Date.parse('2027-01-02T00:00:00Z') });
 afterAll(() => laterSession.end());
+
+// Most releases share their commands and inputs, so each command line runs once, and is compared with every release.
+const commands = new Map<string, ReturnType<typeof commandNamed>>();
+const results = new Map<string, ReturnType<typeof session.run>>();
 
 /** The command as the program defines it, with the options that its help hides. */
 async function commandNamed(name: string) {
@@ -33,7 +38,7 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
   it.each(Object.entries(surface.commands))(
     '%s keeps its names, flags and choices',
     async (name, released) => {
-      const command = await commandNamed(name);
+      const command = await valueAt(commands, name, () => commandNamed(name));
       expect(missing([name, ...released.aliases], [command?.name(), ...(command?.aliases() ?? [])])).toEqual(
         [],
       );
@@ -67,8 +72,8 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
       .map((word) =>
         word.startsWith('inputs/') || word.startsWith(`${commit}/`) ? `${recorded}/${word}` : word,
       );
-    const { status, stdout, stderr } = await (args.includes('--compare') ? laterSession : session).run(
-      ...args,
+    const { status, stdout, stderr } = await valueAt(results, JSON.stringify(args), () =>
+      (args.includes('--compare') ? laterSession : session).run(...args),
     );
     expect(status, stderr).toBe(released.exit);
     expect(stderr).toContain(released.stderr ?? '');

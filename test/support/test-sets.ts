@@ -13,11 +13,14 @@ const loadsCode = /^(?:import|export) (?!type )(?:[^;']*?from )?'([^']+)'|\bimpo
 const startsSomething =
   /^import (?!type )[^;]*'(?:node:child_process|playwright-core|express)'|\bcreateServer\b/m;
 
+const findsProgram = /\b(?:requireTool|obtainProgram|obtainPackage)\('([\w-]+)/g;
+
 interface Source {
   readonly text: string;
   /** Files of the project that it loads directly. */
   readonly loads: readonly string[];
   readonly isPure: boolean;
+  readonly programs: readonly string[];
 }
 
 const sources = new Map<string, Source>();
@@ -29,7 +32,8 @@ function readSource(file: string): Source {
     .filter((target) => /^\..*\.(tsx?|mjs)$/.test(target))
     .map((target) => join(dirname(file), target))
     .filter((target) => existsSync(join(root, target)));
-  return { text, loads, isPure: !startsSomething.test(text) };
+  const programs = [...text.matchAll(findsProgram)].map(([, name = '']) => name);
+  return { text, loads, programs, isPure: !startsSomething.test(text) };
 }
 
 function sourceOf(file: string): Source {
@@ -84,8 +88,7 @@ export function testFilesOf(set: TestSet): string[] {
 
 /** The programs that test files run, by the names that they or their helpers pass to the functions that find them. */
 export function programsOf(files: readonly string[]): string[] {
-  const lookup = /(?<=\b(?:requireTool|obtainProgram|obtainPackage)\(')[\w-]+/g;
-  return [...new Set(loadedBy(files).flatMap((file) => textOf(file).match(lookup) ?? []))];
+  return [...new Set(loadedBy(files).flatMap((file) => sourceOf(file).programs))];
 }
 
 /** Whether a set needs a program. */

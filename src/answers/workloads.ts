@@ -41,10 +41,6 @@ const workloadRow = z.object({
   p99Bytes: bytesOrNull,
   p95Bytes: bytesOrNull,
   timeOverRequestRatio: z.number().nullable(),
-  hadOtherRequests: z
-    .literal(true)
-    .optional()
-    .describe('Its request changed in the window. Each hour counts with the request of that time.'),
   observedHours: z.int().nullable(),
   oomKills: z.number().nullable().describe('In the window.'),
   noRecommendation: z.string().nullable(),
@@ -74,6 +70,10 @@ const workloadRow = z.object({
   alertCondition: ratioCondition
     .nullable()
     .describe('The ratio alert whose condition it meets now, with the default thresholds.'),
+  hadOtherRequests: z
+    .literal(true)
+    .optional()
+    .describe('Its request changed in the window. Each hour counts with the request of that time.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 

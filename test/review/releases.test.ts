@@ -141,6 +141,7 @@ describe('a cluster without requests, and without the series of pod cgroups', ()
     expect(month?.replaceAll(/ +/g, ' ')).toBe(
       week
         ?.replaceAll(/ +/g, ' ')
+        .replace('duration=7d', 'duration=30d')
         .replace('7-DAY', '30-DAY')
         .replace('2 of 7 days', '2 of 30 days')
         .replace('last 7 days', 'last 30 days'),

@@ -75,7 +75,11 @@ export function startService(store: Store): Service {
 export async function reviewAt(store: Store, atMs: number, selector = ''): Promise<Review> {
   wire.store = store;
   const flags = [`--prometheus.url=${store.url}`, `--prometheus.selector=${selector}`, '--output=json'];
-  const { capacity } = JSON.parse(await commandOutput(clockAt(atMs), ['review', '-A', ...flags]));
+  const output = await commandOutput(clockAt(atMs), ['review', '-A', ...flags]);
+  // Printed commands repeat the selector, which only chooses the course of the week.
+  const { capacity } = JSON.parse(
+    output.replaceAll(/ '--prometheus\.selector=[^']+'| --prometheus\.selector=/g, ''),
+  );
   return { ...capacity[0], atMs };
 }
 

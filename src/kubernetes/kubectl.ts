@@ -84,7 +84,7 @@ async function withProxy<T>(
       return await withProxy(socketPath, options, use, []);
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     throw new KubernetesApiError('kubectl is not in the PATH, but is needed to access the cluster', {
-      remedy: 'install it, or use --prometheus.url or --snapshot',
+      remedy: 'install it, or use --prometheus.url or --snapshot without any --kubernetes option',
     });
   }
 }

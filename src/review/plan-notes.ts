@@ -71,8 +71,11 @@ export function correctionNotes(review: WorkloadReview): readonly string[] {
 }
 
 /** A StatefulSet stops a pod before it starts the new one. */
-export function onlyPodNote({ workload, replicas }: WorkloadReview): string | false {
-  return workload.kind === 'StatefulSet' && replicas === 1 && 'its only pod is down during the restart';
+export function restartNotes({ workload, replicas, lacksClaim }: WorkloadReview): readonly string[] {
+  return sentences(
+    workload.kind === 'StatefulSet' && replicas === 1 && 'its only pod is down during the restart',
+    lacksClaim && 'it has no persistent volume, so the restart deletes any data in an emptyDir',
+  );
 }
 
 /** Names the downtime of a patch, what could undo it, and what series alone cannot rule out. */
@@ -81,7 +84,7 @@ export function reachNotes({ review, own, patch }: ReviewPatch): readonly string
   const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
   if (patch === undefined) return [];
   return sentences(
-    onlyPodNote(review),
+    ...restartNotes(review),
     reach.mayBeOwned &&
       reach.setter === undefined &&
       "if an operator owns it, set this in the operator's resource instead",

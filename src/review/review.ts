@@ -46,6 +46,8 @@ export interface WorkloadReview extends SizedWorkload {
   readonly alternatives?: readonly Alternative[];
   readonly withRaisedLimits?: SizedWorkload | undefined;
   readonly reach: PatchReach;
+  /** True for a StatefulSet that is known to have no persistent volume, like the default Prometheus of kube-prometheus-stack. */
+  readonly lacksClaim?: boolean;
 }
 
 export interface NodeReview extends NodeMemory {
@@ -104,6 +106,15 @@ export function reviewCapacity(
   settings: SizingSettings,
 ): Review {
   return finishAtOnce(reviewInSteps(snapshot, facts, settings));
+}
+
+function lacksClaim(
+  { workload, pods }: Pick<WorkloadReview, 'workload' | 'pods'>,
+  { constraints }: PoolSnapshot,
+): boolean {
+  const claims = constraints?.get(workload.cluster ?? '')?.claims;
+  if (workload.kind !== 'StatefulSet' || claims === undefined) return false;
+  return pods.length > 0 && !pods.some(({ pod }) => claims.has(`${pod.namespace}/${pod.name}`));
 }
 
 /** Workloads per step, about 20 ms. */
@@ -170,7 +181,9 @@ export function* reviewInSteps(
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
   return {
     source: facts.source,
-    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) => extend(one, { reach: reachOf(one) })),
+    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) =>
+      extend(one, { reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) }),
+    ),
     rankedNodes: nodes,
     pools: snapshot,
     boundsOf: facts.boundsOf,

@@ -15,7 +15,7 @@ import { percent } from '../../review/findings.ts';
 import { keptLimitText } from '../../review/kill-findings.ts';
 import type { ReviewPatch } from '../../review/patch-plan.ts';
 import { entryOf } from '../../review/plan.ts';
-import { onlyPodNote } from '../../review/plan-notes.ts';
+import { restartNotes } from '../../review/plan-notes.ts';
 import { nameOf, type WorkloadReview } from '../../review/review.ts';
 import { type PlanStatus, statusName } from '../../sizing/plan-entry.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
@@ -71,7 +71,7 @@ export function pullRequestText(request: PullRequest): string {
       `## ${escapeMarkdown(titleOfChange(one.change))}`,
       list([
         ...changeNotes(one.change).map((note) => note.trim()),
-        ...sentences(sidecarNote(one), onlyPodNote(one.change.review)),
+        ...sentences(sidecarNote(one), ...restartNotes(one.change.review)),
         ...evidenceOf(one.change, request),
         ...riskNotes(one.change),
         `${one.status === 'proven' ? 'Proven by rendering' : `Unproven, because ${one.reason}`}. Edited: ${one.files.join(', ')}`,

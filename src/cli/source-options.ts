@@ -142,6 +142,8 @@ export function fileFlags(given: SourceOptions): readonly string[] {
 export function repeatedSettings(given: SettingOptions): readonly string[] {
   return [serviceOption, ...settingOptions(readingSettings), priorityClassOption].flatMap((option) => {
     const row = readingSettings.find(({ flag }) => flag === option.name());
+    // A cache changes neither the source nor the answer.
+    if (row?.flag === 'window.cache') return [];
     const clean = row?.withoutSecret ?? (row?.value === 'URL' ? urlWithoutSecret : String);
     return [optionValue(given, option) ?? []].flat().map((text) => `${option.long}=${clean(text)}`);
   });

@@ -79,7 +79,9 @@ test('pods without an owner share one line of the review', async () => {
   }));
   const text = await (await smallPool(notebooks)).screen('review');
   expect(text).toMatch(/3 pods without an owner in shop .+ --labels.pod-group/);
-  expect(text).not.toContain('bob');
+  // They get no rows, but their ratio alerts are named.
+  expect(text).toMatch(/over the request: [^.]*bob/i);
+  expect(text.match(/bob/g)).toHaveLength(1);
 });
 
 test('a workload whose only pod is Pending says what it requests', async () => {

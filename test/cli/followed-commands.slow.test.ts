@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';
+import { runsAt } from '../../demo/cluster/pod.ts';
 import { hourMs } from '../../demo/cluster/units.ts';
 import { startOrdinaryStore } from '../ordinary/prometheus.ts';
 import { fixedMoment } from '../support/moment.ts';
@@ -103,13 +104,15 @@ describe.each<[string, () => Promise<Store>]>([
       await open(...words);
     const review = await open('review');
     const rows = [...review.matchAll(/^ {2}(\S+)\/(\S+) .*→ (\d+Mi)/gm)];
-    const pods: { namespace: string; pod: string }[] = JSON.parse(await open('pods', '-o', 'json')).pods;
     expect(rows.length, review).toBeGreaterThan(4);
     for (const [, namespace, name, amount] of rows) {
       const screen = await open(`${namespace}/${name}`);
       expect(screen).toContain(amount);
-      const pod = pods.find((one) => one.namespace === namespace && one.pod.startsWith(`${name}-`));
-      const ofPod = await patchAfter(await open(`${namespace}/${pod?.pod}`));
+      // The command `pods` leaves out the pods that are never evicted.
+      const pod = store.cluster.pods.find(
+        (one) => one.namespace === namespace && one.workload.name === name && runsAt(one, nowMs),
+      );
+      const ofPod = await patchAfter(await open(`${namespace}/${pod?.name}`));
       const reason = new RegExp(`${namespace}/\\w+/${name} (from \\d+Mi to|a request of) ${amount}`);
       expect(await patchAfter(review)).toMatch(reason);
       expect(await patchAfter(screen), screen).toMatch(reason);

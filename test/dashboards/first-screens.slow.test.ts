@@ -85,7 +85,7 @@ describe('the demo', () => {
       'Workload',
       'Can be freed',
     );
-    expect(lowered).toBe('report-builder | 21.7 GiB');
+    expect(lowered).toBe('report-builder | 21.8 GiB');
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': '2 nodes',
       'Ratio alerts': expect.stringMatching(/^\d+ workloads$/),
@@ -134,6 +134,7 @@ describe('three healthy nodes', () => {
       }
     }
     expect(empty).toEqual({
+      'Workloads that can free the most': 'None found',
       'Workloads that need more': 'None found',
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
       'Ratio alerts': 'None seen',

@@ -90,10 +90,16 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
     const text = await screen('pods', '--sort-by=ratio');
     const [head, ...lines] = text.slice(0, text.indexOf('\nRank 1')).replaceAll(/\n +/g, '  ').split('\n');
     const rows = lines.map((line) => line.split(/ {2,}/));
-    expect(head).toMatch(/^POD .*PEAK\/REQUEST +QOS +GROUP +RANK$/);
+    expect(head).toMatch(/^POD .*PEAK\/REQUEST +QOS +GROUP +RANK +NODE$/);
     expect(tooWide(text)).toEqual([]);
-    const shown = rows.map(([name, ratio, qos, group, rank]) => [
-      name,
+    const sorted: PodList['pods'] = JSON.parse(await screen('pods', '--sort-by=ratio', '--output=json')).pods;
+    const names = sorted
+      .filter(({ rank }) => rank !== null)
+      .map(({ namespace, pod }) => `${namespace}/${pod}`);
+    for (const [i, [short = '']] of rows.entries())
+      expect(names[i]).toMatch(new RegExp(`^${short.replaceAll('…', '.+')}$`));
+    const shown = rows.map(([, ratio, qos, group, rank], i) => [
+      names[i],
       [figureIn(ratio), qos, groupIn(group), figureIn(rank)],
     ]);
     // The API lists the pods that are never evicted last.

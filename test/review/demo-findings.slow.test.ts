@@ -10,7 +10,7 @@ import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
-import { commandOutput, type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
+import { commandOutput, dueFlags, type ReviewJson, reviewOutput, runReview } from '../support/review.ts';
 
 // All cases, and few ordinary pods.
 const cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 });
@@ -226,7 +226,7 @@ describe('the review of the demo cluster', () => {
   test('has patches that spare CoreDNS and lower no limit, unless asked to', async () => {
     const patches = (...flags: string[]) =>
       reviewOutput(cluster, prometheus.url, ['--patch', narrowMargin, ...flags]);
-    const careful = await patches('--raise-limits');
+    const careful = await patches('--raise-limits', ...dueFlags);
     const all = await patches('--limits', '--include-small');
     expect(careful).not.toMatch(/name: coredns|risk:/i);
     expect(careful).toMatch(/transcoder.*\n#.*limit 512Mi → /);
@@ -274,8 +274,8 @@ describe('a request that a limit holds back', () => {
     const report = (await review()).replaceAll(/\s+/g, ' ');
     expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
     expect(report).not.toContain('frees 0 B');
-    expect(await review('--patch')).toMatch(
-      /cart: .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for cart/,
+    expect(await review('--patch', '--include-small')).toMatch(
+      /cart from .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for cart/,
     );
   });
 

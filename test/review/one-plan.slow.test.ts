@@ -328,7 +328,7 @@ describe('the plan for the demo cluster', () => {
       (await run(['review'], terminal)).stdout +
       (await run(['review', 'indexer', 'captions'], terminal)).stdout;
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-      /search\/indexer .{0,30}leaks \d+Mi an hour.*media\/captions .{0,30}a lower request would /,
+      /search\/indexer .{0,30}OOM kills; leaks \d+Mi an hour.*media\/captions .{0,30}a lower request would /,
     );
     expect(stdout.split('\n').filter((line) => line.length > columns && !line.includes('kubectl'))).toEqual(
       [],

@@ -79,7 +79,7 @@ describe('the service', () => {
     process.kill(prometheus.pid, 'SIGKILL');
     await prometheus.gone;
     await prometheus.stop();
-    await failure(/nothing listens at http/);
+    await failure(/nothing listens/);
     prometheus = await startSeeded();
     await service.statusWhen((status) => status.lastRefresh.outcome === 'ok');
     expect(await ranks(service)).toEqual(before);

@@ -255,8 +255,8 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '19.5%',
-    names: { of: ({ workload }) => withoutNamespace(workload), length: 26 },
+    width: '15.5%',
+    names: { of: ({ workload }) => withoutNamespace(workload), length: 21 },
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
   },

@@ -275,7 +275,7 @@ describe('a request that a limit holds back', () => {
     expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
     expect(report).not.toContain('frees 0 B');
     expect(await review('--patch', '--include-small')).toMatch(
-      /cart from .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for cart/,
+      /cart: .*\n# +istio-proxy: .*\n# the recommended \d+Mi needs a higher limit for cart/,
     );
   });
 

@@ -93,9 +93,7 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
     expect(head).toMatch(/^POD .*PEAK\/REQUEST +QOS +GROUP +RANK +NODE$/);
     expect(tooWide(text)).toEqual([]);
     const sorted: PodList['pods'] = JSON.parse(await screen('pods', '--sort-by=ratio', '--output=json')).pods;
-    const names = sorted
-      .filter(({ rank }) => rank !== null)
-      .map(({ namespace, pod }) => `${namespace}/${pod}`);
+    const names = sorted.map(({ namespace, pod }) => `${namespace}/${pod}`);
     for (const [i, [short = '']] of rows.entries())
       expect(names[i]).toMatch(new RegExp(`^${short.replaceAll('…', '.+')}$`));
     const shown = rows.map(([, ratio, qos, group, rank], i) => [

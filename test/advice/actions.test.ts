@@ -149,7 +149,7 @@ describe('the actions for a node', () => {
       {
         kind: 'delete_pod',
         command: 'kubectl delete pod -n media thumbnailer-6gj',
-        effect: 'frees 366 MiB; then 356 MiB of headroom',
+        effect: 'frees 366 MiB; then 356 MiB of headroom. This stops the only known replica',
       },
     ]);
   });

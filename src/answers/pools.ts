@@ -28,7 +28,7 @@ const capacity = z.object({
     .number()
     .nullable()
     .describe(
-      'The highest share of the allocatable memory that was requested in the window. A lowered request counts with its new amount.',
+      'The highest share of the allocatable memory that was requested in the window. A changed request counts with its new amount.',
     ),
   busiest: z
     .object({ at: time, nodes: z.int(), allocatableBytes: bytes, requestedBytes: bytes, usageBytes: bytes })

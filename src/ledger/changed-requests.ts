@@ -6,6 +6,7 @@ import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import type { MergedTemplate } from './families.ts';
+import { listHours } from './hour-rows.ts';
 import { isService, type Template } from './ledger.ts';
 import { requestOfSpec } from './pod-peaks.ts';
 import type { WorkloadTemplates } from './workloads.ts';
@@ -14,11 +15,14 @@ export interface ChangedRequest {
   /** The key comes from `creatorKey`. */
   readonly key: string;
   readonly creator: WorkloadKey;
+  /** The key of a creator of today's pods. All earlier ReplicaSets of a Deployment share it. */
+  readonly successorKey: string;
   /** True if Kubernetes itself made the pods, so that their names start with that of their creator. */
   readonly isBuiltIn: boolean;
   /** The hours in which the creator had pods with another request. */
   readonly hours: HourRange;
   readonly todayBytes: number;
+  readonly todayPods: number;
   /** If today's pods differ outside a rollout, as after the resize of one, these are their requests, the highest first. */
   readonly unevenBytes?: readonly number[] | undefined;
   readonly isRaise: boolean;
@@ -35,11 +39,24 @@ function creatorOf({ spec: { cluster, namespace, creator } }: Template): Workloa
   return { cluster, namespace, ...creator };
 }
 
+function creatorKeyOf(template: Template): string {
+  return creatorKey(creatorOf(template), template.spec.stem);
+}
+
 const partsOf = (template: Template | MergedTemplate): readonly Template[] =>
   'parts' in template ? template.parts : [template];
 
 /** After a raise, an operator's older pods are expected to end within this time. So are the steps of a single run. */
 const maxRunHours = 12;
+
+/** Pods that already ran in that hour would end soon, and would not return after a pause. */
+function startsPodsAfter({ podPeaks, lastHour }: Template, hour: number): boolean {
+  const last = podPeaks?.lastHour ?? lastHour;
+  if (last > hour + maxRunHours) return true;
+  if (last <= hour) return false;
+  const isRunning = listHours(podPeaks, { first: hour, last }).map((bytes) => bytes >= 0);
+  return isRunning.some((runs, i) => runs && isRunning[i - 1] === false);
+}
 
 /** Returns the smaller templates that today's has replaced. Sizes that alternate, and the steps of one run, are different work. */
 function replacedBySize(
@@ -51,13 +68,12 @@ function replacedBySize(
   const [first] = sortBy(ofToday, ({ firstHour }) => firstHour);
   if (first === undefined) return [];
   return all.filter((template) => {
-    const { spec, firstHour, lastHour, podPeaks } = template;
+    const { spec, firstHour } = template;
     if (current.includes(template) || (requestOfSpec(spec) ?? todayBytes) >= todayBytes) return false;
-    const alternates = (podPeaks?.lastHour ?? lastHour) > first.firstHour + maxRunHours;
     const isEarlierStep =
       spec.creator.name === first.spec.creator.name &&
       firstHour > Math.max(window.first, first.firstHour - maxRunHours);
-    return !alternates && !isEarlierStep;
+    return !startsPodsAfter(template, first.firstHour) && !isEarlierStep;
   });
 }
 
@@ -101,10 +117,12 @@ export function changedRequests(
   const earlier = changed.flatMap(partsOf).filter(({ lastHour }) => lastHour >= window.first);
   if (earlier.length === 0) return undefined;
   const unevenBytes = unevenRequests(running, workload, window);
-  const byCreator = groupBy(earlier, (template) => creatorKey(creatorOf(template), template.spec.stem));
+  const byCreator = groupBy(earlier, creatorKeyOf);
+  const successorKey = creatorKeyOf(current[0] as Template);
   return Array.from(byCreator, ([key, templates]) => ({
     key,
     creator: creatorOf(templates[0] as Template),
+    successorKey,
     isBuiltIn,
     hours: {
       first: Math.min(...templates.map(({ firstHour }) => firstHour)),
@@ -112,6 +130,7 @@ export function changedRequests(
       last: Math.max(...templates.map(({ lastHour }) => lastHour)) + 1,
     },
     todayBytes,
+    todayPods: running.length,
     unevenBytes,
     isRaise: templates.some((template) => raiseOf(template) > 0),
     lastCutHour: isBuiltIn ? rolledOutHour : -Infinity,

@@ -8,7 +8,14 @@ import { hourMs } from '../inputs/queries/hours.ts';
 import type { PastPool } from '../ledger/pool-week.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
-import { isUnbroken, type Moment, momentsOf, sumMoments, withAddedRequests } from './pool-moments.ts';
+import {
+  isUnbroken,
+  type Moment,
+  momentsOf,
+  sumMoments,
+  type TodaysSize,
+  withAddedRequests,
+} from './pool-moments.ts';
 import { presentOf, total } from './pool-sums.ts';
 
 export interface Pool extends NodePool {
@@ -50,15 +57,23 @@ export type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'eval
 export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): ClusterPools {
   const { poolTraits, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
   const known = week?.pools.get(all[0]?.node.cluster ?? '');
-  const restate = (moments: readonly Moment[], pool: string): readonly Moment[] =>
-    withAddedRequests(moments, week?.addedBytes?.get(joinKey(all[0]?.node.cluster, pool)));
+  const restate = (moments: readonly Moment[], pool: string, today: TodaysSize): readonly Moment[] =>
+    withAddedRequests(moments, week?.addedBytes?.get(joinKey(all[0]?.node.cluster, pool)), today);
   const current = nodePools(all, poolTraits).map((pool) => {
     const measured = momentsOf(known?.get(pool.name), pool.nodes);
-    return { ...pool, measured, past: restate(measured, pool.name) };
+    const isAutoscaled =
+      pool.isOfKarpenter ||
+      known?.get(pool.name)?.scales === true ||
+      pool.nodes.some(({ node }) => isAddedOnDemand(node));
+    const allocatableBytes = total(pool.nodes, ({ node }) => node.allocatableBytes ?? 0);
+    const past = restate(measured, pool.name, { allocatableBytes, isAutoscaled });
+    return { ...pool, measured, past, isAutoscaled };
   });
+  // The pods of a pool that is gone have moved to other nodes, so its size doesn't limit their raises.
+  const unlimited = { allocatableBytes: 0, isAutoscaled: true };
   const gone = [...(known ?? [])]
     .filter(([name]) => !current.some((pool) => pool.name === name))
-    .map(([name, pool]) => ({ taints: pool.taints, past: restate(momentsOf(pool, all), name) }));
+    .map(([name, pool]) => ({ taints: pool.taints, past: restate(momentsOf(pool, all), name, unlimited) }));
   const clusterSinceMs = Math.min(...[...current, ...gone].map(({ past }) => past[0]?.atMs ?? nowMs));
   const emptied = [...(known ?? [])].filter(([name, past]) =>
     wasEmptied(
@@ -68,12 +83,8 @@ export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): Clus
     ),
   );
   const pools = current.map((pool): Pool => {
-    const { nodes, past } = pool;
+    const { nodes, past, isAutoscaled } = pool;
     const [now, sinceMs = nowMs] = [presentOf(nodes, nowMs), past[0]?.atMs];
-    const isAutoscaled =
-      pool.isOfKarpenter ||
-      known?.get(pool.name)?.scales === true ||
-      nodes.some(({ node }) => isAddedOnDemand(node));
     const scalesToZero = isAutoscaled && !isUnbroken(past, nowMs, 0);
     const isYoung = sinceMs > clusterSinceMs + hourMs && !scalesToZero;
     const replaced = gone.filter(
@@ -89,7 +100,6 @@ export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): Clus
       wasBusier,
       inherited: sumMoments(replaced.map((other) => other.past.filter(({ atMs }) => atMs < sinceMs))),
       isTainted: nodes.every(taintsOf),
-      isAutoscaled,
       isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !wasBusier),
       isYoung,
       tookOver: emptied.some(

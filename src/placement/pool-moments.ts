@@ -8,6 +8,13 @@ import { enoughRatio, type RankedNode } from '../ranking/snapshot.ts';
 /** A moment's usage is that of pods alone. */
 export interface Moment extends PoolMoment {
   readonly atMs: number;
+  /** The memory of the further nodes that the raised requests would have today. */
+  addedRoomBytes?: number;
+}
+
+export interface TodaysSize {
+  readonly allocatableBytes: number;
+  readonly isAutoscaled: boolean;
 }
 
 export function podsUsage({ node, pods }: RankedNode): number | undefined {
@@ -36,13 +43,27 @@ export function momentsOf(past: PastPool | undefined, nodes: readonly RankedNode
 export function withAddedRequests(
   moments: readonly Moment[],
   addedBytes: ReadonlyMap<number, number> | undefined,
+  today: TodaysSize,
 ): readonly Moment[] {
   if (addedBytes === undefined) return moments;
   return moments.map((moment) => {
     const bytes = addedBytes.get(moment.atMs);
     if (!bytes || !moment.requests) return moment;
-    return { ...moment, requests: { ...moment.requests, memory: Math.max(0, requestedOf(moment) + bytes) } };
+    const requests = { ...moment.requests, memory: Math.max(0, requestedOf(moment) + bytes) };
+    return { ...moment, requests, addedRoomBytes: bytes > 0 ? roomForRaise(moment, bytes, today) : 0 };
   });
+}
+
+/** A raise has the nodes that were added since, or that an autoscaler would add. They never lower the measured ratio. */
+function roomForRaise(moment: Moment, raiseBytes: number, today: TodaysSize): number {
+  const grownBytes = today.allocatableBytes - moment.allocatableBytes;
+  const scaledBytes = today.isAutoscaled ? raiseBytes : 0;
+  const atMeasuredRatioBytes = (raiseBytes * moment.allocatableBytes) / Math.max(1, requestedOf(moment));
+  return Math.min(Math.max(grownBytes, scaledBytes), atMeasuredRatioBytes);
+}
+
+function requestedRatioOf(moment: Moment): number {
+  return requestedOf(moment) / (moment.allocatableBytes + (moment.addedRoomBytes ?? 0));
 }
 
 /** Returns the sums, oldest first. */
@@ -50,9 +71,10 @@ export function sumMoments(pools: readonly (readonly Moment[])[]): readonly Mome
   if (pools.length <= 1) return pools[0] ?? [];
   const sums = new Map<number, Moment>();
   for (const moment of pools.flat()) {
-    const sum = valueAt(sums, moment.atMs, () => ({ atMs: moment.atMs, ...emptyMoment() }));
+    const sum = valueAt(sums, moment.atMs, (): Moment => ({ atMs: moment.atMs, ...emptyMoment() }));
     for (const field of ['nodes', 'allocatableBytes', 'measuredBytes', 'usedBytes', 'wholeNodes'] as const)
       sum[field] += moment[field];
+    if (moment.addedRoomBytes) sum.addedRoomBytes = (sum.addedRoomBytes ?? 0) + moment.addedRoomBytes;
     for (const resource in moment.requests) {
       sum.requests ??= {};
       sum.requests[resource] = (sum.requests[resource] ?? 0) + (moment.requests[resource] ?? 0);
@@ -144,7 +166,7 @@ export function weekFigures(past: readonly Moment[], now: Moment, isWhole: boole
     peakRatio: all.reduce((most, moment) => Math.max(most, moment.usedBytes / moment.allocatableBytes), 0),
     peakAccuracy: isMeasured ? accuracy : 'at_least',
     peakRequestedRatio: hasRequests
-      ? lasting.reduce((most, moment) => Math.max(most, requestedOf(moment) / moment.allocatableBytes), 0)
+      ? lasting.reduce((max, moment) => Math.max(max, requestedRatioOf(moment)), 0)
       : undefined,
     busiest: hasRequests ? worstBy(lasting, loadOf) : undefined,
     mostOverRequests: worstBy(paired, excessOf),

@@ -34,6 +34,8 @@ test.each([
     isBuiltIn: true,
     hours: { first: 0, last: 1 },
     todayBytes: gi(2),
+    todayPods: 4,
+    successorKey: 'api',
     lastCutHour: 1,
   };
   const workloads = snapshot.workloads.map((one) => ({
@@ -42,6 +44,23 @@ test.each([
   }));
   const poolWeek = todaysRequests.applyMissing?.({ ...snapshot, workloads }).poolWeek;
   expect(sample(nodes, undefined, { poolWeek }).pool?.removableNodes).toHaveLength(removable);
+});
+
+test.each([
+  ['has grown since', 20, false, 30 / 40],
+  ['has not grown', 40, false, 30 / 40],
+  ['scales', 40, true, 30 / 60],
+])('a raise is compared with the nodes that it would have in a pool that %s', (_, size, scales, ratio) => {
+  const past: Past = (today) => ({ ...today, allocatableBytes: gi(size), requests: { memory: gi(10) } });
+  const week = sample(nodes, past).snapshot.poolWeek as PoolWeek;
+  const moments = week.pools.get('')?.get('main')?.moments ?? new Map();
+  const raises = new Map([...moments.keys()].map((atMs) => [atMs, gi(20)]));
+  const poolWeek = {
+    ...week,
+    pools: new Map([['', new Map([['main', { taints: '', scales, moments }]])]]),
+    addedBytes: new Map([[joinKey('', 'main'), raises]]),
+  };
+  expect(sample(nodes, undefined, { poolWeek }).pool?.peakRequestedRatio).toBeCloseTo(ratio);
 });
 
 test('a cut needs no room, even next to a few huge pods of the busiest time', () => {

@@ -2,13 +2,21 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { finishAtOnce } from '../../src/foundation/steps.ts';
 import { changedRequests } from '../../src/ledger/changed-requests.ts';
+import { createRowPool, raise } from '../../src/ledger/hour-rows.ts';
 import type { Life, Template } from '../../src/ledger/ledger.ts';
-import type { PoolWeek } from '../../src/ledger/pool-week.ts';
-import { sumByPool } from '../../src/sources/extras/todays-requests.ts';
-import { nodesOf, sample } from './sample-pools.ts';
+import { emptyMoment, type PoolWeek } from '../../src/ledger/pool-week.ts';
+import { sumByPool } from '../../src/sources/nodes/restated-sums.ts';
 
 const window = { first: 0, last: 168 };
-const week = sample(nodesOf(1, { pods: [] })).snapshot.poolWeek as PoolWeek;
+const stepMs = 300_000;
+const moments = new Map([0, stepMs].map((atMs) => [atMs, { ...emptyMoment(), requests: {} }]));
+const week: PoolWeek = {
+  sampling: { requestsMs: stepMs, readTimesMs: new Map() },
+  startMs: 0,
+  endMs: stepMs,
+  pools: new Map([['', new Map([['main', { taints: '', scales: false, moments }]])]]),
+  poolOfNode: new Map(),
+};
 
 function template(kind: string, requestBytes: number, firstHour: number, lastHour = 168): Template {
   const containers = [{ name: 'app', kind: 'container', requestBytes } as const];
@@ -16,8 +24,11 @@ function template(kind: string, requestBytes: number, firstHour: number, lastHou
   return { spec, firstHour, lastHour, writes: 0, containerPeaks: new Map(), columns: new Map() };
 }
 
-/** Returns what is added to one past moment. Each running pod is the list of the templates that it has had. */
-function addedTo(pastBytes: number[], all: Template[], pods: Template[][]): number {
+/**
+ * Returns what is added to the busier of two past moments. Each running pod is the list of the templates that it has had.
+ * @param quietPods the number of pods at the other moment.
+ */
+function addedTo(pastBytes: number[], all: Template[], pods: Template[][], quietPods = 0): number {
   const latest = pods.flatMap((own) => own.slice(-1));
   const running = latest.map(({ spec }) => ({ requestBytes: spec.containers[0]?.requestBytes }) as Pod);
   const lives = pods.map(
@@ -28,7 +39,12 @@ function addedTo(pastBytes: number[], all: Template[], pods: Template[][]): numb
     }),
   );
   const changes = changedRequests({ all, current: [...new Set(latest)], lives }, running, window) ?? [];
-  const spans = pastBytes.map((requestBytes) => ({ node: 'n0', requestBytes, firstMs: 0, lastMs: 0 }));
+  const spans = pastBytes.map((requestBytes, i) => ({
+    node: 'n0',
+    requestBytes,
+    firstMs: 0,
+    lastMs: i < quietPods ? stepMs : 0,
+  }));
   const known = new Map(changes.map(({ key, hours }) => [key, { hours, readAtMs: 0, spans }]));
   const [sums] = finishAtOnce(sumByPool(changes, known, week)).values();
   return sums?.get(0) ?? 0;
@@ -50,4 +66,62 @@ test.each([
 ])("restates an operator's smaller pods that %s", (_, smallHour, largeHour, added) => {
   const [small, large] = [template('Workflow', 1, smallHour, 164), template('Workflow', 6, largeHour)];
   expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(added);
+});
+
+test.each([
+  ['ran on for a while', [159, 160, 161, 162, 163], 15],
+  ['started again', [140, 163], 0],
+])("restates an operator's smaller pods that %s after a large one began", (_, hours, added) => {
+  const podPeaks = createRowPool(170).take();
+  for (const hour of hours) raise(podPeaks, hour, 1);
+  const [small, large] = [{ ...template('Workflow', 1, 0, 163), podPeaks }, template('Workflow', 6, 160)];
+  expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(added);
+});
+
+test('one old pod that still runs does not hide a raise from the pods of the night', () => {
+  const [small, large] = [template('ReplicaSet', 1, 0), template('ReplicaSet', 4, 163)];
+  expect(addedTo(Array(24).fill(1), [small, large], [[small], [large], [large]], 3)).toBe(23 * 3);
+});
+
+test.each([
+  { busy: 24, quiet: 24, old: 1, pods: 6, today: 4, sum: 24 },
+  { busy: 24, quiet: 24, old: 1, pods: 12, today: 4, sum: 48 },
+  { busy: 24, quiet: 24, old: 1, pods: 2, today: 4, sum: 24 },
+  { busy: 24, quiet: 6, old: 1, pods: 6, today: 4, sum: 96 },
+  { busy: 24, quiet: 0, old: 1, pods: 6, today: 4, sum: 96 },
+  { busy: 24, quiet: 6, old: 1, pods: 5, today: 4, sum: 92 },
+  { busy: 6, quiet: 6, old: 4, pods: 24, today: 1, sum: 24 },
+  { busy: 6, quiet: 2, old: 4, pods: 6, today: 1, sum: 6 },
+])('$quiet to $busy pods of $old count as $sum once there are $pods of $today', (row) => {
+  const [old, today] = [template('ReplicaSet', row.old, 0, 100), template('ReplicaSet', row.today, 100)];
+  const added = addedTo(
+    Array(row.busy).fill(row.old),
+    [old, today],
+    Array(row.pods).fill([today]),
+    row.quiet,
+  );
+  expect(row.busy * row.old + added).toBeCloseTo(row.sum);
+});
+
+test('the replicas of a Deployment are counted across its releases', () => {
+  const release = (name: string, one: Template) => ({
+    ...one,
+    spec: { ...one.spec, creator: { kind: 'ReplicaSet', name } },
+  });
+  const old = ['a', 'b'].map((name) => release(name, template('ReplicaSet', 1, 0, 100)));
+  const today = template('ReplicaSet', 4, 100);
+  const templates = { all: [...old, today], current: [today], lives: [] };
+  const changes = changedRequests(templates, [{ requestBytes: 4 } as Pod], window) ?? [];
+  const spansAt = (atMs: number) =>
+    Array(4).fill({ node: 'n0', requestBytes: 1, firstMs: atMs, lastMs: atMs });
+  const known = new Map(
+    changes.map(({ key, hours }, i) => [key, { hours, readAtMs: 0, spans: spansAt(i * stepMs) }]),
+  );
+  const [sums] = finishAtOnce(sumByPool(changes, known, week)).values();
+  expect([...(sums?.values() ?? [])]).toEqual([0, 0]);
+});
+
+test('removed nodes do not offset the raise of a DaemonSet', () => {
+  const [old, today] = [template('DaemonSet', 1, 0, 100), template('DaemonSet', 4, 100)];
+  expect(addedTo([1, 1, 1], [old, today], [[today], [today]], 3)).toBe(9);
 });

@@ -74,7 +74,8 @@ function circumstancesOf({
     constraints.size,
     ...[...constraints.values()].map((own) => own.volumes.size),
   ];
-  return [states, entries && requests, week?.endMs, week?.lacksRaises, waiting?.length, volumes].join();
+  const restatement = [week?.lacksRaises, week?.addedBytes?.size];
+  return [states, entries && requests, week?.endMs, restatement, waiting?.length, volumes].join();
 }
 
 export const removableNodes: SnapshotExtra<RehearsedRemovals, object> = {

@@ -2,6 +2,8 @@ import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { commands } from '../../src/cli/program.ts';
 import { bar, sparkline } from '../../src/cli/terminal/charts.ts';
+import { layoutOf } from '../../src/cli/terminal/terminal.ts';
+import { overviewText } from '../../src/cli/views/dangers.ts';
 import { findDangers } from '../../src/dangers/list.ts';
 import { subjectName } from '../../src/dangers/wording.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
@@ -53,6 +55,14 @@ const troubled = clusterWith(
 );
 
 describe('evictrank', () => {
+  test('leads to no review if Prometheus is turned off', () => {
+    const snapshot = { ...clusterWith(...calmNodes), ownFlags: ['--prometheus.service=none'] };
+    const layout = layoutOf({ isOutputTerminal: true, environment: { NO_COLOR: '1' }, columns: 100 });
+    const text = overviewText(snapshot, () => [], layout);
+    expect(text).toContain('evictrank pods');
+    expect(text).not.toContain('evictrank review');
+  });
+
   test('leads to the requests in a healthy cluster', async () => {
     expect(await screen(clusterWith(...calmNodes))).toMatchInlineSnapshot(`
       "Nothing is in danger now. Not measured: inodes.

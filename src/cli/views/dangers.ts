@@ -87,10 +87,10 @@ function overRequestLines({ nodes, isPast }: Snapshot, layout: Layout): Block {
 
 function nextCommands(snapshot: Snapshot, { colors }: Layout): Block {
   if (snapshot.isPast || snapshot.nodes.length === 0) return [];
-  return [
-    `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`,
-    `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`,
-  ];
+  const pods = `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`;
+  // A review needs Prometheus.
+  if (snapshot.ownFlags?.includes('--prometheus.service=none')) return [pods];
+  return [pods, `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`];
 }
 
 /** ` at 2026-12-17 03:10 UTC`, to end a verdict about the past. Empty for the present. */

@@ -80,10 +80,9 @@ function evidenceTable(run: Run, { withSpecs, withoutSpecs, history }: Scores): 
       ['The next pod, from Prometheus with pod specs', rightFor(evictions - withSpecs.length)],
       ['The next pod, from Prometheus alone', rightFor(evictions - withoutSpecs.length)],
       ['The distance', `Within ${worstMib} MiB in all ${measured} measurements`],
-      [
-        'The list of past evictions, from Prometheus',
-        `${listed} named, ${unattributed} counted without their pod, and ${invented?.length} false entries`,
-      ],
+      ['Past evictions that Prometheus shows with their pod', `${listed} of ${evictions}`],
+      ['Past evictions that it counts without their pod', `${unattributed} of ${evictions}`],
+      ['False entries in that list', invented?.length],
     ],
   );
 }

@@ -5,7 +5,7 @@ import type { KubernetesApi } from '../../kubernetes-api.ts';
 import { writeProofSection } from '../../proof-sections.ts';
 import { readAdvice } from './advice.ts';
 import { generateCluster } from './cluster.ts';
-import { failuresOf, proofOf, rowOf, summaryOf, type Trial, tableHead } from './result.ts';
+import { failuresOf, harmText, proofOf, rowOf, type Trial, tableHead } from './result.ts';
 import { openCluster } from './scheduling.ts';
 import { followAdvice, healthyState } from './trial.ts';
 
@@ -28,7 +28,7 @@ export async function followReviews(
   const { gitVersion } = await api.get<{ gitVersion: string }>('/version');
   if (range.length === 0) writeProofSection('advice', proofOf(trials, gitVersion));
   const link = '[Following a review](../test/real-cluster/README.md#following-a-review)';
-  console.log(`\nFor docs/evidence.md:\n| Is it safe to follow a review? | ${summaryOf(trials)} | ${link} |`);
+  console.log(`\nFor docs/evidence.md:\n| Is it safe to follow a review? | ${harmText(trials)} | ${link} |`);
   const failures = failuresOf(trials);
   if (failures.length > 0) throw new Error(failures.join('\n'));
 }

@@ -22,13 +22,17 @@ export function failuresOf(trials: readonly Trial[]): readonly string[] {
 
 const workloadsIn = ({ today }: Trial): number => new Set(today.pods.map(({ workload }) => workload)).size;
 
-export function summaryOf(trials: readonly Trial[]): string {
+export function harmText(trials: readonly Trial[]): string {
+  const harmed = trials.filter(({ harms }) => harms.length > 0).length;
+  return `Pending pods or an overfull node in ${harmed} of ${trials.length} clusters`;
+}
+
+function summaryOf(trials: readonly Trial[]): string {
   const total = (countOf: (trial: Trial) => number): number =>
     trials.reduce((sum, trial) => sum + countOf(trial), 0);
-  const harmed = trials.filter(({ harms }) => harms.length > 0).length;
   const patched = `${total(({ advice }) => advice.patches.length)} of ${total(workloadsIn)}`;
   const removed = `${total(({ advice }) => advice.removableNodes.length)} of ${total(({ today }) => today.nodes.length)}`;
-  return `Pending pods or an overfull node in ${harmed} of ${trials.length} clusters, after patching ${patched} workloads and removing ${removed} nodes`;
+  return `${harmText(trials)}, after patching ${patched} workloads and removing ${removed} nodes`;
 }
 
 function poolCells({ today, advice }: Trial, pool: PoolName): readonly string[] {

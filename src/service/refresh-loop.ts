@@ -21,7 +21,7 @@ export interface LoopParts {
   /** Each client has connections of its own, so that no part waits for those of another. */
   createClient(purpose: 'core' | 'history' | 'extra'): PrometheusClient;
   readonly deadline: Deadline;
-  /** Set if that ended an earlier thread. */
+  /** This field is set if a full heap ended an earlier thread. */
   readonly fullHeap?: FullHeap | undefined;
 }
 

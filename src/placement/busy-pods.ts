@@ -10,6 +10,7 @@ import {
   type PoolModel,
   podsOf,
 } from '../rehearsal/model.ts';
+import { withJobRaises } from './job-raises.ts';
 import { lastingMoments, type Moment } from './pool-moments.ts';
 import { total } from './pool-sums.ts';
 
@@ -38,7 +39,10 @@ interface Job {
 }
 
 export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose): PoolModel {
-  const week = purpose === 'rollout' ? withoutLargerPool(whole) : whole;
+  const week =
+    purpose === 'rollout'
+      ? withoutLargerPool(whole)
+      : { ...whole, past: withJobRaises(whole.past, whole.now, whole.scaledToZero) };
   // A removal is for good, so the jobs that run in this minute count like those of any other time of the week.
   const isRun = (pod: ModelPod): boolean =>
     purpose === 'removal' && pod.isShortLived === true && !pod.isRequestUnknown && !isRestricted(pod);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
+import { hourAt } from '../../src/inputs/queries/hours.ts';
 import type { PoolWeek } from '../../src/ledger/pool-week.ts';
 import { todaysRequests } from '../../src/sources/extras/todays-requests.ts';
 import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
@@ -90,6 +91,20 @@ test('the pods of a job that runs while replicas are scaled down keep their size
     nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 2 }] }),
   ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
   expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(3);
+});
+
+test.each([
+  ['one pod', 1, 6],
+  ['ten pods', 10, 2],
+])('a removal leaves room for the raise of a job with %s', (_, pods, removable) => {
+  const { workloads, evaluatedAtMs } = sample(
+    nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 0.25, peak: 2 }] }),
+  ).snapshot;
+  const lastRun = { replicas: 0, lastHour: hourAt(evaluatedAtMs) - 48, lastNode: 'n0' };
+  const scaledToZero = workloads.map((job) => ({ ...job, ...lastRun, recommendedRequestBytes: gi(2.5) }));
+  const byDay = nodesOf(8, { pods: [{ ...api, request: 0.75 }] });
+  const past = busier({ memory: gi(0.25 * pods), pods });
+  expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(removable);
 });
 
 test('a small job does not explain a large pod of the past', () => {

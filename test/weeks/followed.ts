@@ -48,7 +48,7 @@ function workloadsOf(random: Random): Workload[] {
     workload(
       'CronJob',
       'etl',
-      random.pick([...tooHigh, tooLow[1]]),
+      random.pick([...tooHigh, ...tooLow]),
       scaling(isNight, 0, random.between(6, 12)),
     ),
   ];

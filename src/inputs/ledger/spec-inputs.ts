@@ -204,9 +204,15 @@ export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> 
   const range = formatDuration(elapsedMs < longestScrapeMs ? elapsedMs + hourMs : elapsedMs);
   return askInParts(question.scope.labels.ksm.pod, (matchers) => {
     const scope = narrow(question.scope, matchers);
-    const parts = resizableParts.map((part) =>
-      withLabel('spec_part', part, `${partQuery(scope, part)} < ${partQuery(scope, part, range)}`),
-    );
+    const parts = resizableParts.map((part) => {
+      // After a failed scrape, a plain selector finds nothing, and the ledger would return to the hour's highest amount.
+      const last = `last_over_time(${series(scope, specParts[part][0], isMemory)}[5m])`;
+      return withLabel(
+        'spec_part',
+        part,
+        `${maxBy(partLabels(scope), last)} < ${partQuery(scope, part, range)}`,
+      );
+    });
     return askSamples('pod_specs', parts.join(' or '), question);
   });
 }

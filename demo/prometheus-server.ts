@@ -1,3 +1,4 @@
+// cspell:ignore GOGC
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -81,6 +82,8 @@ async function startOnce(
     ],
     readyUrl: `${url}/-/ready`,
     folder,
+    // Prometheus then spends less time collecting garbage, and takes more memory.
+    environment: { GOGC: process.env.GOGC ?? '300' },
   });
   return { ...server, url, folder };
 }

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { count } from '../src/advice/words/wording.ts';
-import type { TeamPreview } from '../src/alerts/preview.ts';
 import type { DangerList } from '../src/answers/dangers.ts';
 import type { PodList } from '../src/answers/pods.ts';
 import type { PoolList } from '../src/answers/pools.ts';
@@ -21,7 +20,7 @@ export interface Table {
 }
 
 export interface Summary {
-  readonly teams: readonly TeamPreview[];
+  readonly alertsHeadline: string | undefined;
   readonly pools: PoolList;
   readonly dangers: DangerList['dangers'];
 }
@@ -56,19 +55,14 @@ export async function readTable(serviceUrl: string): Promise<Table> {
 /** Previews the alerts, and waits until the service has read the pools' week. @param env the settings for commands. */
 export async function readSummary(serviceUrl: string, env: NodeJS.ProcessEnv): Promise<Summary> {
   const api = `${serviceUrl}/api/v1`;
-  const preview = [program, 'alerts', '--preview', '--team-label=team', '--output=json'];
+  // Unlike JSON, the table doesn't need the week of pools, which is the costliest part.
+  const preview = [program, 'alerts', '--preview'];
   const running = promisify(execFile)(process.execPath, preview, { env, maxBuffer: 64 * 2 ** 20 });
   process.once('exit', () => running.child.kill());
-  const { teams } = JSON.parse((await running).stdout) as Pick<Summary, 'teams'>;
+  const [alertsHeadline] = (await running).stdout.split('\n');
   const pools = await answerWhen<PoolList>(`${api}/pools`, ({ capacity }) => Boolean(capacity?.[0]?.busiest));
   const { dangers } = await answerWhen<DangerList>(`${api}/dangers`);
-  return { teams, pools, dangers };
-}
-
-function alertsText(teams: Summary['teams']): string {
-  const alerted = teams.filter(({ team, alerts }) => team && alerts.length > 0);
-  const total = teams.flatMap(({ alerts }) => alerts).length;
-  return `${count(total, 'alert')} would fire, for ${count(alerted.length, 'team')}.`;
+  return { alertsHeadline, pools, dangers };
 }
 
 /** Like the command line, it doesn't count steady entries, for which there is nothing to do. */
@@ -87,12 +81,12 @@ export function tableLines({ pods, windowSeconds }: Table, layout: Layout): stri
   ];
 }
 
-export function summaryLines({ teams, pools, dangers }: Summary, layout: Layout): string[] {
+export function summaryLines({ alertsHeadline, pools, dangers }: Summary, layout: Layout): string[] {
   const indent = 14;
   const labeled = (label: string, text = 'Unknown.'): string[] =>
     wrap(text, layout, { indent }).map((line, row) => (row === 0 ? label + line.slice(label.length) : line));
   return [
-    ...labeled('Ratio alerts', alertsText(teams)),
+    ...labeled('Alerts', alertsHeadline),
     ...labeled('Capacity', pools.capacity?.[0]?.summary[0]),
     ...labeled('Dangers', dangersText(dangers)),
   ];

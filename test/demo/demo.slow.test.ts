@@ -59,7 +59,7 @@ describe.skipIf(needsBuild !== '')(`the demo${needsBuild}`, () => {
     expect(screen.match(/.{1,80}\n?|\n/g)?.length).toBeLessThan(24);
     expect(readFileSync('README.md', 'utf8')).toContain(screen.split('\n\n')[0]);
     const unwrapped = screen.replaceAll(/\n {14}/g, ' ');
-    expect(unwrapped).toMatch(/^Ratio alerts +[1-9]\d* alerts .* teams\.\nCapacity +Enough memory: /m);
+    expect(unwrapped).toMatch(/^Alerts +[1-9]\d* ratio alerts would fire.*\.\nCapacity +Enough memory: /m);
     expect(screen).toMatch(/^Dangers +\d dangers\. The first: ip-10-0-/m);
     const addresses = screen.match(/http:\S+/g) ?? [];
     expect(addresses).toHaveLength(4);

@@ -1,3 +1,4 @@
+// cspell:ignore GOGC
 import { layoutOf } from '../src/cli/terminal/terminal.ts';
 import { describeError } from '../src/foundation/errors.ts';
 import { systemClock } from '../src/foundation/time.ts';
@@ -47,6 +48,8 @@ async function runDemo(): Promise<void> {
   const port = options.port ?? (await findFreePort());
   const prometheus = await startPrometheus(obtainPrometheus(say), {
     ...(options.prometheusPort !== undefined && { port: options.prometheusPort }),
+    // Prometheus then spends less time collecting garbage, and takes more memory.
+    environment: { GOGC: process.env.GOGC ?? '300' },
     scrapeTargets: { evictrank: `127.0.0.1:${port}` },
     ruleFiles: writeRuleFiles(`http://127.0.0.1:${port}`),
   });

@@ -1,4 +1,3 @@
-// cspell:ignore GOGC
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +21,8 @@ export interface PrometheusServerOptions {
   readonly externalLabels?: Readonly<Record<string, string>>;
   /** Further flags of Prometheus. */
   readonly flags?: readonly string[];
+  /** Further variables for its process. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 export interface PrometheusServer extends ChildServer {
@@ -82,8 +83,7 @@ async function startOnce(
     ],
     readyUrl: `${url}/-/ready`,
     folder,
-    // Prometheus then spends less time collecting garbage, and takes more memory.
-    environment: { GOGC: process.env.GOGC ?? '300' },
+    environment: options.environment ?? {},
   });
   return { ...server, url, folder };
 }

@@ -11,7 +11,7 @@ import {
   podsOf,
 } from '../rehearsal/model.ts';
 import { withJobRaises } from './job-raises.ts';
-import { lastingMoments, type Moment } from './pool-moments.ts';
+import { lastingMoments, type Moment, podsAt } from './pool-moments.ts';
 import { total } from './pool-sums.ts';
 
 /** A removal must hold all that the week requested. A rollout needs room only for the pods that come and go. */
@@ -98,7 +98,6 @@ function extraRequests(today: PoolModel, { past, now }: PoolPast, purpose: Purpo
   const sampled = past.filter(({ requests }) => requests);
   const isFine = sampled.some(({ atMs }, i) => (sampled[i + 1]?.atMs ?? Infinity) - atMs <= fineStepMs);
   const lasting = isFine ? lastingMoments(sampled) : sampled;
-  const podsAt = ({ requests }: Moment): number => requests?.pods ?? 0;
   return today.resources.map((resource) => {
     const amountAt = ({ requests }: Moment): number => requests?.[resource] ?? 0;
     function extras(moments: readonly Moment[]): Float64Array {

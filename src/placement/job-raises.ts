@@ -5,10 +5,7 @@
 import { hourAt } from '../inputs/queries/hours.ts';
 import type { ScaledToZeroWorkload } from '../ranking/snapshot.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
-import type { Moment } from './pool-moments.ts';
-
-const podsAt = ({ requests }: Moment): number => requests?.pods ?? 0;
-const bytesAt = ({ requests }: Moment): number => requests?.memory ?? 0;
+import { type Moment, podsAt, requestedOf } from './pool-moments.ts';
 
 export function withJobRaises(
   past: readonly Moment[],
@@ -24,10 +21,10 @@ export function withJobRaises(
       (one) => podsAt(one) > 0 && Math.abs(hourAt(one.atMs) - lastHour) <= 1,
     );
     const minPods = Math.min(...around.map(podsAt));
-    const minBytes = Math.min(...around.map(bytesAt));
+    const minBytes = Math.min(...around.map(requestedOf));
     for (const moment of around.filter(({ atMs }) => hourAt(atMs) <= lastHour)) {
       const podsByMemory =
-        requestBytes > 0 ? Math.round((bytesAt(moment) - minBytes) / requestBytes) : Infinity;
+        requestBytes > 0 ? Math.round((requestedOf(moment) - minBytes) / requestBytes) : Infinity;
       const pods = Math.min(podsAt(moment) - minPods, podsByMemory);
       // The rehearsal raises one pod itself. A pod belongs to one job, so only the largest sum counts.
       const bytes = (pods - 1) * (newBytes - requestBytes);
@@ -36,6 +33,8 @@ export function withJobRaises(
   }
   return past.map((moment) => {
     const bytes = addedBytes.get(moment);
-    return bytes ? { ...moment, requests: { ...moment.requests, memory: bytesAt(moment) + bytes } } : moment;
+    return bytes
+      ? { ...moment, requests: { ...moment.requests, memory: requestedOf(moment) + bytes } }
+      : moment;
   });
 }

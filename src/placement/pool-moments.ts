@@ -107,7 +107,8 @@ export function lastingMoments(moments: readonly Moment[]): readonly Moment[] {
 }
 
 const hourOf = (timeMs: number): number => Math.ceil(timeMs / hourMs);
-const requestedOf = (moment: Moment | undefined): number => moment?.requests?.memory ?? 0;
+export const podsAt = ({ requests }: Moment): number => requests?.pods ?? 0;
+export const requestedOf = (moment: Moment | undefined): number => moment?.requests?.memory ?? 0;
 const loadOf = (moment: Moment): number => requestedOf(moment) + moment.usedBytes;
 
 /** Whether moments cover at least a day, with few gaps since the first. */

@@ -13,7 +13,7 @@ const moments = new Map([0, stepMs].map((atMs) => [atMs, { ...emptyMoment(), req
 const week: PoolWeek = {
   sampling: { requestsMs: stepMs, readTimesMs: new Map() },
   startMs: 0,
-  endMs: stepMs,
+  endMs: window.last * 3_600_000,
   pools: new Map([['', new Map([['main', { taints: '', scales: false, moments }]])]]),
   poolOfNode: new Map(),
 };
@@ -124,4 +124,9 @@ test('the replicas of a Deployment are counted across its releases', () => {
 test('removed nodes do not offset the raise of a DaemonSet', () => {
   const [old, today] = [template('DaemonSet', 1, 0, 100), template('DaemonSet', 4, 100)];
   expect(addedTo([1, 1, 1], [old, today], [[today], [today]], 3)).toBe(9);
+});
+
+test('pods that are missing during a rollout do not offset its raise', () => {
+  const [old, today] = [template('ReplicaSet', 1, 0), template('ReplicaSet', 4, 168)];
+  expect(addedTo([1, 1, 1], [old, today], [[today]], 3)).toBe(9);
 });

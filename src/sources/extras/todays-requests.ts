@@ -1,7 +1,6 @@
 /**
  * Restates the week of each pool with today's memory requests. Without the cuts, a review would keep nodes for a week after its
- * own patches had freed them. Without the raises, it would offer nodes that the next busy time needs. A change counts for exactly
- * the pods that ran at each moment, in the pool where they ran.
+ * own patches had freed them. Without the raises, it would offer nodes that the next busy time needs.
  */
 import { finishInBackground } from '../../foundation/background.ts';
 import { every } from '../../inputs/refresh/schedule.ts';

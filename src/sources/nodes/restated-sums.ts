@@ -53,7 +53,7 @@ export function* sumByPool(
     const counts = countPods(spans, stepMs);
     const cluster = creator.cluster ?? '';
     const timesMs = valueAt(timesByCluster, cluster, () => sampledTimes(week, cluster));
-    const { removedPods, addedPods } = replicaChange(change, counts, timesMs);
+    const { removedPods, addedPods } = replicaChange(change, counts, timesMs, week.endMs);
     for (const { node, requestBytes, firstMs, lastMs } of spans) {
       const sums = valueAt(pools, joinKey(creator.cluster, week.poolOfNode.get(node)), () => new Map());
       for (let atMs = firstMs; atMs <= lastMs; atMs += stepMs) {
@@ -89,6 +89,7 @@ function replicaChange(
   { creator, todayPods, hours }: ChangedRequest,
   counts: PodCounts,
   timesMs: readonly number[],
+  endMs: number,
 ): ReplicaChange {
   // A DaemonSet's pods follow the nodes, which `withoutGoneDaemons` allows for.
   const hasReplicas = todayPods > 0 && creator.kind !== 'DaemonSet';
@@ -99,5 +100,10 @@ function replicaChange(
   const earlierPods = before.map((atMs) => counts.get(atMs) ?? 0);
   const minPods = earlierPods.reduce((min, pods) => Math.min(min, pods));
   const maxPods = earlierPods.reduce((max, pods) => Math.max(max, pods));
-  return { removedPods: Math.max(0, minPods - todayPods), addedPods: Math.max(0, todayPods - maxPods) };
+  // During a rollout, a missing pod may only be waiting for its replacement.
+  const isRolledOut = endMs >= hours.last * hourMs;
+  return {
+    removedPods: isRolledOut ? Math.max(0, minPods - todayPods) : 0,
+    addedPods: Math.max(0, todayPods - maxPods),
+  };
 }

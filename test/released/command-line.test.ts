@@ -11,8 +11,8 @@ import { missing, recorded, releases } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and the newest recorded one is from January 1. */
-const laterSession = startSession({ nowMs: Date.parse('2027-01-02T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from January 2. */
+const laterSession = startSession({ nowMs: Date.parse('2027-01-03T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 // Most releases share their commands and inputs, so each command line runs once, and is compared with every release.
@@ -86,7 +86,7 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
   });
 });
 
-const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495', '6548ed1', '7b1f6f5'];
+const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495', '6548ed1', '7b1f6f5', 'ac31aaf'];
 
 it.each(withReviews)('compares a review with the one that %s wrote', async (commit) => {
   const review = JSON.parse(readFileSync(`${recorded}/${commit}/review.json`, 'utf8'));

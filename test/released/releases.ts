@@ -40,6 +40,7 @@ const commits = [
   'a609495',
   '6548ed1',
   '7b1f6f5',
+  'ac31aaf',
 ];
 
 export const releases = commits.map((commit) => ({

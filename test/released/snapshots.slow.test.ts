@@ -68,6 +68,7 @@ describe.each([
   ['a609495', names],
   ['6548ed1', names],
   ['7b1f6f5', names],
+  ['ac31aaf', names],
 ])('a snapshot of %s', (commit, all) => {
   it.each(all)('%s keeps every field, also when it is written again', async (name) => {
     const [file, copy] = [`${recorded}/${commit}/${name}`, session.file('whole.json', '')];

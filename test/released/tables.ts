@@ -21,6 +21,7 @@ export const releasesWithTables: readonly string[] = [
   'a609495',
   '6548ed1',
   '7b1f6f5',
+  'ac31aaf',
 ];
 
 /** The tables that a release wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */

@@ -98,6 +98,7 @@ it.each([
   ['a609495', 'http://127.0.0.1:19090', 1119],
   ['6548ed1', 'http://127.0.0.1:19090', 496],
   ['7b1f6f5', 'http://127.0.0.1:19090', 497],
+  ['ac31aaf', 'http://127.0.0.1:19090', 498],
 ])(
   'opens the window of %s with every fact and peak, also after saving it again',
   async (release, url, rowCount) => {

@@ -5,7 +5,6 @@ import { count } from '../advice/words/wording.ts';
 import { printableLine } from '../foundation/text.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
-import { ShortName } from '../web/parts/short-name.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import { Teams } from '../web/parts/teams.tsx';
 import styles from '../web/styles/report.css?inline';
@@ -98,14 +97,9 @@ function SectionCard({
   );
 }
 
-const nameLength = 41;
-
 function htmlColumns<Row>(columns: readonly TextColumn<Row>[]): readonly Column<Row>[] {
   return columns.map(({ title, text, align }, i) => {
-    if (i === 0) {
-      const cell = (row: Row) => <ShortName name={text(row)} />;
-      return { label: title, kind: 'name', names: { of: text, length: nameLength }, cell };
-    }
+    if (i === 0) return { label: title, kind: 'name', value: text };
     const kind = align && 'number';
     // A cell may wrap, but not between a number and its unit.
     return {

@@ -13,7 +13,6 @@ import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Answer, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
-import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 
 /** All nodes: those in danger, then the least headroom first. */
@@ -152,8 +151,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Node',
     kind: 'name',
-    width: '15%',
-    names: { of: ({ node }) => node, length: 18 },
+    width: '18%',
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
@@ -181,8 +179,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Next eviction',
     kind: 'long',
-    width: '18%',
-    names: { of: ({ nextPod }) => withoutNamespace(nextPod?.pod ?? ''), length: 23 },
+    width: '20%',
     value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
     cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
       nextPod === null ? (

@@ -7,7 +7,6 @@ import type { Basis } from '../../ranking/snapshot.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
-import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
@@ -32,7 +31,6 @@ const columns = {
     label: 'Pod',
     kind: 'name',
     order: 'pod',
-    names: { of: ({ pod }) => withoutNamespace(pod), length: 33 },
     cell: (row) => <PodLink {...row} />,
   },
   distance: {
@@ -123,8 +121,8 @@ const allListColumns: readonly Column<ListedPod>[] = [
   },
   {
     label: 'Node',
-    width: '148px',
-    names: { of: ({ node }) => node, length: 17 },
+    kind: 'long',
+    width: '14%',
     order: 'node',
     cell: (row) => <NodeLink {...row} />,
   },

@@ -102,6 +102,6 @@ const changeColumns: readonly Column<Protection['changes'][number]>[] = [
 
 const unprotectedColumns: readonly Column<Protection['unprotected'][number]>[] = [
   { label: 'Pod', kind: 'name', cell: (row) => <PodLink {...row} /> },
-  { label: 'Node', names: { of: ({ node }) => node, length: 20 }, cell: (row) => <NodeLink {...row} /> },
+  { label: 'Node', cell: (row) => <NodeLink {...row} /> },
   { label: 'Reason', kind: 'long', cell: ({ reason }) => sentence(reason) },
 ];

@@ -17,7 +17,6 @@ import { TotalFigures } from '../parts/figure.tsx';
 import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
-import { withoutNamespace } from '../parts/short-name.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
@@ -255,8 +254,7 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',
     kind: 'name',
-    width: '15.5%',
-    names: { of: ({ workload }) => withoutNamespace(workload), length: 21 },
+    width: '19%',
     value: (row) => `${row.namespace}/${row.workload}`,
     cell: (row) => <WorkloadLink {...row} />,
   },

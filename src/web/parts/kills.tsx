@@ -6,7 +6,6 @@ import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
-import { ShortName } from './short-name.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
 const mostShown = 10;
@@ -17,7 +16,7 @@ interface KillChoice {
   readonly name: string;
 }
 
-/** The OOM kills of one pod or workload. Nothing if there were none. */
+/** The OOM kills of one pod or workload. It renders nothing if there were none. */
 export function Kills(choice: KillChoice) {
   const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
   if (data === undefined) return <Absent error={error} what="OOM kills" />;
@@ -68,13 +67,8 @@ export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
 }
 
 const columns: readonly Column<KillRow>[] = [
-  {
-    label: 'Pod',
-    kind: 'name',
-    names: { of: ({ namespace, pod }) => `${namespace}/${pod}`, length: 48 },
-    cell: ({ namespace, pod }) => <ShortName name={`${namespace}/${pod}`} />,
-  },
-  { label: 'Container', width: '130px', value: ({ container }) => container },
+  { label: 'Pod', kind: 'name', value: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { label: 'Container', value: ({ container }) => container },
   {
     label: 'Killed (UTC)',
     kind: 'long',
@@ -83,13 +77,11 @@ const columns: readonly Column<KillRow>[] = [
   },
   {
     label: 'Node',
-    names: { of: ({ node }) => node ?? '', length: 20 },
     kind: 'long',
-    width: '200px',
     value: ({ node }) => node,
     cell: ({ node, cluster, time }) =>
       node !== null && <NodeLink node={node} cluster={cluster} at={time ?? undefined} />,
   },
-  { label: 'Cause', width: '170px', value: ({ cause }) => killCauseNames[cause] },
+  { label: 'Cause', value: ({ cause }) => killCauseNames[cause] },
   bytesColumn('Used before', ({ usedBytes }) => usedBytes),
 ];

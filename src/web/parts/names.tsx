@@ -6,7 +6,6 @@ import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { NodeState } from '../../ranking/signal-row.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { useService } from '../service.tsx';
-import { ShortName, withoutNamespace } from './short-name.tsx';
 
 export function GroupChip({ group }: { readonly group: ComparatorGroup | null }) {
   return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
@@ -27,7 +26,7 @@ function ClusterTag({ cluster, isPrefix = false }: Scope & { readonly isPrefix?:
 export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {
   return (
     <a href={formatAddress(['nodes', node], { cluster, at })}>
-      <ShortName name={node} />
+      {node}
       <ClusterTag cluster={cluster} />
     </a>
   );
@@ -42,10 +41,7 @@ export function WorkloadLink({
   return (
     <a href={formatAddress(['workloads', namespace, workload], { kind, cluster })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/
-      <strong>
-        <ShortName name={withoutNamespace(workload)} />
-      </strong>
+      {namespace}/<strong>{workload}</strong>
     </a>
   );
 }
@@ -59,10 +55,7 @@ export function PodLink({ namespace, pod, cluster, at }: Scope & PodName) {
   return (
     <a href={formatAddress(['pods', namespace, pod], { cluster, at })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/
-      <strong>
-        <ShortName name={withoutNamespace(pod)} />
-      </strong>
+      {namespace}/<strong>{pod}</strong>
     </a>
   );
 }

@@ -1,20 +1,16 @@
 import type { ComponentChildren, RefObject } from 'preact';
-import { nameShortener, type Shortener } from '../../foundation/short-names.ts';
 import { type Amount, Bytes, bytesText, type Format, Unknown, wholeText } from './amount.tsx';
-import { ColumnNames } from './short-name.tsx';
 
 export interface Column<Row> {
-  /** Also the name of the column in the address. */
+  /** The label also names the column in the address. */
   readonly label: string;
-  /** Sorts the column; shown unless there is a `cell`. */
+  /** The value sorts the column, and is shown unless there is a `cell`. */
   readonly value?: (row: Row) => number | string | null | undefined;
   readonly cell?: (row: Row) => ComponentChildren;
   /** `name`: the subject of the row. `long`: has its own line on phones. */
   readonly kind?: 'name' | 'number' | 'long';
-  /** For tables that render only the rows in view: their columns would otherwise change width while scrolling. */
+  /** A table that renders only the rows in view needs widths, or its columns would change while scrolling. */
   readonly width?: string;
-  /** The name in each cell, and for how many characters the column has room. */
-  readonly names?: { readonly of: (row: Row) => string; readonly length: number };
   /** Name of the sort order in the API, if the service sorts. */
   readonly order?: string;
   /** The first click sorts ascending, also for numbers. */
@@ -57,9 +53,9 @@ export function TableFrame<Row>({
 }: Omit<TableProps<Row>, 'rows'> &
   Sorting & {
     readonly count: number;
-    /** undefined = not loaded yet. */
+    /** A row is undefined until it is loaded. */
     readonly rowAt: (index: number) => Row | undefined;
-    /** The rendered rows, without `end`. Undefined = all. */
+    /** The rendered rows, without `end`. By default, all are rendered. */
     readonly visible?: {
       readonly first: number;
       readonly end: number;
@@ -70,8 +66,6 @@ export function TableFrame<Row>({
   }) {
   const { first, end, rowPx, body = null } = visible ?? { first: 0, end: count, rowPx: 0 };
   const indexes = Array.from({ length: end - first }, (_, i) => first + i);
-  const rendered = indexes.flatMap((index) => rowAt(index) ?? []);
-  const shorteners = columns.map(({ names }) => names && nameShortener(rendered.map(names.of), names.length));
   const gap = (rows: number) =>
     rows > 0 && (
       <tr class="gap">
@@ -95,8 +89,8 @@ export function TableFrame<Row>({
         {gap(first)}
         {indexes.map((index) => (
           <tr key={index} aria-rowindex={index + 2}>
-            {columns.map((column, i) => (
-              <BodyCell shorten={shorteners[i]} key={column.label} column={column} row={rowAt(index)} />
+            {columns.map((column) => (
+              <BodyCell key={column.label} column={column} row={rowAt(index)} />
             ))}
           </tr>
         ))}
@@ -116,7 +110,7 @@ function HeadCell<Row>({
   const name = order ?? label;
   const isSorted = sort.replace(/^-/, '') === name;
   const isDescending = sort.startsWith('-');
-  // Numbers descending first, names ascending.
+  // The first click sorts numbers downward, and names upward.
   const isNextDescending = isSorted ? !isDescending : kind === 'number' && !isSmallestFirst;
   return (
     <th {...place} aria-sort={isSorted ? (isDescending ? 'descending' : 'ascending') : 'none'}>
@@ -130,9 +124,7 @@ function HeadCell<Row>({
 function BodyCell<Row>({
   column: { label, kind, value, cell },
   row,
-  shorten,
 }: {
-  readonly shorten: Shortener | undefined;
   readonly column: Column<Row>;
   readonly row: Row | undefined;
 }) {
@@ -145,14 +137,13 @@ function BodyCell<Row>({
         : typeof plain === 'number'
           ? wholeText(plain)
           : (plain ?? <Unknown />);
-  const shown = shorten ? <ColumnNames.Provider value={shorten}>{content}</ColumnNames.Provider> : content;
   return kind === 'name' ? (
     <th scope="row" class={kind}>
-      {shown}
+      {content}
     </th>
   ) : (
     <td class={kind} data-label={label}>
-      {shown}
+      {content}
     </td>
   );
 }

@@ -2,7 +2,6 @@
 
 import { count } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { nameShortener } from '../../foundation/short-names.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { viewAddress } from '../address.ts';
 import { AbsentEnds } from './absent-ends.tsx';
@@ -14,7 +13,6 @@ const weekMs = weekDays * dayMs;
 /** Ends that are closer in time share a mark. */
 const slots = 84;
 const mostLanes = 4;
-const nameLength = 29;
 
 interface Mark extends End {
   readonly kind: 'evicted' | 'killed';
@@ -33,10 +31,6 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
     ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
     ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
   ]);
-  const shorten = nameShortener(
-    lanes.map(([name]) => name),
-    nameLength,
-  );
   return (
     <section class="card" aria-label="Evictions and OOM kills">
       <h2>
@@ -47,7 +41,7 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
       {lanes.length > 0 && (
         <div class="timeline">
           {lanes.map(([name, marks]) => (
-            <Lane key={name} name={name} shortName={shorten(name)} marks={marks} nowMs={nowMs} />
+            <Lane key={name} name={name} marks={marks} nowMs={nowMs} />
           ))}
           <p class="timeline__days" aria-hidden="true">
             <span>−{weekDays}d</span> <span>now</span>
@@ -67,7 +61,7 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
 
 type NamedMarks = readonly [name: string, marks: readonly Mark[]];
 
-/** The most ends first. The last lane has all the rest. */
+/** The lane with the most ends comes first. The last lane has all the rest. */
 function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
   const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, own]) => sumOf(own), {
     isDescending: true,
@@ -79,21 +73,18 @@ function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
 
 interface LaneProps {
   readonly name: string;
-  readonly shortName: string;
   readonly marks: readonly Mark[];
   readonly nowMs: number;
 }
 
-function Lane({ name, shortName, marks, nowMs }: LaneProps) {
+function Lane({ name, marks, nowMs }: LaneProps) {
   const total = (kind: Mark['kind']): number => sumOf(marks.filter((mark) => mark.kind === kind));
   const words = `${count(total('evicted'), 'eviction')}, ${count(total('killed'), 'OOM kill')}`;
   const dated = marks.filter(({ atMs }) => !Number.isNaN(atMs));
   const shown = new Map(dated.map((mark) => [`${mark.kind} ${partOf(mark, nowMs, slots)}`, mark]));
   return (
     <>
-      <span class="timeline__name" title={name}>
-        {shortName}
-      </span>
+      <span class="timeline__name">{name}</span>
       <span class="timeline__lane" role="img" aria-label={words} title={words}>
         {[...shown].map(([key, mark]) => (
           <span

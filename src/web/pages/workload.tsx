@@ -85,6 +85,8 @@ function Workload({
   );
   const step = explained.data?.limitActions[0];
   const details = step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />;
+  // A container is killed at its own limit, which the sum over several containers would contradict.
+  const isLimitDrawn = !killed?.lead || explained.data?.containers?.length === 1;
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
   return (
     <>
@@ -116,7 +118,7 @@ function Workload({
             {(week: WorkloadPeaks) => (
               <PeakChart
                 {...week}
-                limitBytes={week.limitBytes ?? undefined}
+                limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
                 advisedBytes={advice?.requestBytes ?? undefined}
                 killTimesMs={killTimesMs}
               />

@@ -1,4 +1,9 @@
-import { dateTime, getDisplayValueAlignmentFactors, getFieldDisplayValues } from '@grafana/data';
+import {
+  applyNullInsertThreshold,
+  dateTime,
+  getDisplayValueAlignmentFactors,
+  getFieldDisplayValues,
+} from '@grafana/data';
 import { BarGauge, BigValue, TimeSeries, VizRepeater } from '@grafana/ui';
 import { TableNG } from '@grafana/ui/unstable';
 import { StatusHistory } from './status-history.jsx';
@@ -93,9 +98,17 @@ function Lines({ panel, frames, width, height, range, marks, theme }) {
     to: dateTime(range.endSeconds * 1000),
     raw: { from: 'now', to: 'now' },
   };
+  // Grafana's panel marks the missing steps of each series. The component does so only for the first, and draws other bars too wide.
+  const withGaps = frames.map((frame) =>
+    applyNullInsertThreshold({
+      frame,
+      refFieldPseudoMin: timeRange.from.valueOf(),
+      refFieldPseudoMax: timeRange.to.valueOf(),
+    }),
+  );
   return (
     <TimeSeries
-      frames={frames}
+      frames={withGaps}
       width={width}
       height={height}
       timeRange={timeRange}

@@ -69,6 +69,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
           ))}
         </div>
         <h2>{tableTitle}</h2>
+        <p class="minor">Requests are the pod's total, including sidecars.</p>
         <div class="workloads">
           <Table label={tableTitle} columns={htmlColumns(columnsOf(review))} rows={workloads} />
         </div>

@@ -112,11 +112,15 @@ interface LeadProps {
 
 function Lead({ node, dangers, scope, grown }: LeadProps) {
   const all = dangers.filter(
-    (one) => one.workload === null && one.node === node.node && one.cluster === node.cluster,
+    (danger) => danger.workload === null && danger.node === node.node && danger.cluster === node.cluster,
   );
   const own = all.filter(({ when }) => when !== 'past');
   const killed = dangers.filter(
-    (one) => one.workload !== null && one.ends > 0 && one.node === node.node && one.cluster === node.cluster,
+    (danger) =>
+      danger.workload !== null &&
+      danger.ends > 0 &&
+      danger.node === node.node &&
+      danger.cluster === node.cluster,
   );
   const further = node.actions.filter(({ command }) => !own.some(({ step }) => step?.command === command));
   return (
@@ -148,10 +152,11 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
   );
 }
 
-/** Of a node that is not in the list of dangers, or at a past time. */
+/** This card leads if the node is not in the list of dangers, or if the time is past. */
 function State({ node, dangers, scope, grown }: LeadProps) {
   const queue = queueLayout(node, node.signal);
-  const cause = isAboutMemory(node) ? (grown ?? node.outsideUse) : null;
+  const isCalm = node.state === 'fine' && dangers.length === 0 && scope.at === null;
+  const cause = isAboutMemory(node) ? ((isCalm ? null : grown) ?? node.outsideUse) : null;
   return (
     <section class={`card verdict tone-${node.state}`} aria-label="State">
       <p class="lead">

@@ -75,7 +75,7 @@ function outsidePodsBytes(node: NodeRow): number | undefined {
 type WorstSignal = Pick<NodeRow, 'signal' | 'signals'>;
 
 function worstHeadroom({ signal, signals }: WorstSignal): number | null {
-  return signals.find((one) => one.signal === signal)?.headroom ?? null;
+  return signals.find((row) => row.signal === signal)?.headroom ?? null;
 }
 
 function WorstHeadroom(row: WorstSignal) {

@@ -45,8 +45,12 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
   const isCalm = list.dangers.length === 0;
   const figures = (
     <div class="figures">
-      <Figure value={wholeText(now)} label="critical now" tone={now > 0 ? 'evicting' : undefined} />
-      <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
+      {!isCalm && (
+        <>
+          <Figure value={wholeText(now)} label="critical now" tone={now > 0 ? 'evicting' : undefined} />
+          <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
+        </>
+      )}
       {ended('evictions', week.evictions, 'evicting')}
       {ended('OOM kills', week.kills, 'exceeds_request')}
     </div>

@@ -53,6 +53,11 @@ export function PodPage({ address }: { readonly address: Address }) {
 
 const tones: Readonly<Record<PodLead['level'], string>> = { bad: 'evicting', watch: 'tight', safe: 'fine' };
 
+/** A safe pod needs no other place in line, so it leads with the review's advice instead. */
+function leadingStep({ verdict, limitActions }: PodExplanation): PodLead['steps'][number] | undefined {
+  return verdict?.level === 'safe' && limitActions.length === 0 ? undefined : verdict?.steps[0];
+}
+
 function Explained({ pod, scope }: PodProps) {
   const { explanation, verdict, namespace } = pod;
   const isKilled = verdict?.state === 'oom_killed';
@@ -60,9 +65,9 @@ function Explained({ pod, scope }: PodProps) {
   // Only the current window is kept, so a past time has no peaks.
   const peaks = useHistoryKnown() && scope.at === null && <Peaks pod={pod} scope={scope} />;
   const wasKilled = explanation.resources?.containers.some(
-    (one) => one.lastTerminatedReason === oomKilledReason,
+    (container) => container.lastTerminatedReason === oomKilledReason,
   );
-  const otherSteps = verdict?.steps.slice(1) ?? [];
+  const otherSteps = verdict?.steps.filter((step) => step !== leadingStep(pod)) ?? [];
   return (
     <>
       <Lead pod={pod}>
@@ -97,10 +102,10 @@ function Explained({ pod, scope }: PodProps) {
   );
 }
 
-/** The same verdict, cause and step as in `evictrank pod`. A past time has only the rank. */
+/** Verdict and cause are those of `evictrank pod`. A past time has only the rank. */
 function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: ComponentChildren }) {
   const { verdict, explanation, warnings, limitActions } = pod;
-  const [step] = verdict?.steps ?? [];
+  const step = leadingStep(pod);
   const others = warnings.filter(
     ({ cause, sentence }) => cause !== verdict?.kind && sentence !== verdict?.order,
   );
@@ -152,12 +157,11 @@ function OwnQueue({ pod, scope, kind }: PodProps & { readonly kind: DangerRow['k
 }
 
 function Peaks({ pod: { namespace, pod, containers }, scope }: PodProps) {
-  const limitBytes = containers?.every((one) => one.limitBytes !== null)
-    ? containers.reduce((sum, one) => sum + (one.limitBytes ?? 0), 0)
-    : 0;
+  // A container is killed at its own limit, so the sum over several containers is not drawn.
+  const limitBytes = containers?.length === 1 ? containers[0]?.limitBytes : undefined;
   return (
     <Answer to={apiPath(['pods', namespace, pod, 'peaks'], scope)} what="hours">
-      {(peaks: PodPeaks) => <PeakChart {...peaks} limitBytes={limitBytes || undefined} />}
+      {(peaks: PodPeaks) => <PeakChart {...peaks} limitBytes={limitBytes ?? undefined} />}
     </Answer>
   );
 }

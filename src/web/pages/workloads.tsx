@@ -98,6 +98,10 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         </a>
         <p role="status">{count(rows.length, 'workload')}</p>
       </div>
+      <p class="minor">
+        Requests are the pod's total, including sidecars. Open a workload for the amount to set in its
+        manifest.
+      </p>
       <SortedTable
         label="Workloads"
         address={address}
@@ -249,7 +253,7 @@ function advisedChangeBytes({
     : replicas * (killFixRequestBytes - (requestBytes ?? 0));
 }
 
-/** The recommended amount is always in the unit of manifests, to be copied. */
+/** The recommended amount is always in the unit of manifests. */
 const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
   {
     label: 'Workload',

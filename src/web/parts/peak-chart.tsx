@@ -1,3 +1,4 @@
+import { count } from '../../advice/words/wording.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
 import { bytesText } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
@@ -23,15 +24,20 @@ export function PeakChart({
   if (first === undefined) return <p class="minor">No hour of the window has data yet.</p>;
   const highest = known.reduce((best, hour) => (hour.peakBytes > best.peakBytes ? hour : best), first);
   const above = known.filter(({ peakBytes }) => requestBytes !== null && peakBytes > requestBytes).length;
-  /** `Thu, 17 Dec 2026 03:00:00 GMT` */
+  /** The result has the form `Thu, 17 Dec 2026 03:00:00 GMT`. */
   const startOf = (endsAt: string) => new Date(Date.parse(endsAt) - hourMs).toUTCString();
   const start = startOf(highest.endsAt);
   const killedSteps = hours.flatMap(({ endsAt }, i) =>
     killTimesMs.some((timeMs) => Math.ceil(timeMs / hourMs) * hourMs === Date.parse(endsAt)) ? i : [],
   );
+  // The last hour is still running, so it may have no peak yet.
+  const hasGaps = hours.slice(0, -1).some(({ peakBytes }) => peakBytes === null);
   const words = [
     `Peak with cache: ${bytesText(highest.peakBytes)} in the hour from ${start.slice(0, 3)} ${start.slice(8, 11)} ${Number(start.slice(5, 7))}, ${start.slice(17, 22)} UTC.`,
-    `${known.length} of ${hours.length} hours have data${requestBytes === null ? '' : `, ${above} of them above the request of ${bytesText(requestBytes)}`}.`,
+    ...(requestBytes
+      ? [`Above the request of ${bytesText(requestBytes)} in ${above} of ${count(known.length, 'hour')}.`]
+      : []),
+    ...(hasGaps ? [`${known.length} of ${hours.length} hours have data.`] : []),
     ...(killedSteps.length > 0 ? ['Dots mark OOM kills.'] : []),
   ].join(' ');
 

@@ -21,7 +21,7 @@ export const limitPanel = table({
     'Of limit': { expr: containerValue(metrics.containerLimitRatio), unit: 'percentunit' },
     Pod: { label: 'pod', links: links.pod },
     Namespace: { label: 'namespace' },
-    Container: { label: 'container' },
+    Container: { label: 'container', pixels: 200 },
     Node: { label: 'node', links: links.node },
     'Killed after': { expr: containerValue(metrics.containerLimitDistance), unit: 'bytes' },
     'Time left': { expr: containerValue(metrics.containerLimitTimeLeft), unit: 's' },

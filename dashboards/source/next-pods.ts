@@ -1,5 +1,5 @@
 /** The pod that is evicted first on each node. */
-import { everyPod, podKey } from '../../src/alerts/promql.ts';
+import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { links } from './links.ts';
@@ -30,17 +30,13 @@ export const nextPods = table({
   width: 24,
   height: 8,
   sortBy: 'Evicted after',
-  labels: [
-    maxBy(`${podKey}, qos_class`, ofFirst(everyPod(inNamespaces))),
-    maxBy(`${podKey}, group`, ofFirst(groupOf(inNamespaces))),
-  ],
+  labels: [maxBy(`${podKey}, group`, ofFirst(groupOf(inNamespaces)))],
   columns: {
     Pod: { label: 'pod', links: links.pod },
     'Evicted after': { expr: ofFirst(distance), unit: 'bytes', shown: evictedNow, pixels: 125 },
     Node: { label: 'node', links: links.node },
-    Signal: { label: 'cause', pixels: 140 },
+    Signal: { label: 'cause', pixels: 135 },
     ...ratioColumns(ofFirst(ratio), { pixels: 115 }),
-    'QoS class': { label: 'qos_class' },
     'Memory group': { label: 'group', shown: groups, pixels: 135 },
     Namespace: { label: 'namespace' },
   },

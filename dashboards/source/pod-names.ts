@@ -7,7 +7,7 @@ import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
 import { inStep } from './queries.ts';
 
 /** Random characters lack vowels, so the pods of `api` never match those of `api-gateway`. */
-export const random = '[b-df-hj-np-tv-xz24-9]';
+const random = '[b-df-hj-np-tv-xz24-9]';
 
 /** Kinds → what they append to their own name. */
 const suffixes = {

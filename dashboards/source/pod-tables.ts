@@ -38,8 +38,8 @@ const nodeStates: Shown = {
 function urgencyColumns(rows: string): Columns {
   const ofItsNode = (vector: string): string => `0 * ${rows} + on (${nodeKey}) group_left () ${vector}`;
   return {
-    'Eviction rank': { expr: among(rows, minBy(podKey, rankNow)), pixels: 105 },
-    Node: { label: 'node', links: links.node, leastPixels: 160 },
+    Rank: { expr: among(rows, minBy(podKey, rankNow)), pixels: 62 },
+    Node: { label: 'node', links: links.node },
     'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 110 },
   };
 }
@@ -48,9 +48,9 @@ const urgencyMeaning =
   'Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. To see further pods, use the pickers at the top.';
 
 const size = { width: 24, height: 9 } as const;
-const pod = { label: 'pod', links: links.pod, leastPixels: 175 } as const;
+const pod = { label: 'pod', links: links.pod } as const;
 const labelColumns: Columns = {
-  Namespace: { label: 'namespace', leastPixels: 160 },
+  Namespace: { label: 'namespace', pixels: 152 },
   'QoS class': { label: 'qos_class' },
   'Group now': { label: 'group', shown: groups },
 };
@@ -59,7 +59,7 @@ const highest = `topk(${mostPods}, ${ofPickedPods(podsWithRequest)})`;
 const unrequested = `bottomk(${mostPods}, ${ofPickedPods(podsWithoutRequest)})`;
 const listed = `(${highest} or ${unrequested})`;
 
-/** Stands for the ratio of a pod without a request, and sorts it after all real ratios. */
+/** This value stands for the ratio of a pod without a request, and sorts it after all real ratios. */
 const noRatio = -1;
 
 export const podTableTitle = `Running pods by their own 7-day memory peak / request (${cutOff})`;
@@ -67,17 +67,17 @@ export const podTableTitle = `Running pods by their own 7-day memory peak / requ
 export const podTable = table({
   ...size,
   title: podTableTitle,
-  description: `Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. Pods without a request have no ratio, and follow the others: ${cutOff} by rank. Pods without a rank have their own table below. ${urgencyMeaning}`,
+  description: `Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. Pods without a request have no ratio, and follow the others. Of those, the table has ${cutOff} in line. Pods without a rank have their own table below. ${urgencyMeaning}`,
   noValue: 'No evictable pod matches the choices at the top',
   sortBy: 'Peak / request',
   descending: true,
   labels: labelsOf(listed),
   columns: {
-    Pod: { ...pod, pixels: 300 },
+    Pod: pod,
     ...ratioColumns(`${highest} >= 0 or 0 * ${unrequested} + ${noRatio}`, {
       shown: { [noRatio]: { text: 'No request', color: colors.over } },
       fullBar: 4,
-      pixels: 140,
+      pixels: 131,
     }),
     ...labelColumns,
     ...urgencyColumns(listed),

@@ -1,17 +1,16 @@
 import { TableSortByFieldStateBuilder } from '@grafana/grafana-foundation-sdk/common';
-import type {
-  DataTransformerConfig,
-  DynamicConfigValue,
-  ValueMapping,
+import {
+  type DataTransformerConfig,
+  type DynamicConfigValue,
+  MappingType,
+  type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { select } from '../../src/prometheus/promql.ts';
-import { screenPixels } from './layout.ts';
 import type { DataLink } from './links.ts';
 import { type Level, mappings, ratioNames, steps, type Worded } from './look.ts';
 import { common, type PanelSpec, refIdAt, tableQuery } from './panels.ts';
-import { shortNodeNames, shortPodNames } from './short-names.ts';
 
 interface ColumnLook {
   readonly links?: readonly DataLink[];
@@ -37,7 +36,7 @@ interface ValueColumn extends ColumnLook {
   readonly fullBar?: number | 'highest';
 }
 
-/** By title, from left to right. All queries share the labels that name a row; each may add others of its own. */
+/** Columns are keyed by title, from left to right. All queries share the labels that name a row; each may add others of its own. */
 export type Columns = Readonly<Record<string, LabelColumn | ValueColumn>>;
 
 interface Table extends PanelSpec {
@@ -71,21 +70,22 @@ const knownLabels = [
 const labelPixels: Readonly<Record<string, number>> = {
   cluster: 110,
   namespace: 160,
-  node: 165,
   group: 115,
   qos_class: 100,
   workload_kind: 120,
   cause: 160,
 };
 
-/** Two such columns fit on a phone. */
+/** A node's name of 30 characters fits in this width. */
+export const minNodePixels = 260;
+/** Two columns of this width fit on a phone. */
 const leastPixels = 175;
 /** In a narrower column, a long text would make its row too high. */
 const leastWrappedPixels = 130;
 
 const labelsRefId = (index: number): string => `Labels${index + 1}`;
 
-/** Undefined = a share of what is left. */
+/** A column without a width gets a share of what is left. */
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
   if (column.pixels !== undefined) return column.pixels;
   if (!isValue(column)) return column.leastPixels === undefined ? labelPixels[column.label] : undefined;
@@ -118,7 +118,7 @@ export function ratioColumns(expr: string, look: Partial<ValueColumn> = {}): Col
   };
 }
 
-/** The amount is exact, because it goes into a manifest. */
+/** The amount is exact, so that it can be compared with a manifest. */
 export function inMebibytes(vector: string): ValueColumn {
   return { expr: `(${vector}) / ${mebibyte}`, unit: 'suffix:Mi', decimals: 0 };
 }
@@ -147,34 +147,26 @@ function withoutRows(fieldName: string, value: string | number): DataTransformer
   return { id: 'filterByValue', options: { type: 'exclude', match: 'any', filters } };
 }
 
-/** The average width of a name's characters in Grafana's font, with a margin. */
-const characterPixels = 7.8;
-const cellPaddingPixels = 19;
-const wholeNodePixels = 430;
-const panelMarginPixels = 36;
+/**
+ * Grafana clips the end of a text, which is where the long names of GKE's nodes differ. No other name is mapped, because filters and
+ * exports read the mapped text.
+ */
+const gkeNodeEnd: ValueMapping = {
+  type: MappingType.RegexToText,
+  options: {
+    pattern: '/^(?=.{31})gk[e3]-.*?-(.{0,15}[0-9a-f]{8}-\\w{4})$/',
+    result: { text: '…$1', index: 0 },
+  },
+};
 
-/** The width of each column that has no fixed one, on the narrowest supported screen. */
-function sharedPixels(columns: Columns, gridWidth: number): number {
-  const widths = Object.entries(columns).map(([title, column]) => pixelsOf(title, column));
-  const fixed = widths.reduce((sum: number, pixels = 0) => sum + pixels, 0);
-  const left = (screenPixels * gridWidth) / 24 - panelMarginPixels - fixed;
-  return Math.max(leastPixels, left / widths.filter((pixels) => pixels === undefined).length);
-}
-
-function shortNamesOf({ label }: LabelColumn, pixels: number): readonly ValueMapping[] | undefined {
-  if (label === 'node') return pixels < wholeNodePixels ? shortNodeNames : undefined;
-  const length = Math.floor((pixels - cellPaddingPixels) / characterPixels);
-  return label === 'pod' ? shortPodNames(length) : undefined;
-}
-
-function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number): DynamicConfigValue[] {
+function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfigValue[] {
   const { shown, links } = column;
   const level = isValue(column) ? column.level : undefined;
   const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
-  const shortNames = isValue(column) ? undefined : shortNamesOf(column, pixels ?? shared);
-  // Grafana takes the height of a wrapped row from the whole name, not from the shown one.
-  const isName = shortNames !== undefined || title === 'Namespace';
+  const label = isValue(column) ? '' : column.label;
+  const isOneLine = ['pod', 'node', 'namespace'].includes(label);
+  const isNarrowNode = label === 'node' && (pixels ?? minNodePixels) <= minNodePixels;
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.
     { id: 'noValue', value: '–' },
@@ -185,7 +177,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number
         ]
       : [
           { id: 'custom.filterable', value: true },
-          { id: 'custom.wrapText', value: !isName && (pixels ?? leastPixels) >= leastWrappedPixels },
+          { id: 'custom.wrapText', value: !isOneLine && (pixels ?? leastPixels) >= leastWrappedPixels },
         ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
     ...(isBar || (shown === undefined && level === undefined)
@@ -193,10 +185,13 @@ function lookOf(title: string, column: LabelColumn | ValueColumn, shared: number
       : [{ id: 'custom.cellOptions', value: { type: 'color-text' } }]),
     ...(shown === undefined ? [] : [{ id: 'mappings', value: mappings(shown, column.hasFractions) }]),
     ...(isValue(column) && column.fullBar !== undefined ? barLook(column.fullBar) : []),
-    ...(shortNames === undefined ? [] : [{ id: 'mappings', value: shortNames }]),
+    ...(isNarrowNode ? [{ id: 'mappings', value: [gkeNodeEnd] }] : []),
     ...(links === undefined ? [] : [{ id: 'links', value: links }]),
     pixels === undefined
-      ? { id: 'custom.minWidth', value: column.leastPixels ?? leastPixels }
+      ? {
+          id: 'custom.minWidth',
+          value: column.leastPixels ?? (label === 'node' ? minNodePixels : leastPixels),
+        }
       : { id: 'custom.width', value: pixels },
   ];
 }
@@ -211,7 +206,7 @@ export function table({
   ...spec
 }: Table): PanelBuilder {
   const labels = [...(typeof sortBy === 'string' ? [] : [sortBy.expr]), ...labelQueries, ...hiddenRows];
-  // Absent if the store has no such label.
+  // The column Cluster is absent if the store has no such label.
   const all = Object.entries<LabelColumn | ValueColumn>({ Cluster: { label: 'cluster' }, ...columns });
   const queries = all.filter(([, column]) => isValue(column)).map(([title]) => title);
   const refIdOf = (title: string): string => refIdAt(queries.indexOf(title));
@@ -260,7 +255,7 @@ export function table({
   });
   for (const [title, column] of all) {
     if (isValue(column)) panel.withTarget(tableQuery(refIdOf(title), neverEmpty(column.expr, joinedBy)));
-    panel.overrideByName(title, lookOf(title, column, sharedPixels(columns, spec.width)));
+    panel.overrideByName(title, lookOf(title, column));
   }
   for (const [i, expr] of labels.entries())
     panel.withTarget(tableQuery(labelsRefId(i), neverEmpty(expr, joinedBy)));

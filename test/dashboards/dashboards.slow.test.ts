@@ -74,7 +74,7 @@ describe('the committed dashboards', () => {
       'cluster.json',
       ['First 4 dangers', 'Nodes by state', 'First in line on each node', 'Evictions and OOM kills'],
     ],
-    ['node.json', ['State', 'Cause', 'Next pod', 'Disk by pod', 'Memory by pod']],
+    ['node.json', ['State', 'Cause', 'Next pod', 'Memory by pod']],
     ['workload.json', ['Step to take', 'Usage of each pod', 'Pods']],
   ])('%s has its answer on one screen, and all else in collapsed rows', (file, titles) => {
     const open = openPanelsOf(file);
@@ -269,7 +269,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
       'Workloads by excess over their request': [5, 6],
       'The plan': [3, 4],
       'Workloads that need more': [3, 4],
-      'Workloads that can free the most': [1, 2],
+      'Workloads that can free the most': [2, 3],
     }).flatMap(([title, ids]) =>
       ids.map((id) => [`workloads.json, ${title}, Labels${id}`, 'the pickers hide no row']),
     ),
@@ -377,7 +377,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     const rows = await rowsOf('workloads.json', podTableTitle, { ...store, prometheus });
     expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
       'Group now': 'Over request',
-      'Eviction rank': '2',
+      Rank: '2',
     });
     expect(new Set(rows.map((row) => row['Peak / request']))).toEqual(new Set(['–']));
   });

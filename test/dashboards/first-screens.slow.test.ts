@@ -57,14 +57,14 @@ describe('the demo', () => {
       Namespace: 'ingress',
       'QoS class': 'Burstable',
       'Group now': 'Over request',
-      'Eviction rank': '2',
+      Rank: '2',
       Node: 'ip-10-0-1-8',
       'Node state': 'Fine',
     });
     expect(rows.find(({ Pod }) => Pod === 'report-scratch')?.['Node state']).toBe('Evicting (disk)');
     expect(rows.find(({ Pod }) => Pod?.startsWith('thumbnailer'))).toMatchObject({
       'Peak / request': 'No request',
-      'Eviction rank': '1',
+      Rank: '1',
       'Node state': 'Evicting',
     });
     expect((await linesOf('workloads', unrankedTableTitle, 'Pod'))[0]).toMatch(/^etcd/);
@@ -75,7 +75,7 @@ describe('the demo', () => {
       'workloads',
       'Workloads that need more',
       'Workload',
-      'New request',
+      'New pod total',
       'Status',
     );
     expect(raised.slice(0, 2)).toEqual(['indexer | – | Fix the code', 'ingress | 880 Mi | Raise']);
@@ -139,7 +139,6 @@ describe('three healthy nodes', () => {
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
       'Ratio alerts': 'None seen',
       'Input problems': 'No problems found',
-      'Disk by pod': 'Needs ephemeral_storage_pod_usage',
     });
   });
 

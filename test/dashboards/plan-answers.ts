@@ -205,7 +205,7 @@ export function planAnswers(storeOf: () => Store): void {
     expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
     expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
     expect(await rowsAt(storeOf(), { file, title: 'Workloads that need more' })).toContainEqual(
-      expect.objectContaining({ Workload: 'hourly-etl', 'New request': amount, Status: 'Raise' }),
+      expect.objectContaining({ Workload: 'hourly-etl', 'New pod total': amount, Status: 'Raise' }),
     );
   });
 

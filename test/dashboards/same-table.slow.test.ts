@@ -145,7 +145,7 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
           figureIn(row['Peak / request']?.toLowerCase()),
           row['QoS class'],
           groupIn(row['Group now']),
-          figureIn(row['Eviction rank']),
+          figureIn(row.Rank),
         ],
       ]);
     const known = pods.filter(({ rank, peakRequestRatio }) => rank !== null || peakRequestRatio !== null);

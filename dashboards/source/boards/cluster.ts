@@ -13,7 +13,7 @@ import { nextPods } from '../next-pods.ts';
 import { timeSeries, week } from '../panels.ts';
 import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, sortableStateOf } from '../queries.ts';
 import { stat, textSizes } from '../stats.ts';
-import { table } from '../table.ts';
+import { minNodePixels, table } from '../table.ts';
 
 const headroom = headroomOf(inClusters);
 const diskShare = minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, inClusters));
@@ -23,9 +23,9 @@ const overRequest = maxBy(
 );
 
 const spareNodes = stat({
-  title: 'Now survives the failure of',
+  title: 'Spare nodes',
   description:
-    'Nodes that the cluster can lose at once before a pod is evicted or fits on no node. Pods with a negative priority are ignored. At most 10. Not counted if nodes are added on demand.',
+    'Nodes whose pods the rest of the cluster has room for now, up to 10. A pod with a local volume may still be unable to move: `evictrank lose-node` shows that. Pods with a negative priority are ignored. There is no count if nodes are added on demand.',
   noValue: 'Not counted',
   width: 6,
   ...counted('node'),
@@ -61,7 +61,7 @@ const allNodes = table({
   labels: [nextPodOf(inClusters)],
   columns: {
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node },
+    Node: { label: 'node', links: links.node, pixels: minNodePixels },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {
@@ -69,8 +69,8 @@ const allNodes = table({
       level: 'anyIsWarning',
     },
     'Disk left': { expr: diskShare, pixels: 75, unit: 'percentunit', level: 'headroomShare' },
-    'Next pod': { label: 'pod', links: links.nextPod },
-    Namespace: { label: 'namespace' },
+    'Next pod': { label: 'pod', links: links.nextPod, leastPixels: 125 },
+    Namespace: { label: 'namespace', leastPixels: 125 },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',

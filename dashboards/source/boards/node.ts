@@ -27,7 +27,7 @@ const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
 const usage = podValue(metrics.podMemoryUsage, onNode);
 const outsidePods = nodeValue(metrics.nodeMemoryOutsidePods, onNode);
 const request = podValue(metrics.podMemoryRequest, onNode);
-/** Of the pods that can be evicted. */
+/** Keeps the pods that can be evicted. */
 const ranked = (vector: string): string => `${vector} and on (${podKey}) ${rank}`;
 const bytes = { unit: 'bytes' } as const;
 
@@ -144,7 +144,7 @@ const trendHeight = 9;
 
 const trends = [
   timeSeries({
-    width: 6,
+    width: 8,
     height: trendHeight,
     title: 'Headroom over time',
     isHeadroom: true,
@@ -159,7 +159,7 @@ const trends = [
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
   timeSeries({
-    width: 11,
+    width: 16,
     height: trendHeight,
     title: 'Memory by pod',
     description:
@@ -170,16 +170,17 @@ const trends = [
     lines: { '{{cluster}} System services': outsidePods },
     colorsByEnding: { 'System services': colors.neutral },
   }),
-  timeSeries({
-    width: 7,
-    height: trendHeight,
-    title: 'Disk by pod',
-    description: `Ephemeral storage of the largest pods. ${needsExporter}`,
-    noValue: 'Needs ephemeral_storage_pod_usage',
-    ...bytes,
-    leading: { legend: '{{cluster}} {{pod}}', expr: diskUsage },
-  }),
 ].map((panel) => panel.interval('1m'));
+
+const diskTrend = timeSeries({
+  width: 24,
+  height: trendHeight,
+  title: 'Disk by pod',
+  description: `Ephemeral storage of the largest pods. ${needsExporter}`,
+  noValue: 'Needs ephemeral_storage_pod_usage',
+  ...bytes,
+  leading: { legend: '{{cluster}} {{pod}}', expr: diskUsage },
+}).interval('1m');
 
 const order = table({
   title: 'Order for memory',
@@ -223,5 +224,5 @@ export const node = layOut({
     }),
   ],
   answer: [...verdict, largest, queue, ...trends],
-  details: { Details: [order, ...endTables(onNode)] },
+  details: { Details: [order, diskTrend, ...endTables(onNode)] },
 });

@@ -1,7 +1,7 @@
 import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
 import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
 import { mebibyte } from '../../../src/foundation/byte-units.ts';
-import { maxBy, select, sumBy } from '../../../src/prometheus/promql.ts';
+import { maxBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { flagNotePattern } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
@@ -120,10 +120,10 @@ const step = tileRow({
 const amounts = statRow({
   title: 'Request per pod',
   description:
-    "Today's memory request, and the one to set. A limit can hold the new one below what the workload needs.",
+    "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs.",
   noValue: 'Unknown',
   width: 6,
-  // Exact, because it goes into a manifest.
+  // The amount is exact, so that it can be compared with a manifest.
   unit: 'suffix:Mi',
   decimals: 0,
   values: [
@@ -182,19 +182,16 @@ const today = ({ name }: { readonly name: string }): string =>
   maxBy(workloadKey, atEnd(select(name, chosen)));
 const containerKey = `${podNameKey}, container`;
 const limits = select('kube_pod_container_resource_limits', 'resource="memory"', itsPods);
-const unlimited = `${select('kube_pod_container_info', itsPods)} unless on (${containerKey}) ${limits}`;
-/** A pod has a limit only if all its containers have one. */
-const limit = maxBy(
-  'cluster',
-  `${sumBy(podNameKey, maxBy(containerKey, limits))} unless on (${podNameKey}) (${unlimited})`,
-);
+const containerCounts = `count by (${podNameKey}) (${maxBy(containerKey, select('kube_pod_container_info', itsPods))})`;
+/** A container is killed at its own limit, so the sum over several containers is not drawn. */
+const limit = maxBy('cluster', `${limits} and on (${podNameKey}) ${containerCounts} == 1`);
 const dashed = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [10, 6] } };
 const thick = { id: 'custom.lineWidth', value: 2 };
 
 const usage = timeSeries({
   title: 'Usage of each pod',
   description:
-    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. The limit is that of the time, without native sidecars. Red marks are evictions, and cyan ones OOM kills. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
+    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. Usage and requests are the pod's total. The limit is that of the time, and is drawn only for pods with one container, not counting native sidecars. Red marks are evictions, and cyan ones OOM kills. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
   noValue: 'Choose a workload at the top. This needs the series of cAdvisor',
   width: 24,
   height: 9,
@@ -207,7 +204,7 @@ const usage = timeSeries({
   },
 })
   .id(markedPanelId)
-  // Ten minutes, so that a leak of a few hours keeps its shape.
+  // A step is ten minutes, so that a leak of a few hours keeps its shape.
   .maxDataPoints(6 * hoursOfWeek)
   .interval(leastStep)
   .lineWidth(1)

@@ -99,7 +99,7 @@ const worseGroups = `(2 * ${inGroup('exceeds_request')} or ${groupOf(inNamespace
 const fit = pickedTable({
   title: 'Workloads by excess over their request',
   description:
-    "Per pod. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. The workload whose peak is furthest above its request comes first. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
+    "Amounts are the pod's total, including sidecars. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. The workload whose peak is furthest above its request comes first. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 9,

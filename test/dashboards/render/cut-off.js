@@ -16,6 +16,14 @@ export function findCutOff() {
     return false;
   }
 
+  /** Names are whole, so Grafana may clip a long one. The column of nodes must fit 30 characters. */
+  function mayBeClipped(text, panel) {
+    const index = text.parentElement.closest('[role="gridcell"]')?.ariaColIndex;
+    const title = panel.querySelector(`[role="columnheader"][aria-colindex="${index}"]`)?.textContent;
+    return text.length > (minShownLengths[title] ?? Infinity);
+  }
+
+  const minShownLengths = { Node: 30, Pod: 22, 'Next pod': 14 };
   const faults = new Set();
   for (const panel of document.querySelectorAll('[data-panel]')) {
     const table = panel.querySelector('[role="grid"]');
@@ -23,7 +31,7 @@ export function findCutOff() {
     if (excess > 1) faults.add(`the table "${panel.dataset.panel}" is ${excess} pixels too wide`);
     const texts = document.createTreeWalker(panel, NodeFilter.SHOW_TEXT);
     for (let text = texts.nextNode(); text !== null; text = texts.nextNode()) {
-      if (!text.parentElement.closest('.sr-only') && isCut(text, panel))
+      if (!text.parentElement.closest('.sr-only') && !mayBeClipped(text, panel) && isCut(text, panel))
         faults.add(`"${text.data}" is cut off in "${panel.dataset.panel}"`);
     }
   }

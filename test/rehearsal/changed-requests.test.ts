@@ -51,31 +51,33 @@ function addedTo(pastBytes: number[], all: Template[], pods: Template[][], quiet
 }
 
 test.each([
-  ['was just resized', 168, true, [1, 1, 1, 1], 5],
-  ['has always been larger', 0, false, [1, 1, 1, 6], 0],
-  ['is the first of a rollout', 168, false, [1, 1, 1, 1], 20],
-])('restates the past next to a replica that %s', (_, firstHour, isResized, past, added) => {
+  { name: 'was just resized', firstHour: 168, isResized: true, past: [1, 1, 1, 1], wantAdded: 5 },
+  { name: 'has always been larger', firstHour: 0, isResized: false, past: [1, 1, 1, 6], wantAdded: 0 },
+  { name: 'is the first of a rollout', firstHour: 168, isResized: false, past: [1, 1, 1, 1], wantAdded: 20 },
+])('restates the past next to a replica that $name', ({ firstHour, isResized, past, wantAdded }) => {
   const [small, large] = [template('StatefulSet', 1, 0), template('StatefulSet', 6, firstHour)];
-  expect(addedTo(past, [small, large], [[small], [small], isResized ? [small, large] : [large]])).toBe(added);
+  expect(addedTo(past, [small, large], [[small], [small], isResized ? [small, large] : [large]])).toBe(
+    wantAdded,
+  );
 });
 
 test.each([
-  ['were replaced', 0, 165, 15],
-  ['were an earlier step of the run', 160, 165, 0],
-  ['alternate with the larger ones', 0, 20, 0],
-])("restates an operator's smaller pods that %s", (_, smallHour, largeHour, added) => {
+  { name: 'were replaced', smallHour: 0, largeHour: 165, wantAdded: 15 },
+  { name: 'were an earlier step of the run', smallHour: 160, largeHour: 165, wantAdded: 0 },
+  { name: 'alternate with the larger ones', smallHour: 0, largeHour: 20, wantAdded: 0 },
+])("restates an operator's smaller pods that $name", ({ smallHour, largeHour, wantAdded }) => {
   const [small, large] = [template('Workflow', 1, smallHour, 164), template('Workflow', 6, largeHour)];
-  expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(added);
+  expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(wantAdded);
 });
 
 test.each([
-  ['ran on for a while', [159, 160, 161, 162, 163], 15],
-  ['started again', [140, 163], 0],
-])("restates an operator's smaller pods that %s after a large one began", (_, hours, added) => {
+  { name: 'ran on for a while', hours: [159, 160, 161, 162, 163], wantAdded: 15 },
+  { name: 'started again', hours: [140, 163], wantAdded: 0 },
+])("restates an operator's smaller pods that $name after a large one began", ({ hours, wantAdded }) => {
   const podPeaks = createRowPool(170).take();
   for (const hour of hours) raise(podPeaks, hour, 1);
   const [small, large] = [{ ...template('Workflow', 1, 0, 163), podPeaks }, template('Workflow', 6, 160)];
-  expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(added);
+  expect(addedTo([1, 1, 1], [small, large], [[large]])).toBe(wantAdded);
 });
 
 test('one old pod that still runs does not hide a raise from the pods of the night', () => {

@@ -40,11 +40,11 @@ test('a pool that scales keeps its raises', () => {
 });
 
 test.each([
-  [4, 'unsafe'],
-  [2, 'ready'],
-])('a DaemonSet that needs %i GiB in a pool that scales is %s', (peak, status) => {
+  { peak: 4, wantStatus: 'unsafe' },
+  { peak: 2, wantStatus: 'ready' },
+])('a DaemonSet that needs $peak GiB in a pool that scales is $wantStatus', ({ peak, wantStatus }) => {
   const pods = [api, { name: 'agent', kind: 'DaemonSet', request: 1, peak }];
-  expect(sample(nodesOf(3, { pods, isOfKarpenter: true })).entry('agent')?.status).toBe(status);
+  expect(sample(nodesOf(3, { pods, isOfKarpenter: true })).entry('agent')?.status).toBe(wantStatus);
 });
 
 test('a cut and a raise do not block each other', () => {
@@ -104,14 +104,14 @@ test("a review of one namespace does not count on the others' lower requests", (
   });
 });
 
-test.each<[string, SamplePod, SamplePod]>([
-  ['add --keep-limits', { ...api, peak: 2, limit: 7 }, db],
-  ['set elsewhere', { ...api, peak: 2, kind: 'Workflow' }, db],
-  ['node n0 may have no room', api, { ...db, kind: 'DaemonSet' }],
-])('says what makes room: %s', (words, everywhere, once) => {
+test.each<{ wantWords: string; everywhere: SamplePod; once: SamplePod }>([
+  { wantWords: 'add --keep-limits', everywhere: { ...api, peak: 2, limit: 7 }, once: db },
+  { wantWords: 'set elsewhere', everywhere: { ...api, peak: 2, kind: 'Workflow' }, once: db },
+  { wantWords: 'node n0 may have no room', everywhere: api, once: { ...db, kind: 'DaemonSet' } },
+])('says what makes room: $wantWords', ({ wantWords, everywhere, once }) => {
   expect(sample(twoNodes(everywhere, once)).entry('db')).toMatchObject({
     status: 'unsafe',
-    note: expect.stringContaining(words),
+    note: expect.stringContaining(wantWords),
   });
 });
 
@@ -122,11 +122,15 @@ test('names the downtime if the surge pod of a single replica lacks room', () =>
   });
 });
 
-test.each<[string, string, Past]>([
-  ['pods of the busiest time', 'unsafe', busier({ memory: gi(12), pods: 12 })],
-  ['requests that have been lowered since', 'ready', busier({ memory: gi(12) }, 120)],
-])('with %s, a raise is %s', (_, status, past) => {
-  expect(sample(twoNodes({ ...api, request: 3 }), past).entry('db')?.status).toBe(status);
+test.each<{ name: string; wantStatus: string; past: Past }>([
+  { name: 'pods of the busiest time', wantStatus: 'unsafe', past: busier({ memory: gi(12), pods: 12 }) },
+  {
+    name: 'requests that have been lowered since',
+    wantStatus: 'ready',
+    past: busier({ memory: gi(12) }, 120),
+  },
+])('with $name, a raise is $wantStatus', ({ wantStatus, past }) => {
+  expect(sample(twoNodes({ ...api, request: 3 }), past).entry('db')?.status).toBe(wantStatus);
 });
 
 test('a pool with a held-back raise gives up no node', () => {

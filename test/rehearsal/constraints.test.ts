@@ -64,20 +64,23 @@ test('a pod that has no second node today does not keep the nodes of other zones
 });
 
 test.each([
-  ['unknown_zones', zonal],
-  ['unknown_volume_node', mounted({ persistentvolume: 'another' })],
-  ['unknown_volume_node', inSeries({ constraint: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' })],
-  [
-    'unknown_volume_node',
-    inSeries({ constraint: 'volume', persistentvolume: 'released', local_path: '/data' }),
-  ],
-  [
-    'unknown_volume_node',
-    inSeries(claim, { constraint: 'volume', persistentvolume: 'pv', local_path: '/data' }),
-  ],
-])('offers no node, and says what would tell: %s', (kind, constraints) => {
+  { wantKind: 'unknown_zones', constraints: zonal },
+  { wantKind: 'unknown_volume_node', constraints: mounted({ persistentvolume: 'another' }) },
+  {
+    wantKind: 'unknown_volume_node',
+    constraints: inSeries({ constraint: 'mount', pod: 'db-0-0', persistentvolumeclaim: 'data' }),
+  },
+  {
+    wantKind: 'unknown_volume_node',
+    constraints: inSeries({ constraint: 'volume', persistentvolume: 'released', local_path: '/data' }),
+  },
+  {
+    wantKind: 'unknown_volume_node',
+    constraints: inSeries(claim, { constraint: 'volume', persistentvolume: 'pv', local_path: '/data' }),
+  },
+])('offers no node, and says what would tell: $wantKind', ({ wantKind, constraints }) => {
   const { pool } = review(six, constraints);
-  expect(pool).toMatchObject({ removableNodesAfterPlan: [], removalLimit: { kind } });
+  expect(pool).toMatchObject({ removableNodesAfterPlan: [], removalLimit: { kind: wantKind } });
   expect(pool?.advice).toContain('--kubernetes.pod-specs');
 });
 
@@ -94,13 +97,16 @@ test('offers no node if the query for volumes failed', () => {
 });
 
 test.each([
-  ['db-primary', 1],
-  ['critical', 6],
-])('the closed budget %s keeps %i nodes, judged by its name', (poddisruptionbudget, kept) => {
-  expect(review(six, inSeries({ constraint: 'budget', poddisruptionbudget })).pool?.keptNodes).toHaveLength(
-    kept,
-  );
-});
+  { poddisruptionbudget: 'db-primary', wantKept: 1 },
+  { poddisruptionbudget: 'critical', wantKept: 6 },
+])(
+  'the closed budget $poddisruptionbudget keeps $wantKept nodes, judged by its name',
+  ({ poddisruptionbudget, wantKept }) => {
+    expect(review(six, inSeries({ constraint: 'budget', poddisruptionbudget })).pool?.keptNodes).toHaveLength(
+      wantKept,
+    );
+  },
+);
 
 test.each([false, true])(
   'a raise needs room next to its local volume; the pool scales: %s',
@@ -120,14 +126,14 @@ test.each([false, true])(
 );
 
 test.each([
-  [local, ['n0'], ['local volume']],
-  [zonal, ['n0'], []],
-  [zonal, ['n0', 'n3'], ['zonal volume']],
-])('lose-node follows the same volumes (%#)', (constraints, names, reasons) => {
+  { constraints: local, lostNodes: ['n0'], wantReasons: ['local volume'] },
+  { constraints: zonal, lostNodes: ['n0'], wantReasons: [] },
+  { constraints: zonal, lostNodes: ['n0', 'n3'], wantReasons: ['zonal volume'] },
+])('lose-node follows the same volumes (%#)', ({ constraints, lostNodes, wantReasons }) => {
   const { nodes, poolTraits } = sample(zoned).snapshot;
-  const lost = nodes.filter(({ node }) => names.includes(node.name));
+  const lost = nodes.filter(({ node }) => lostNodes.includes(node.name));
   const { pending } = loseNodes(nodes, lost, withConstraints(restrictionScheduling, constraints, poolTraits));
-  expect(pending.map(({ obstacles }) => obstacles[0]?.reason)).toEqual(reasons);
+  expect(pending.map(({ obstacles }) => obstacles[0]?.reason)).toEqual(wantReasons);
 });
 
 const host = 'kubernetes.io/hostname';
@@ -176,15 +182,23 @@ const apartFrom = (app: string, topologyKey = host) => ({
   },
 });
 
-test.each<[string, Record<string, object>, string[]]>([
-  ['no rule', {}, ['n0', 'n1', 'n2', 'n3']],
-  ['a selector for two nodes', { db: { nodeSelector: { disk: 'fast' } } }, ['n2', 'n3', 'n4', 'n5']],
-  ['anti-affinity among replicas', { api: apartFrom('api') }, []],
-  ['anti-affinity to another workload', { db: apartFrom('api') }, []],
-  ['a host port', { api: { containers: [{ name: 'app', ports: [{ hostPort: 443 }] }] } }, []],
-])('with the Kubernetes API and %s', async (_, specs, removable) => {
+test.each<{ name: string; specs: Record<string, object>; wantRemovable: string[] }>([
+  { name: 'no rule', specs: {}, wantRemovable: ['n0', 'n1', 'n2', 'n3'] },
+  {
+    name: 'a selector for two nodes',
+    specs: { db: { nodeSelector: { disk: 'fast' } } },
+    wantRemovable: ['n2', 'n3', 'n4', 'n5'],
+  },
+  { name: 'anti-affinity among replicas', specs: { api: apartFrom('api') }, wantRemovable: [] },
+  { name: 'anti-affinity to another workload', specs: { db: apartFrom('api') }, wantRemovable: [] },
+  {
+    name: 'a host port',
+    specs: { api: { containers: [{ name: 'app', ports: [{ hostPort: 443 }] }] } },
+    wantRemovable: [],
+  },
+])('with the Kubernetes API and $name', async ({ specs, wantRemovable }) => {
   const { pool, cluster } = await inApi(specs);
-  expect(pool?.removableNodes).toEqual(removable);
+  expect(pool?.removableNodes).toEqual(wantRemovable);
   expect(cluster?.namingCommand).toBeUndefined();
   expect(pool?.advice).toContain(pool?.removalLimit.reason);
 });
@@ -206,14 +220,21 @@ test('the terms of a volume keep its node, even if no pod mounts it', async () =
 });
 
 test.each([
-  [0, ['n0']],
-  [1, []],
-])('a budget that allows %i evictions keeps %j', async (disruptionsAllowed, nodes) => {
-  const spec = { selector: { matchLabels: { app: 'db' } } };
-  const budget = { metadata: { namespace: 'shop', name: 'critical' }, spec, status: { disruptionsAllowed } };
-  const { pool } = await inApi({}, { poddisruptionbudgets: [budget] });
-  expect(pool?.keptNodes.map(({ node }) => node)).toEqual(nodes);
-});
+  { disruptionsAllowed: 0, wantKept: ['n0'] },
+  { disruptionsAllowed: 1, wantKept: [] },
+])(
+  'a budget that allows $disruptionsAllowed evictions keeps $wantKept',
+  async ({ disruptionsAllowed, wantKept }) => {
+    const spec = { selector: { matchLabels: { app: 'db' } } };
+    const budget = {
+      metadata: { namespace: 'shop', name: 'critical' },
+      spec,
+      status: { disruptionsAllowed },
+    };
+    const { pool } = await inApi({}, { poddisruptionbudgets: [budget] });
+    expect(pool?.keptNodes.map(({ node }) => node)).toEqual(wantKept);
+  },
+);
 
 test.each(['persistentvolumes', 'pods', 'nodes'])(
   'continues with the series if it may not list %s',
@@ -297,12 +318,12 @@ test.each(['dobs.csi.digitalocean.com', 'csi.vsphere.vmware.com', ...offNodeDriv
 );
 
 test.each([
-  [{ rbd: {} }, 'the storage driver rbd may keep data on any node'],
-  [{ hostPath: {} }, 'Give that volume a node affinity'],
-])('offers no node next to the built-in volume %j', async (source, words) => {
+  { source: { rbd: {} }, wantWords: 'the storage driver rbd may keep data on any node' },
+  { source: { hostPath: {} }, wantWords: 'Give that volume a node affinity' },
+])('offers no node next to the built-in volume $source', async ({ source, wantWords }) => {
   const { pool } = await inApi({}, listed(source));
   expect(pool?.removableNodes).toEqual([]);
-  expect(pool?.advice).toContain(words);
+  expect(pool?.advice).toContain(wantWords);
 });
 
 test.each([listed({ hostPath: {} }), listed({ nfs: { server: 'files' } }), {}])(
@@ -334,26 +355,46 @@ test.each<Record<string, string>>([
 const hostPath = { name: 'host', hostPath: { path: '/data' } };
 const emptyDir = { name: 'scratch', emptyDir: {} };
 
-test.each<[string, object[], object, string | undefined]>([
-  ['ReplicaSet', [hostPath], {}, 'host_path'],
-  ['StatefulSet', [emptyDir], {}, 'empty_dir'],
-  ['StrimziPodSet', [emptyDir], {}, 'empty_dir'],
-  ['Job', [], { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' }, 'protected_pod'],
-  ['ReplicaSet', [], { 'karpenter.sh/do-not-disrupt': 'true' }, 'protected_pod'],
-  ['DaemonSet', [hostPath], {}, undefined],
-  ['Node', [hostPath], {}, undefined],
-  ['ReplicaSet', [emptyDir], {}, undefined],
-  ['StatefulSet', [emptyDir, { name: 'data', persistentVolumeClaim: { claimName: 'data' } }], {}, undefined],
-])('the pod of a %s with %j and %j keeps its node: %s', async (kind, volumes, annotations, reason) => {
-  const ownerReferences = [{ kind, name: 'db', controller: true }];
-  const metadata = { namespace: 'shop', name: 'db-0-0', annotations, ownerReferences };
-  const { pool } = await inApi(
-    {},
-    { ...listed({ nfs: {} }), pods: [{ metadata, spec: { nodeName: 'n0', volumes } }] },
-  );
-  expect(pool?.keptNodes).toEqual(reason ? [{ node: 'n0', holder: 'shop/db-0-0', reason }] : []);
-  expect(pool?.removableNodes).toHaveLength(4);
-});
+test.each<{ kind: string; volumes: object[]; annotations: object; wantReason: string | undefined }>([
+  { kind: 'ReplicaSet', volumes: [hostPath], annotations: {}, wantReason: 'host_path' },
+  { kind: 'StatefulSet', volumes: [emptyDir], annotations: {}, wantReason: 'empty_dir' },
+  { kind: 'StrimziPodSet', volumes: [emptyDir], annotations: {}, wantReason: 'empty_dir' },
+  {
+    kind: 'Job',
+    volumes: [],
+    annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' },
+    wantReason: 'protected_pod',
+  },
+  {
+    kind: 'ReplicaSet',
+    volumes: [],
+    annotations: { 'karpenter.sh/do-not-disrupt': 'true' },
+    wantReason: 'protected_pod',
+  },
+  { kind: 'DaemonSet', volumes: [hostPath], annotations: {}, wantReason: undefined },
+  { kind: 'Node', volumes: [hostPath], annotations: {}, wantReason: undefined },
+  { kind: 'ReplicaSet', volumes: [emptyDir], annotations: {}, wantReason: undefined },
+  {
+    kind: 'StatefulSet',
+    volumes: [emptyDir, { name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+    annotations: {},
+    wantReason: undefined,
+  },
+])(
+  'the pod of a $kind with $volumes and $annotations keeps its node: $wantReason',
+  async ({ kind, volumes, annotations, wantReason }) => {
+    const ownerReferences = [{ kind, name: 'db', controller: true }];
+    const metadata = { namespace: 'shop', name: 'db-0-0', annotations, ownerReferences };
+    const { pool } = await inApi(
+      {},
+      { ...listed({ nfs: {} }), pods: [{ metadata, spec: { nodeName: 'n0', volumes } }] },
+    );
+    expect(pool?.keptNodes).toEqual(
+      wantReason ? [{ node: 'n0', holder: 'shop/db-0-0', reason: wantReason }] : [],
+    );
+    expect(pool?.removableNodes).toHaveLength(4);
+  },
+);
 
 test.each([
   { annotations: { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': 'true' } },

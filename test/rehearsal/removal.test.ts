@@ -32,26 +32,38 @@ test('does not stop at ten nodes', () => {
 
 const withoutCounts: Past = (today) => ({ ...today, requests: { memory: today.requests?.memory ?? 0 } });
 
-test.each<[string, SampleNode, Past?]>([
-  ['waiting for CPU', { pods: [{ ...api, cpu: 2500 }] }],
-  ['waiting for memory', light, busier({ memory: gi(16), pods: 8 })],
-  ['within the pod limit', { ...light, maxPods: 17 }, busier({ memory: gi(1), pods: 52 })],
-  ['overload', { pods: [{ name: 'worker', request: 1, peak: 6 }] }],
-  [
-    'the StatefulSet shop/api runs each pod on a node of its own',
-    { pods: [{ ...api, kind: 'StatefulSet' }] },
-  ],
-  ['run the control plane', { ...light, roles: ['etcd'] }],
-  ['a pod that must stay', { pods: [{ ...api, kind: 'Pod' }] }],
-  ['scales by itself', { ...light, isOfKarpenter: true }],
-  ['too short', light, (today, hoursAgo) => (hoursAgo < 48 ? today : undefined)],
-  ['gaps', light, (today, hoursAgo) => (hoursAgo < 48 || hoursAgo > 72 ? today : undefined)],
-  ['gaps', light, (today, hoursAgo) => (Math.abs((hoursAgo % 24) - 10) > 2 ? today : undefined)],
-  ['unknown how close its nodes came to their pod limit', light, withoutCounts],
-])('keeps all of four nodes: %s', (reason, node, past) => {
+test.each<{ wantReason: string; node: SampleNode; past?: Past }>([
+  { wantReason: 'waiting for CPU', node: { pods: [{ ...api, cpu: 2500 }] } },
+  { wantReason: 'waiting for memory', node: light, past: busier({ memory: gi(16), pods: 8 }) },
+  {
+    wantReason: 'within the pod limit',
+    node: { ...light, maxPods: 17 },
+    past: busier({ memory: gi(1), pods: 52 }),
+  },
+  { wantReason: 'overload', node: { pods: [{ name: 'worker', request: 1, peak: 6 }] } },
+  {
+    wantReason: 'the StatefulSet shop/api runs each pod on a node of its own',
+    node: { pods: [{ ...api, kind: 'StatefulSet' }] },
+  },
+  { wantReason: 'run the control plane', node: { ...light, roles: ['etcd'] } },
+  { wantReason: 'a pod that must stay', node: { pods: [{ ...api, kind: 'Pod' }] } },
+  { wantReason: 'scales by itself', node: { ...light, isOfKarpenter: true } },
+  { wantReason: 'too short', node: light, past: (today, hoursAgo) => (hoursAgo < 48 ? today : undefined) },
+  {
+    wantReason: 'gaps',
+    node: light,
+    past: (today, hoursAgo) => (hoursAgo < 48 || hoursAgo > 72 ? today : undefined),
+  },
+  {
+    wantReason: 'gaps',
+    node: light,
+    past: (today, hoursAgo) => (Math.abs((hoursAgo % 24) - 10) > 2 ? today : undefined),
+  },
+  { wantReason: 'unknown how close its nodes came to their pod limit', node: light, past: withoutCounts },
+])('keeps all of four nodes: $wantReason', ({ wantReason, node, past }) => {
   const { pool, summary } = sample(nodesOf(4, node), past);
   expect(pool?.removableNodes).toEqual([]);
-  expect(pool?.removalLimit.reason).toContain(reason);
+  expect(pool?.removalLimit.reason).toContain(wantReason);
   expect(summary).not.toContain('You can remove');
 });
 
@@ -86,12 +98,12 @@ test('keeps a node in each zone, and the control plane', () => {
 });
 
 test.each([
-  [{ provider_id: 'aws:///eu-west-1a/i-0123' }, 'eu-west-1a'],
-  [{ provider_id: 'gce://shop/europe-west1-b/node-1' }, 'europe-west1-b'],
-  [{ provider_id: 'azure:///subscriptions/1/resourceGroups/shop' }, undefined],
-  [{ label_topology_kubernetes_io_zone: 'north' }, 'north'],
-])('the zone of %j is %s', (labels, zone) => {
-  expect(zoneOf([{ labels, value: 1 }])).toBe(zone);
+  { labels: { provider_id: 'aws:///eu-west-1a/i-0123' }, wantZone: 'eu-west-1a' },
+  { labels: { provider_id: 'gce://shop/europe-west1-b/node-1' }, wantZone: 'europe-west1-b' },
+  { labels: { provider_id: 'azure:///subscriptions/1/resourceGroups/shop' }, wantZone: undefined },
+  { labels: { label_topology_kubernetes_io_zone: 'north' }, wantZone: 'north' },
+])('the zone of $labels is $wantZone', ({ labels, wantZone }) => {
+  expect(zoneOf([{ labels, value: 1 }])).toBe(wantZone);
 });
 
 test('spare nodes hold at the busiest time', () => {
@@ -125,15 +137,15 @@ test('pods without requests spread over the other nodes', () => {
 });
 
 test.each([
-  [1, 'Enough memory for the pods that run: ', 2],
-  [1, 'shop/job waits for a node', 2],
-  [9, 'Memory is short: shop/job waits for 9 GiB', 0],
-  [90, 'More nodes would not fix this: shop/job waits for 90 GiB', 2],
-])('a Pending pod of %i GiB: %s', (size, words, removable) => {
+  { size: 1, wantWords: 'Enough memory for the pods that run: ', wantRemovable: 2 },
+  { size: 1, wantWords: 'shop/job waits for a node', wantRemovable: 2 },
+  { size: 9, wantWords: 'Memory is short: shop/job waits for 9 GiB', wantRemovable: 0 },
+  { size: 90, wantWords: 'More nodes would not fix this: shop/job waits for 90 GiB', wantRemovable: 2 },
+])('a Pending pod of $size GiB: $wantWords', ({ size, wantWords, wantRemovable }) => {
   const waitingPods = [{ cluster: undefined, namespace: 'shop', name: 'job', requestBytes: gi(size) }];
   const { summary, pool } = sample(nodesOf(4, light), undefined, { waitingPods });
-  expect(summary).toContain(words);
-  expect(pool?.removableNodes).toHaveLength(removable);
+  expect(summary).toContain(wantWords);
+  expect(pool?.removableNodes).toHaveLength(wantRemovable);
 });
 
 test('the answer names a node that nearly fills', () => {
@@ -142,20 +154,26 @@ test('the answer names a node that nearly fills', () => {
   );
 });
 
-test.each<[string, SampleNode[]]>([
-  [
-    'lower its requests with review --keep-limits',
-    nodesOf(3, { pods: [{ ...api, request: 8, limit: 8, peak: 2 }] }),
-  ],
-  ['The recommended changes make that room', nodesOf(3, { pods: [{ ...api, request: 8, peak: 2 }] })],
-  ['Is a single node', [light]],
-  [
-    'would move to a pool that scales',
-    [...nodesOf(2, { pods: [{ name: 'db', request: 6 }] }), { ...light, label: 'auto', isOfKarpenter: true }],
-  ],
-])('does not advise another node: %s', (words, nodes) => {
+test.each<{ wantWords: string; nodes: SampleNode[] }>([
+  {
+    wantWords: 'lower its requests with review --keep-limits',
+    nodes: nodesOf(3, { pods: [{ ...api, request: 8, limit: 8, peak: 2 }] }),
+  },
+  {
+    wantWords: 'The recommended changes make that room',
+    nodes: nodesOf(3, { pods: [{ ...api, request: 8, peak: 2 }] }),
+  },
+  { wantWords: 'Is a single node', nodes: [light] },
+  {
+    wantWords: 'would move to a pool that scales',
+    nodes: [
+      ...nodesOf(2, { pods: [{ name: 'db', request: 6 }] }),
+      { ...light, label: 'auto', isOfKarpenter: true },
+    ],
+  },
+])('does not advise another node: $wantWords', ({ wantWords, nodes }) => {
   const { pool } = sample(nodes);
-  expect(pool?.advice).toContain(words);
+  expect(pool?.advice).toContain(wantWords);
   expect(pool?.advice).not.toMatch(/add (a node|nodes)/);
 });
 
@@ -164,15 +182,18 @@ test('advises another node if nothing else helps', () => {
 });
 
 test.each([
-  ['n0', 0],
-  ['n4', 2],
-])('a large job between its runs counts in the pool of its last node, %s', (lastNode, removable) => {
-  const nodes = [...nodesOf(4, light), { ...light, label: 'batch' }];
-  const scaledToZero = sample([
-    { pods: [{ name: 'report', kind: 'CronJob', request: 8 }] },
-  ]).review.pools?.workloads?.map((job) => ({ ...job, lastHour: 0, lastNode }));
-  expect(sample(nodes, undefined, { scaledToZero }).pool?.removableNodes).toHaveLength(removable);
-});
+  { lastNode: 'n0', wantRemovable: 0 },
+  { lastNode: 'n4', wantRemovable: 2 },
+])(
+  'a large job between its runs counts in the pool of its last node, $lastNode',
+  ({ lastNode, wantRemovable }) => {
+    const nodes = [...nodesOf(4, light), { ...light, label: 'batch' }];
+    const scaledToZero = sample([
+      { pods: [{ name: 'report', kind: 'CronJob', request: 8 }] },
+    ]).review.pools?.workloads?.map((job) => ({ ...job, lastHour: 0, lastNode }));
+    expect(sample(nodes, undefined, { scaledToZero }).pool?.removableNodes).toHaveLength(wantRemovable);
+  },
+);
 
 test('a gap whose hours other days show is a caution', () => {
   const { pool } = sample(nodesOf(4, light), (today, hoursAgo) =>
@@ -197,14 +218,17 @@ test('counts the nodes that only the plan frees', () => {
 });
 
 test.each([
-  [2, 'check the minimum size of main'],
-  [7, 'the autoscaler removes them'],
-])('a pool that scales, and stays at four nodes with %i GiB requested on each: %s', (request, words) => {
-  const nodes = nodesOf(4, { pods: [{ ...api, request }] });
-  const { poolWeek } = sample(nodes).snapshot;
-  Object.assign(poolWeek?.pools.get('')?.get('main') ?? {}, { scales: true });
-  expect(sample(nodes, undefined, { poolWeek }).summary).toContain(words);
-});
+  { request: 2, wantWords: 'check the minimum size of main' },
+  { request: 7, wantWords: 'the autoscaler removes them' },
+])(
+  'a pool that scales, and stays at four nodes with $request GiB requested on each: $wantWords',
+  ({ request, wantWords }) => {
+    const nodes = nodesOf(4, { pods: [{ ...api, request }] });
+    const { poolWeek } = sample(nodes).snapshot;
+    Object.assign(poolWeek?.pools.get('')?.get('main') ?? {}, { scales: true });
+    expect(sample(nodes, undefined, { poolWeek }).summary).toContain(wantWords);
+  },
+);
 
 test('three replicas keep three nodes while their rules are unknown', () => {
   const { pool } = sample([...nodesOf(3, light), ...nodesOf(2, { pods: [] })]);
@@ -239,11 +263,11 @@ test('does not promise that one node is enough if waiting pods or the busiest ti
 });
 
 test.each([
-  [0, 0],
-  [-1, 3],
+  { priority: 0, wantSpare: 0 },
+  { priority: -1, wantSpare: 3 },
 ])(
-  'next to one pod with a high priority, nodes that are full of priority %i leave %i spare',
-  (priority, spare) => {
+  'next to one pod with a high priority, nodes that are full of priority $priority leave $wantSpare spare',
+  ({ priority, wantSpare }) => {
     const full = { pods: [{ ...api, request: 9 }] };
     const { snapshot } = sample([
       ...nodesOf(3, full),
@@ -256,20 +280,32 @@ test.each([
         pod: { ...pod, priority: pod.workload.name === 'monitor' ? 1000 : priority },
       })),
     }));
-    expect(finishAtOnce(spareCounter(nodes)(nodes)).count).toBe(spare);
+    expect(finishAtOnce(spareCounter(nodes)(nodes)).count).toBe(wantSpare);
   },
 );
 
 const drained = { pods: [{ name: 'agent', kind: 'DaemonSet', request: 0.125 }], isCordoned: true };
 
 test.each([
-  [nodesOf(2, { pods: [api, api] }), [], '2 of 4 nodes are drained. Keep the others.'],
-  [nodesOf(3, { pods: [api, api] }), [], '2 of 5 nodes are drained. Keep the others.'],
-  [nodesOf(4, light), ['n2', 'n3'], '2 of 6 nodes are drained. You can remove 2 of 4 nodes now.'],
-])('drained nodes are neither room nor offered again (%#)', (open, removableNodes, words) => {
+  {
+    open: nodesOf(2, { pods: [api, api] }),
+    wantRemovable: [],
+    wantWords: '2 of 4 nodes are drained. Keep the others.',
+  },
+  {
+    open: nodesOf(3, { pods: [api, api] }),
+    wantRemovable: [],
+    wantWords: '2 of 5 nodes are drained. Keep the others.',
+  },
+  {
+    open: nodesOf(4, light),
+    wantRemovable: ['n2', 'n3'],
+    wantWords: '2 of 6 nodes are drained. You can remove 2 of 4 nodes now.',
+  },
+])('drained nodes are neither room nor offered again (%#)', ({ open, wantRemovable, wantWords }) => {
   const { pool, summary } = sample([drained, drained, ...open]);
-  expect(pool).toMatchObject({ drainedNodes: ['n0', 'n1'], removableNodes });
-  expect(summary).toContain(words);
+  expect(pool).toMatchObject({ drainedNodes: ['n0', 'n1'], removableNodes: wantRemovable });
+  expect(summary).toContain(wantWords);
   expect(pool?.advice).toContain('Uncordon them if a pod waits');
 });
 

@@ -13,8 +13,7 @@ import {
   type ObjectKind,
   optional,
 } from './objects.ts';
-import { livingPodsPath } from './pod-specs.ts';
-import { forbidsScaleDown } from './scale-down.ts';
+import { forbidsScaleDown, isDisposable } from './scale-down.ts';
 import { type LabelSelector, labelSelector, type NodeTerm, nodeTerm } from './scheduling-rules.ts';
 
 /** All that is kept of a pod's object. Claims are named `namespace/name`. */
@@ -25,7 +24,7 @@ export interface PodRules extends Pick<KubernetesPod, 'namespace' | 'name' | 'no
 }
 
 export interface VolumeObject {
-  /** `namespace/name`, or undefined if it has no claim. */
+  /** The claim is named `namespace/name`. A volume may have none. */
   readonly claim: string | undefined;
   readonly driver: string | undefined;
   readonly server: string | undefined;
@@ -36,7 +35,7 @@ export interface VolumeObject {
 export interface ClosedBudget {
   readonly namespace: string;
   readonly name: string;
-  /** Series don't show it. */
+  /** Series don't show the selector. */
   readonly selector?: LabelSelector;
 }
 
@@ -58,10 +57,11 @@ export function podRulesOf(pod: KubernetesPod): PodRules {
 
 function keepReasonOf({ owner, isOwnedByNode, annotations, volumes }: KubernetesPod): PodRules['keepReason'] {
   if (isOwnedByNode || owner?.kind === 'DaemonSet') return undefined;
-  if (volumes.some(({ hostPath }) => hostPath)) return 'host_path';
+  const needed = volumes.filter((volume) => !isDisposable(volume.name, annotations));
+  if (needed.some(({ hostPath }) => hostPath)) return 'host_path';
   // Next to a claim, or in any other kind of workload, an emptyDir is taken to be scratch space.
   const hasOnlyEmptyDir =
-    volumes.some(({ emptyDir }) => emptyDir) && !volumes.some((volume) => volume.persistentVolumeClaim);
+    needed.some(({ emptyDir }) => emptyDir) && !volumes.some((volume) => volume.persistentVolumeClaim);
   const isStateful = owner?.kind === 'StatefulSet' || owner?.kind === 'StrimziPodSet';
   if (isStateful && hasOnlyEmptyDir) return 'empty_dir';
   return forbidsScaleDown(annotations) ? 'protected_pod' : undefined;
@@ -130,15 +130,19 @@ const budgetKind = {
 };
 
 /** Replicas are listed in a row, and share their labels and rules, which keeps a large cluster small. */
-function podKind(): ObjectKind<z.ZodType<PodRules>> {
+function podKind(): ObjectKind<z.ZodType<PodRules[]>> {
   let last: PodRules | undefined;
   const shared = <Part>(own: Part, earlier = own): Part => (isDeepStrictEqual(own, earlier) ? earlier : own);
-  const schema = kinds.pods.schema.transform((object): PodRules => {
+  const schema = kinds.pods.schema.transform((object): PodRules[] => {
     const pod = podRulesOf(object);
+    const hasEnded = object.phase === 'Succeeded' || object.phase === 'Failed';
+    // Between the runs of a job, only a finished pod shows the folder that it writes to.
+    const showsFolder = object.owner?.kind === 'Job' && pod.keepReason === 'host_path';
+    if (hasEnded && !showsFolder) return [];
     last = { ...pod, labels: shared(pod.labels, last?.labels), rules: shared(pod.rules, last?.rules) };
-    return last;
+    return [last];
   });
-  return { ...kinds.pods, path: livingPodsPath, schema };
+  return { ...kinds.pods, schema };
 }
 
 export type OnFailure = (error: EvictrankError) => void;
@@ -174,5 +178,5 @@ export async function listConstraintObjects(
     listVolumes(api, onFailure),
     listAll(api, budgetKind, onFailure),
   ]);
-  return { nodes, pods, volumes, closedBudgets: budgets?.flat() };
+  return { nodes, pods: pods?.flat(), volumes, closedBudgets: budgets?.flat() };
 }

@@ -1,5 +1,6 @@
 /** Has the plan's changes rehearsed, and finds out what would make room for those that are held back. */
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
+import { possibleFamilyOf } from '../cluster/run-family.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -19,15 +20,15 @@ export interface MissingRoom {
 
 /** What a change needs so that its pods start. */
 export interface RolloutNeeds {
-  /** Its pods found room on today's nodes. In a pool that scales, they may need a new node instead. */
+  /** The changed pods found room on today's nodes. In a pool that scales, they may need a new node instead. */
   readonly isRehearsed?: boolean;
   readonly needsCutsFirst: boolean;
   /** These workloads have the cuts that make its room, the largest first. */
   readonly cutNames?: readonly string[];
-  /** Its cut is safe only together with the raises of these workloads. */
+  /** The cut is safe only together with the raises of these workloads. */
   readonly raiseNames?: readonly string[] | undefined;
   readonly lacksSurge: boolean;
-  /** It has one pod, which may have to stop before the new one finds room. `lacksSurge` is then false. */
+  /** The workload has one pod, which may have to stop before the new one finds room. `lacksSurge` is then false. */
   readonly risksDowntime?: boolean;
 }
 
@@ -161,12 +162,16 @@ export function missingRoomNote(change: ReviewPatch, { shortage, cuts }: Missing
   const start = `needs ${isRaise(change) ? '' : 'only '}${amount}, but ${problem}`;
   if (cuts === 'other_workloads')
     return `${start}: first apply the lower requests of the whole cluster's review`;
-  if (cuts === 'by_hand') return `${start}: first lower the requests that are set elsewhere`;
-  if (cuts !== undefined) return `${start} until other requests are lowered: add ${cuts}`;
+  // Room is tested for each owner, but the runs of a family share a template. One edit raises or lowers all of them.
+  const sharesTemplate = possibleFamilyOf(change.review.workload) !== undefined;
+  if (cuts === 'by_hand' && !sharesTemplate)
+    return `${start}: first lower the requests that are set elsewhere`;
+  if (cuts !== undefined && cuts !== 'by_hand')
+    return `${start} until other requests are lowered: add ${cuts}`;
   if (shortage.kind === 'full_node') return `${start}: first move another pod off that node`;
   if (shortage.kind === 'larger_nodes') return `${start}: use larger nodes`;
   const nodes = shortage.kind === 'more_nodes' ? shortage.nodes : undefined;
-  if (nodes === undefined) return `${start}: add nodes`;
+  if (nodes === undefined || sharesTemplate) return `${start}: add nodes`;
   return `${start}: add ${nodes > 1 ? count(nodes, 'node') : 'a node'}`;
 }
 

@@ -211,3 +211,14 @@ test('the raises of jobs that run at different times must each find room', () =>
   const changes = new Map(raises.map(([key, requestBytes]) => [key, { requestBytes, isRaise: true }]));
   expect([...finishAtOnce(rehearseChanges([pool], changes)).heldBack.keys()]).toEqual(['night']);
 });
+
+test.each([
+  { name: 'pods that need their request', neighbor: api },
+  {
+    name: 'idle pods of the template',
+    neighbor: { ...api, name: 'sandbox-b7k9q', kind: 'Sandbox', peak: 2 },
+  },
+])('a pod from a shared template needs an unknown number of nodes next to $name', ({ neighbor }) => {
+  const sandbox = { ...db, name: 'sandbox-x2x4z', kind: 'Sandbox' };
+  expect(sample(twoNodes(neighbor, sandbox)).entry(sandbox.name)?.note).toMatch(/: add nodes$/);
+});

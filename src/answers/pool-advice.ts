@@ -2,23 +2,23 @@
 
 import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
 import type { ClusterCapacity, FailureRemedy, PoolCapacity, SpareLimit } from '../cluster/pool-figures.ts';
-import { removalAdvice } from './pool-removal.ts';
-import { dayAndTime, isNearlyUsedUp } from './pool-wording.ts';
+import { deletionText, removalAdvice } from './pool-removal.ts';
+import { dayAndTime, listedAsDrained } from './pool-wording.ts';
+import { maxNamedNodes } from './removal-steps.ts';
 
-/** Undefined if the pool's row says everything. @param cluster its summary already names its full nodes and the start of its history. */
+/** Returns undefined if the pool's row says everything. The cluster's summary has the evictions and the start of its history. */
 export function poolAdvice(
   pool: PoolCapacity,
   windowSeconds: number,
   cluster: ClusterCapacity,
 ): string | undefined {
-  if (pool.verdict === 'reserved') return evictionText(pool);
+  if (pool.verdict === 'reserved') return undefined;
   const { sinceMs } = pool;
   const parts = sentences(
     !pool.removal?.nodes.length && failureText(pool, windowSeconds),
     ...cordonText(pool),
     ...removalAdvice(pool),
     requestsText(pool),
-    !cluster.fullNodes?.length && evictionText(pool),
     sinceMs !== undefined &&
       sinceMs !== cluster.sinceMs &&
       `Its history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`,
@@ -26,17 +26,18 @@ export function poolAdvice(
   return parts.join(' ') || undefined;
 }
 
-/** Nodes are also drained for repairs, so a drain alone is no evidence that they can be deleted. */
-function cordonText({ cordonedNodes = 0, drainedNodes = [], spareNodes }: PoolCapacity): readonly string[] {
-  const [verb, them] = drainedNodes.length > 1 ? ['are', 'them'] : ['is', 'it'];
-  const withPods = cordonedNodes - drainedNodes.length;
+function cordonText(pool: PoolCapacity): readonly string[] {
+  const { cordonedNodes = 0, spareNodes, removal } = pool;
+  const drained = listedAsDrained(pool);
+  const [verb, them] = drained.length > 1 ? (['are', 'them'] as const) : (['is', 'it'] as const);
+  const others = cordonedNodes - drained.length;
+  const areUnneeded = drained.length > 0 && !!spareNodes;
   return sentences(
-    drainedNodes.length > 0 && `${enumerate(drainedNodes, 3)} ${verb} cordoned and drained.`,
-    drainedNodes.length > 0 &&
-      !!spareNodes &&
-      `Uncordon ${them} if a pod waits. If a review named ${them}, delete ${them} a week after the drain.`,
-    withPods > 0 &&
-      `Its ${count(withPods, drainedNodes.length > 0 ? 'other cordoned node' : 'cordoned node')} cannot take pods.`,
+    drained.length > 0 && `${enumerate(drained, maxNamedNodes)} ${verb} cordoned and drained.`,
+    areUnneeded && `Uncordon ${them} if a pod waits.`,
+    areUnneeded && removal && deletionText(removal, them),
+    others > 0 &&
+      `Its ${count(others, drained.length > 0 ? 'other cordoned node' : 'cordoned node')} cannot take pods.`,
   );
 }
 
@@ -164,13 +165,4 @@ function remedyText(remedy: FailureRemedy): string {
     case 'add_nodes':
       return 'To survive a failure, add nodes.';
   }
-}
-
-function evictionText(pool: PoolCapacity): string | undefined {
-  const { evictions, nodes, peakRatio, peakAccuracy } = pool;
-  if (!evictions) return undefined;
-  const hadRoom =
-    nodes > 1 && peakRatio !== undefined && peakAccuracy !== 'at_least' && !isNearlyUsedUp(pool);
-  const reason = hadRoom ? ', because single nodes ran out of memory' : ' for memory';
-  return `It had ${count(evictions, 'eviction')}${reason}.`;
 }

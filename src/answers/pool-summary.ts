@@ -8,7 +8,7 @@ import {
   type Removal,
   type UnscheduledPod,
 } from '../cluster/pool-figures.ts';
-import { dayAndTime, isNearlyUsedUp, seemsRoomy, wholePercent } from './pool-wording.ts';
+import { dayAndTime, isNearlyUsedUp, listedAsDrained, seemsRoomy, wholePercent } from './pool-wording.ts';
 
 /** Returns the price of so much memory, such as `508 EUR a month`. */
 export type PriceText = (bytes: number) => string;
@@ -40,13 +40,10 @@ export function capacitySummary(
     waitingText(waitingPods, 'memory'),
     fullNodesText(filledByPods.filter(({ name }) => shortNodes.has(name))),
   );
-  const filledBySystem = fullNodes.filter(({ isFilledBySystem }) => isFilledBySystem).map(({ name }) => name);
-  const uneven = fullNodesText(filledByPods.filter(({ name }) => !shortNodes.has(name)));
-  const others = sentences(
-    filledBySystem.length > 0 && `system services fill ${enumerate(filledBySystem.sort(), maxNames)}`,
-    uneven && `${uneven} while other nodes had room`,
-    waitingText(waitingPods, 'larger_node'),
+  const otherNodes = fullNodes.filter(
+    ({ name, isFilledBySystem }) => isFilledBySystem || !shortNodes.has(name),
   );
+  const problems = sentences(evictionText(cluster), ...otherProblems(cluster, otherNodes));
   const start =
     cluster.sinceMs === undefined || cluster.busiest === undefined
       ? ''
@@ -56,9 +53,39 @@ export function capacitySummary(
   return sentences(
     verdictText(cluster, short, joinClauses(signs)) + start + waiting,
     ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
-    others.length > 0 &&
-      `More nodes would not fix ${others.length > 1 ? 'these' : 'this'}: ${joinClauses(others)}.`,
+    problems.length > 0 && problems.join(' '),
   );
+}
+
+function evictionText({ evictions, pools }: ClusterCapacity): string | undefined {
+  if (!evictions) return undefined;
+  const only = pools.length > 1 && pools.find((pool) => pool.evictions === evictions);
+  return `The ${only ? `pool ${only.pool}` : 'cluster'} had ${count(evictions, 'eviction')} for memory.`;
+}
+
+/** Describes the problems that are no shortage of a whole pool. */
+function otherProblems(
+  { pools, waitingPods = [] }: ClusterCapacity,
+  nodes: readonly FullNode[],
+): readonly string[] {
+  const filledBySystem = nodes.filter(({ isFilledBySystem }) => isFilledBySystem).map(({ name }) => name);
+  const uneven = fullNodesText(nodes.filter(({ isFilledBySystem }) => !isFilledBySystem));
+  const problems = sentences(
+    filledBySystem.length > 0 && `System services fill ${enumerate(filledBySystem.sort(), maxNames)}`,
+    uneven && `While other nodes had room, ${uneven}`,
+    waitingText(waitingPods, 'larger_node'),
+  );
+  const crowded = new Set(pools.filter(mayNeedNodes).flatMap(({ nodeNames = [] }) => nodeNames));
+  const hasOtherCause = problems.length > 0 && !nodes.some(({ name }) => crowded.has(name));
+  return sentences(
+    ...problems.map((problem) => `${problem}.`),
+    hasOtherCause && `More nodes would not fix ${problems.length > 1 ? 'these' : 'this'}.`,
+  );
+}
+
+/** Returns true if the pool's advice, or the note of a raise, may say to add nodes. */
+function mayNeedNodes({ hasHeldRaises, failureRemedy }: PoolCapacity): boolean {
+  return hasHeldRaises === true || ['add_node', 'add_nodes', 'uncordon'].includes(failureRemedy?.kind ?? '');
 }
 
 /** A full node next to one with room needs higher requests, not another node. */
@@ -69,10 +96,13 @@ function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): 
 }
 
 function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], signs: string): string {
-  const { pools, peakAccuracy, sinceMs, waitingPods } = cluster;
+  const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure } = cluster;
   const figures = figuresText(cluster);
   const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
-  if (signs) return `${shortage}: ${signs}.${figures ? ` Overall, ${figures}` : ''}`;
+  if (signs)
+    return sentences(`${shortage}: ${signs}.`, figures ? `Overall, ${figures}` : historyFailure).join(' ');
+  if (figures === undefined && historyFailure)
+    return `Whether there is enough memory is unknown. ${historyFailure}`;
   if (figures === undefined)
     return 'Whether there is enough memory is unknown, because the history of the nodes is missing.';
   if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
@@ -136,16 +166,15 @@ function offerText(
   const cost = priceText ? `, which costs ${priceText(bytes)}` : '';
   const saving = `${later > 1 ? `The ${later} nodes have` : 'That node has'} ${size(bytes)}${cost}.`;
   const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
-  const offer = namesPools
-    ? `You can remove ${count(now || later, 'node')} from ${namesOf(shrinking)}`
-    : `You can remove ${now || later} of ${nodes - drainedCount(pools)} nodes`;
-  if (now === 0) return `${offer} after the changes, but none before. ${saving}`;
-  const more = later - now;
-  return `${offer} now${more > 0 ? `, and ${more === 1 ? 'one' : more} more after the changes` : ''}. ${saving}`;
+  const openNodes = nodes - pools.flatMap(({ drainedNodes = [] }) => drainedNodes).length;
+  const amount = namesPools
+    ? `${count(now || later, 'node')} from ${namesOf(shrinking)}`
+    : `${now || later} of ${openNodes} nodes`;
+  if (now === 0) return `You can remove up to ${amount} after the changes, but none before. ${saving}`;
+  return `You can remove ${amount} now${later > now ? `, and up to ${later} after the changes` : ''}. ${saving}`;
 }
 
-const drainedCount = (pools: readonly PoolCapacity[]): number =>
-  pools.flatMap(({ drainedNodes = [] }) => drainedNodes).length;
+const drainedCount = (pools: readonly PoolCapacity[]): number => pools.flatMap(listedAsDrained).length;
 
 /** An offer ends its line, because views put the command that names the nodes after it. */
 function removalLines({ pools, nodes }: ClusterCapacity, offer: string | undefined): readonly string[] {

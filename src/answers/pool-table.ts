@@ -35,12 +35,12 @@ function rowsOf(cluster: Cluster, all: Clusters): PoolRow[] {
   return cluster.pools.map((pool) => ({ ...pool, pools: [pool], name: prefixOf(cluster, all) + pool.pool }));
 }
 
-/** For people. The summary has the totals, and each pool's advice has its verdict, with the reason. */
+/** This table is for people. The summary has the totals, and each pool's advice has its verdict, with the reason. */
 export function poolTable(clusters: Clusters): PoolTable {
   return { columns: columnsOf('Pool'), rows: clusters.flatMap((cluster) => rowsOf(cluster, clusters)) };
 }
 
-/** Each cluster, those without a spare node first. */
+/** Lists each cluster, those without a spare node first. */
 export function clusterTable(clusters: Clusters): PoolTable {
   const rows = clusters.map((row) => ({ ...row, name: row.cluster ?? '', advice: row.summary.join(' ') }));
   return {
@@ -49,7 +49,7 @@ export function clusterTable(clusters: Clusters): PoolTable {
   };
 }
 
-/** For the details: the released columns, and a total for each cluster that has several pools. */
+/** The details have the released columns, and a total for each cluster that has several pools. */
 export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTable {
   const rows = clusters.flatMap((cluster): PoolRow[] => {
     const pools = rowsOf(cluster, clusters);
@@ -152,7 +152,7 @@ const symbols: readonly (readonly [cell: RegExp, meaning: string])[] = [
   [/^-$/, '"-" means no count'],
 ];
 
-/** Empty if the table has no symbols. */
+/** The legend is empty if the table has no symbols. */
 export function legendOf({ columns, rows }: PoolTable): readonly string[] {
   const cells = columns.slice(1).flatMap(({ text }) => rows.map((row) => text(row)));
   const meanings = symbols.flatMap(([cell, meaning]) =>
@@ -179,6 +179,6 @@ export function tableNotes({ columns, rows }: PoolTable): readonly string[] {
   return sentences(
     ...legendOf({ columns, rows }),
     guessed.length > 0 &&
-      `${subject} guessed from node sizes, roles and taints. To export the pool labels, run evictrank check.`,
+      `${subject} guessed from node sizes, roles and taints. Set --labels.node-pool to the label that names pools, and run evictrank check to export it.`,
   );
 }

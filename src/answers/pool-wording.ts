@@ -30,6 +30,11 @@ export function seemsRoomy({
   return Math.max(spareNodes, plannedSpareNodes) > 1 || isOpen;
 }
 
+/** The guide deletes the nodes that a review lists as drained, so those that must stay are left out. */
+export function listedAsDrained({ drainedNodes = [], removal }: PoolCapacity): readonly string[] {
+  return drainedNodes.filter((name) => !removal?.kept?.some(({ node }) => node === name));
+}
+
 export interface SummaryLine {
   readonly text: string;
   /** The command that ends the line. A view must keep it fit for copying. */

@@ -28,7 +28,7 @@ const capacity = z.object({
     .number()
     .nullable()
     .describe(
-      'The highest share of the allocatable memory that was requested in the window. A changed request counts with its new amount.',
+      'The highest share of the allocatable memory that was requested in the window. A lowered request counts with its new amount, and the share is never higher than it was measured.',
     ),
   busiest: z
     .object({ at: time, nodes: z.int(), allocatableBytes: bytes, requestedBytes: bytes, usageBytes: bytes })
@@ -76,15 +76,15 @@ const pool = capacity.extend({
   removableNodes: z
     .array(z.string())
     .describe(
-      "Nodes that can be removed before or after the plan, so that the pool still survives a failure. Drain them, in this order, only if the cluster has `drainCommands`. Otherwise they may hold data that series don't show, so use only their number.",
+      "Nodes that can be removed at today's requests, so that the pool still survives a failure. Drain them, in this order, only if the cluster has `drainCommands`. Otherwise they may hold data that series don't show, so use only their number.",
     ),
   removableNodesAfterPlan: z
     .array(z.string())
-    .describe('The whole list once the plan is rolled out, including `removableNodes`.'),
+    .describe('Up to these nodes can be removed once the plan is rolled out, including `removableNodes`.'),
   drainedNodes: z
     .array(z.string())
     .describe(
-      'The cordoned nodes of a fixed pool that have only DaemonSets and static pods. They are no room, and are not offered again.',
+      'The cordoned nodes of a fixed pool that have only DaemonSets and static pods. They are no room, and are not offered again. Do not delete those in `keptNodes`.',
     ),
   keptNodes: z
     .array(
@@ -98,7 +98,7 @@ const pool = capacity.extend({
         reason: z.enum(keepReasons),
       }),
     )
-    .describe('Nodes that must stay. Empty if no removal was rehearsed.'),
+    .describe('Nodes that must stay. If no removal was rehearsed, only drained nodes are listed.'),
   removalLimit: z
     .object({ kind: z.enum(removalLimitKinds), reason: z.string().describe('The same for people.') })
     .describe('Why no more nodes can be removed.'),

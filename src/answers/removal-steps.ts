@@ -1,4 +1,4 @@
-/** The steps from an offer to fewer nodes: have them named, drain them, wait a week, and delete them. */
+/** The steps from an offer to fewer nodes: have them named, drain them, wait a week, review again, and delete them. */
 import { kubectl } from '../advice/remedies/commands.ts';
 import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { ClusterCapacity, PoolCapacity, Removal } from '../cluster/pool-figures.ts';
@@ -42,7 +42,7 @@ export function removalSteps({ pools }: ClusterCapacity, isOneOfMany: boolean): 
     others.length > 0 && `Start with ${pool}, and review again before the next pool.`,
     nodes.length > 1 ? 'Cordon the nodes, and drain them one by one.' : 'Cordon and drain the node.',
     'A drain deletes what pods keep in emptyDir volumes.',
-    'Keep each machine for a week, and uncordon it if a pod waits. Only then delete it.',
+    'Keep each machine for a week, and uncordon it if a pod waits. Then review again, and delete only the nodes that are still listed as drained.',
     'The week is a test, because a review knows only the rules of pods that run now, and no topology spread, pod affinity or limit on attached disks.',
   );
   return {

@@ -54,12 +54,14 @@ export type AddedRequests = ReadonlyMap<string, ReadonlyMap<number, number>>;
 export interface PoolWeek {
   readonly startMs: number;
   readonly endMs: number;
-  /** By cluster ('' without one), then by pool. */
+  /** The pools are keyed by cluster ('' without one), and then by name. */
   readonly pools: ReadonlyMap<string, ReadonlyMap<string, PastPool>>;
   /** The pool of each node of the window, by cluster and name. */
   readonly poolOfNode: ReadonlyMap<string, string>;
   readonly sampling: WeekSampling;
   readonly addedBytes?: AddedRequests | undefined;
+  /** True if requests have changed, and none of their earlier pods have been read. */
+  readonly lacksChanges?: boolean;
   /** True if a request has been raised, and `addedBytes` doesn't have that raise. */
   readonly lacksRaises?: boolean;
 }

@@ -1,23 +1,22 @@
 /** Decides which nodes each fixed pool can give up. It first asks whether the evidence allows an answer, and then rehearses. */
 
 import { joinKey } from '../cluster/keys.ts';
-import type { ClusterCapacity, Removal, RemovalLimit } from '../cluster/pool-figures.ts';
-import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
+import type { ClusterCapacity, NodeNeed, Removal, RemovalLimit } from '../cluster/pool-figures.ts';
+import { workloadText } from '../cluster/workload.ts';
 import type { Steps } from '../foundation/steps.ts';
-import type { RankedPod } from '../ranking/snapshot.ts';
 import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
 import { rehearseRemoval } from '../rehearsal/removal.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import type { Pool } from './cluster-pools.ts';
 import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
-import { isDrained, isOfNode } from './node-pools.ts';
+import { isDrained } from './node-pools.ts';
 import { constraintsOf, modelMaker, type PoolSnapshot, poolsOf, runsControlPlane } from './pool-model.ts';
 import { total } from './pool-sums.ts';
 import { awaitsSamples, longestGapHours, missingEvidence } from './removal-evidence.ts';
-import { lacksMemory, unscheduledPods } from './shortage.ts';
+import { hasHeldRaises, lacksMemory, unscheduledPods } from './shortage.ts';
 
-/** By cluster and pool. */
+/** Removals are keyed by cluster and pool. */
 export type Removals = ReadonlyMap<string, Removal>;
 
 export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
@@ -32,8 +31,10 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
     const unplaced = unplacedData(allNodes, constraints);
     for (const pool of pools) {
       const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
+      const drained = new Set(pool.nodes.filter(isDrained).map(({ node }) => node.name));
       const about = {
-        ofNodes: pool.nodes.filter((node) => !isDrained(node)).length,
+        ofNodes: pool.nodes.length - drained.size,
+        unplaced,
         unlisted: constraints.unlisted,
       };
       const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
@@ -41,26 +42,33 @@ export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
         ? { kind }
         : (missingEvidence(pool, snapshot) ?? unplaced ?? unknownZone(pool.nodes, facts));
       if (obstacle !== undefined) {
-        removals.set(key, { ...about, nodes: [], afterPlan: [], afterPlanBytes: 0, limit: obstacle });
+        const kept = [...drained].flatMap((name) => keptByName.get(name) ?? []);
+        removals.set(key, { ...about, kept, nodes: [], afterPlan: [], afterPlanBytes: 0, limit: obstacle });
         continue;
       }
       const staying = pool.nodes
         .filter((ranked) => keptByName.has(ranked.node.name) || runsControlPlane(ranked, snapshot))
         .map(({ node }) => node.name);
       const whole = yield* modelOf([pool], 'removal');
-      const drained = new Set(pool.nodes.filter(isDrained).map(({ node }) => node.name));
       const model = { ...whole, nodes: whole.nodes.filter(({ name }) => !drained.has(name)) };
       const { nodes, afterPlan, limit } = yield* rehearseRemoval(
         model,
         changesIn(model, changes),
         new Set(staying),
       );
+      const needOf = (name: string): NodeNeed =>
+        keptByName.get(name)?.reason ?? (staying.includes(name) ? 'control_plane' : 'zone');
+      const remaining = model.nodes.filter((node) => !nodes.includes(node));
+      const reason =
+        limit.kind === 'needed_nodes'
+          ? { ...limit, needs: remaining.map(({ name }) => needOf(name)) }
+          : limit;
       removals.set(key, {
         nodes: nodes.map(({ name }) => name),
         afterPlan: afterPlan.map(({ name }) => name),
         afterPlanBytes: total(afterPlan, ({ allocatable }) => memoryIn(allocatable)),
         ...about,
-        limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : limit,
+        limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : reason,
         kept: staying.flatMap((name) => keptByName.get(name) ?? []),
         gapHours: longestGapHours(pool, snapshot),
         kubectlFlags: snapshot.kubectlFlags ?? [],
@@ -107,20 +115,11 @@ function changesOf({ plan, scaledToZero = [] }: PoolSnapshot): Changes {
 
 type Reason = RemovalLimit['kind'] | undefined;
 
-function reasonToKeep(
-  { isAutoscaled, isReserved, isGuessed, nodes, name }: Pool,
-  snapshot: PoolSnapshot,
-): Reason {
+function reasonToKeep(pool: Pool, snapshot: PoolSnapshot): Reason {
+  const { isAutoscaled, isReserved, nodes } = pool;
   if (isAutoscaled) return 'scales';
   if (nodes.every((node) => runsControlPlane(node, snapshot))) return 'control_plane';
   if (isReserved) return 'reserved';
   if (nodes.filter((node) => !isDrained(node)).length <= 2) return 'last_nodes';
-  const keyOf = ownerTextLookup();
-  function isHeldBack({ pod }: RankedPod): boolean {
-    const { lacksRoomIn } = snapshot.plan?.get(keyOf(pod)) ?? {};
-    // Guessed pools of several sizes are rehearsed together, under the name of the largest.
-    return lacksRoomIn === name || (isGuessed && lacksRoomIn !== undefined && !isOfNode(pod));
-  }
-  const lacksRoom = nodes.some(({ pods }) => pods.some(isHeldBack));
-  return lacksRoom ? 'held_raises' : undefined;
+  return hasHeldRaises(pool, snapshot.plan) ? 'held_raises' : undefined;
 }

@@ -9,13 +9,14 @@
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { largestLike } from '../cluster/node-supply.ts';
 import type { FullNode, UnscheduledPod } from '../cluster/pool-figures.ts';
+import { ownerTextLookup } from '../cluster/workload.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { nearestThreshold } from '../kubelet/headroom.ts';
 import { tightAmount } from '../ranking/signal-state.ts';
-import type { RankedNode } from '../ranking/snapshot.ts';
+import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 import type { Pool } from './cluster-pools.ts';
-import { isCordoned } from './node-pools.ts';
+import { isCordoned, isOfNode } from './node-pools.ts';
 
 /**
  * Says what each waiting pod of a cluster lacks. If an open node has room for it, it may wait for its own pool, CPU or a volume.
@@ -67,4 +68,15 @@ export function fullNodes(nodes: readonly RankedNode[]): readonly FullNode[] {
     return { name: node.name, headroomBytes, isFilledBySystem: systemUseOf(ranked) !== undefined };
   });
   return sortBy(full, ({ headroomBytes }) => headroomBytes);
+}
+
+/** Returns true if the plan holds back a change because this pool has no room for it. */
+export function hasHeldRaises({ name, isGuessed, nodes }: Pool, plan: Snapshot['plan']): boolean {
+  const keyOf = ownerTextLookup();
+  function isHeldBack({ pod }: RankedPod): boolean {
+    const { lacksRoomIn } = plan?.get(keyOf(pod)) ?? {};
+    // Guessed pools of several sizes are rehearsed together, under the name of the largest.
+    return lacksRoomIn === name || (isGuessed && lacksRoomIn !== undefined && !isOfNode(pod));
+  }
+  return nodes.some(({ pods }) => pods.some(isHeldBack));
 }

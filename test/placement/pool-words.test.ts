@@ -51,7 +51,7 @@ test('opens with whether there is enough, and names a full pool next to a roomy 
   const removal = { ...none, nodes: ['n1'], afterPlan: ['n1', 'n2'], afterPlanBytes: 20 * gibibyte };
   expect(answerFor({ removal }, { pool: 'db', spareNodes: 0 })[0]?.summary).toEqual([
     'Enough memory: pods used at most 44% of 100 GiB, and requested 63%.',
-    'You can remove 1 of 10 nodes now, and one more after the changes. The 2 nodes have 20 GiB.',
+    'You can remove 1 of 10 nodes now, and up to 2 after the changes. The 2 nodes have 20 GiB.',
     'There is no room for a node failure in db.',
   ]);
 });
@@ -93,7 +93,6 @@ test.each<[string, Change]>([
     { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
   ],
   ['uncordon or add nodes', { spareNodes: 0, failureRemedy: { kind: 'uncordon' } }],
-  ['11 evictions, because single nodes ran out of memory', { evictions: 11 }],
   [
     'Lowering shop/api frees 7 GiB',
     {
@@ -113,7 +112,7 @@ test('explains only the symbols that the table has, and says which pools are gue
   const guessed: Change = { pool: 'worker-16Gi', isGuessed: true, peakAccuracy: 'estimated', spareNodes: 0 };
   expect(tableNotes(poolTable(answerFor({}, guessed)))).toEqual([
     '"~" is an estimate.',
-    expect.stringMatching(/^worker-16Gi is guessed/),
+    expect.stringMatching(/^worker-16Gi is guessed.*--labels.node-pool/),
   ]);
 });
 
@@ -136,21 +135,32 @@ test.each([
   expect(cluster?.pools[0]?.advice?.includes('request much more')).toBe(isSaid);
 });
 
-test.each([
-  [['n1'], /^Enough memory.* More nodes would not fix this: node n1 was full while other nodes had room/],
-  [['n1', 'n2'], /^Memory is short in general: n1 and n2 ran low/],
-])('memory is short only if more nodes would help; full nodes: %j', (names, words) => {
-  const fullNodes = names.map((name) => ({ name, headroomBytes: 0 }));
-  const pools = [{ ...general, nodeNames: ['n1', 'n2'] }];
-  expect(
-    capacityRows([{ ...general, pools, fullNodes, waitingPods: [] }], 86_400)[0]?.summary.join(' '),
-  ).toMatch(words);
+test.each<{ full: string[]; change?: Change; wantWords: RegExp }>([
+  { full: ['n1'], wantWords: /^Enough memory.* had room, node n1 was full. More nodes would not fix this.$/ },
+  { full: ['n1'], change: { hasHeldRaises: true }, wantWords: /node n1 was full.$/ },
+  { full: ['n1'], change: { failureRemedy: { kind: 'add_nodes' } }, wantWords: /node n1 was full.$/ },
+  { full: ['n1', 'n2'], wantWords: /^Memory is short in general: n1 and n2 ran low/ },
+])(
+  'counts the evictions, and says whether more nodes help, if $full were full with $change',
+  ({ full, change, wantWords }) => {
+    const fullNodes = full.map((name) => ({ name, headroomBytes: 0 }));
+    const pools = [{ ...general, ...change, nodeNames: ['n1', 'n2'] }];
+    const [cluster] = capacityRows([{ ...general, evictions: 2, pools, fullNodes, waitingPods: [] }], 86_400);
+    expect(cluster?.summary.join(' ')).toMatch(wantWords);
+    expect(cluster?.summary.join(' ')).toContain('The cluster had 2 evictions for memory.');
+  },
+);
+
+test('names the pool that had all evictions', () => {
+  expect(answerFor({ evictions: 11 }, { pool: 'db' })[0]?.summary).toContain(
+    'The pool general had 11 evictions for memory.',
+  );
 });
 
 test('the price is that of the nodes', () => {
   const pools = [{ ...general, removal: { ...none, afterPlan: ['n1'], afterPlanBytes: 10 * gibibyte } }];
   const [cluster] = capacityRows([{ ...general, pools }], 86_400, (bytes) => `${bytes / gibibyte} EUR`);
   expect(cluster?.summary[1]).toBe(
-    'You can remove 1 of 10 nodes after the changes, but none before. That node has 10 GiB, which costs 10 EUR.',
+    'You can remove up to 1 of 10 nodes after the changes, but none before. That node has 10 GiB, which costs 10 EUR.',
   );
 });

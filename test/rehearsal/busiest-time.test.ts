@@ -1,9 +1,16 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
+import { capacityRows } from '../../src/answers/pool-rows.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import { hourAt } from '../../src/inputs/queries/hours.ts';
 import type { PoolWeek } from '../../src/ledger/pool-week.ts';
+import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { PrometheusError } from '../../src/prometheus/failures.ts';
+import { poolWeek as weekExtra } from '../../src/sources/extras/pool-facts.ts';
+import { applyExtrasOnce } from '../../src/sources/extras/snapshot-extra.ts';
 import { todaysRequests } from '../../src/sources/extras/todays-requests.ts';
+import { pools } from '../../src/sources/pools/capacity-extras.ts';
+import { plainScope } from '../support/plain-scope.ts';
 import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };
@@ -33,12 +40,9 @@ test.each([
   },
 );
 
-test.each([
-  { name: 'a raise', isRaise: true, wantRemovable: 0 },
-  { name: 'a cut', isRaise: false, wantRemovable: 2 },
-])(
-  'if the pods of $name could not be read, only the cut leaves the offer standing',
-  ({ isRaise, wantRemovable }) => {
+test.each([{ isRaise: true }, { isRaise: false }])(
+  'until changed requests are read, the figures that need them are absent: %j',
+  ({ isRaise }) => {
     const { snapshot } = sample(nodes);
     const change = {
       key: 'api',
@@ -49,34 +53,74 @@ test.each([
       successorKey: 'api',
       lastCutHour: 1,
     };
-    const workloads = snapshot.workloads.map((one) => ({
-      ...one,
-      changedRequests: [{ ...change, creator: one.workload, isRaise }],
+    const workloads = snapshot.workloads.map((summary) => ({
+      ...summary,
+      changedRequests: [{ ...change, creator: summary.workload, isRaise }],
     }));
     const poolWeek = todaysRequests.applyMissing?.({ ...snapshot, workloads }).poolWeek;
-    expect(sample(nodes, undefined, { poolWeek }).pool?.removableNodes).toHaveLength(wantRemovable);
+    const { pool, cluster } = sample(nodes, undefined, { poolWeek });
+    const absent = {
+      peakRequestedRatio: undefined,
+      busiest: undefined,
+      spareNodes: undefined,
+      verdict: undefined,
+    };
+    for (const row of [pool, cluster])
+      expect(row).toMatchObject({ ...absent, peakRatio: 0.1, spareNodesNow: 3 });
+    expect(pool?.removalLimit.kind).toBe('missing_data');
+    const full = nodesOf(4, { pods: [{ ...api, request: 9 }] });
+    expect(sample(full, undefined, { poolWeek }).summary).toContain('no room for a node failure');
   },
 );
 
+test('a raise shortens the offer, but changes no reported figure', () => {
+  const { snapshot, pool } = sample(nodes, busier({ memory: gi(2), pods: 8 }));
+  expect(pool?.removableNodes).not.toEqual([]);
+  const week = snapshot.poolWeek as PoolWeek;
+  const moments = [...(week.pools.get('')?.get('main')?.moments ?? [])];
+  const raises = moments.map(
+    ([atMs, { requests }]) => [atMs, requests?.memory === gi(8) ? 0 : gi(36)] as const,
+  );
+  const poolWeek = { ...week, addedBytes: new Map([[joinKey('', 'main'), new Map(raises)]]) };
+  const raised = sample(nodes, undefined, { poolWeek });
+  expect(raised.pool).toMatchObject({
+    peakRequestedRatio: 0.25,
+    spareNodes: pool?.spareNodes,
+    removableNodes: [],
+  });
+  expect(raised.summary).toMatch(/^Enough memory/);
+});
+
 test.each([
-  { name: 'has grown since', size: 20, scales: false, wantRatio: 30 / 40 },
-  { name: 'has not grown', size: 40, scales: false, wantRatio: 30 / 40 },
-  { name: 'scales', size: 40, scales: true, wantRatio: 30 / 60 },
-])(
-  'a raise is compared with the nodes that it would have in a pool that $name',
-  ({ size, scales, wantRatio }) => {
-    const past: Past = (today) => ({ ...today, allocatableBytes: gi(size), requests: { memory: gi(10) } });
-    const week = sample(nodes, past).snapshot.poolWeek as PoolWeek;
-    const moments = week.pools.get('')?.get('main')?.moments ?? new Map();
-    const raises = new Map([...moments.keys()].map((atMs) => [atMs, gi(20)]));
-    const poolWeek = {
-      ...week,
-      pools: new Map([['', new Map([['main', { taints: '', scales, moments }]])]]),
-      addedBytes: new Map([[joinKey('', 'main'), raises]]),
-    };
-    expect(sample(nodes, undefined, { poolWeek }).pool?.peakRequestedRatio).toBeCloseTo(wantRatio);
+  { name: 'started this morning', runs: (hoursAgo: number) => hoursAgo < 3, wantLimit: 'grew' },
+  { name: 'started two days ago', runs: (hoursAgo: number) => hoursAgo < 48, wantLimit: 'last_nodes' },
+  {
+    name: 'runs at this hour each day',
+    runs: (hoursAgo: number) => hoursAgo % 24 < 3,
+    wantLimit: 'last_nodes',
   },
-);
+])('next to a service that $name, the offer ends with $wantLimit', ({ runs, wantLimit }) => {
+  const past: Past = (today, hoursAgo) =>
+    runs(hoursAgo) ? today : { ...today, requests: { ...today.requests, memory: gi(4), pods: 2 } };
+  expect(sample(nodes, past).pool?.removalLimit.kind).toBe(wantLimit);
+});
+
+test('the answer has the error of a failed query for the history', async () => {
+  const snapshot = { ...sample(nodes).snapshot, poolWeek: undefined };
+  const error = new PrometheusError(
+    { kind: 'timeout', message: 'timed out' },
+    { id: 'pool_week', url: 'http://x' },
+  );
+  const failing = { ...weekExtra, isReady: () => true, run: () => Promise.reject(error) };
+  const read = await applyExtrasOnce<object>(
+    [failing, { ...pools, needs: [failing] }],
+    { client: {} as PrometheusClient, scope: plainScope },
+    { snapshot },
+  );
+  expect(capacityRows(read.snapshot.capacity ?? [], 86_400)[0]?.summary[0]).toMatch(
+    /^Whether there is enough memory is unknown. The query for the history of pools failed: .*timed out/,
+  );
+});
 
 test('a cut needs no room, even next to a few huge pods of the busiest time', () => {
   const oversized = nodesOf(8, {

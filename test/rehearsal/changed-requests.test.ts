@@ -86,15 +86,12 @@ test('one old pod that still runs does not hide a raise from the pods of the nig
 });
 
 test.each([
-  { busy: 24, quiet: 24, old: 1, pods: 6, today: 4, sum: 24 },
-  { busy: 24, quiet: 24, old: 1, pods: 12, today: 4, sum: 48 },
-  { busy: 24, quiet: 24, old: 1, pods: 2, today: 4, sum: 24 },
-  { busy: 24, quiet: 6, old: 1, pods: 6, today: 4, sum: 96 },
-  { busy: 24, quiet: 0, old: 1, pods: 6, today: 4, sum: 96 },
-  { busy: 24, quiet: 6, old: 1, pods: 5, today: 4, sum: 92 },
-  { busy: 6, quiet: 6, old: 4, pods: 24, today: 1, sum: 24 },
-  { busy: 6, quiet: 2, old: 4, pods: 6, today: 1, sum: 6 },
-])('$quiet to $busy pods of $old count as $sum once there are $pods of $today', (row) => {
+  { busy: 24, quiet: 24, old: 1, pods: 6, today: 4, wantSum: 96 },
+  { busy: 24, quiet: 6, old: 1, pods: 6, today: 4, wantSum: 96 },
+  { busy: 24, quiet: 0, old: 1, pods: 6, today: 4, wantSum: 96 },
+  { busy: 6, quiet: 6, old: 4, pods: 24, today: 1, wantSum: 24 },
+  { busy: 6, quiet: 2, old: 4, pods: 6, today: 1, wantSum: 6 },
+])('$quiet to $busy pods of $old count as $wantSum once there are $pods of $today', (row) => {
   const [old, today] = [template('ReplicaSet', row.old, 0, 100), template('ReplicaSet', row.today, 100)];
   const added = addedTo(
     Array(row.busy).fill(row.old),
@@ -102,7 +99,7 @@ test.each([
     Array(row.pods).fill([today]),
     row.quiet,
   );
-  expect(row.busy * row.old + added).toBeCloseTo(row.sum);
+  expect(row.busy * row.old + added).toBeCloseTo(row.wantSum);
 });
 
 test('the replicas of a Deployment are counted across its releases', () => {
@@ -110,25 +107,25 @@ test('the replicas of a Deployment are counted across its releases', () => {
     ...one,
     spec: { ...one.spec, creator: { kind: 'ReplicaSet', name } },
   });
-  const old = ['a', 'b'].map((name) => release(name, template('ReplicaSet', 1, 0, 100)));
-  const today = template('ReplicaSet', 4, 100);
+  const old = ['a', 'b'].map((name) => release(name, template('ReplicaSet', 4, 0, 100)));
+  const today = template('ReplicaSet', 1, 100);
   const templates = { all: [...old, today], current: [today], lives: [] };
-  const changes = changedRequests(templates, [{ requestBytes: 4 } as Pod], window) ?? [];
-  const spansAt = (atMs: number) =>
-    Array(4).fill({ node: 'n0', requestBytes: 1, firstMs: atMs, lastMs: atMs });
-  const known = new Map(
-    changes.map(({ key, hours }, i) => [key, { hours, readAtMs: 0, spans: spansAt(i * stepMs) }]),
-  );
+  const changes = changedRequests(templates, Array(8).fill({ requestBytes: 1 }), window) ?? [];
+  const spans = Array(4).fill({ node: 'n0', requestBytes: 4, firstMs: 0, lastMs: 0 });
+  const known = new Map(changes.map(({ key, hours }) => [key, { hours, readAtMs: 0, spans }]));
   const [sums] = finishAtOnce(sumByPool(changes, known, week)).values();
-  expect([...(sums?.values() ?? [])]).toEqual([0, 0]);
+  expect([...(sums?.values() ?? [])]).toEqual([8 * -3]);
 });
 
-test('removed nodes do not offset the raise of a DaemonSet', () => {
-  const [old, today] = [template('DaemonSet', 1, 0, 100), template('DaemonSet', 4, 100)];
-  expect(addedTo([1, 1, 1], [old, today], [[today], [today]], 3)).toBe(9);
-});
-
-test('pods that are missing during a rollout do not offset its raise', () => {
-  const [old, today] = [template('ReplicaSet', 1, 0), template('ReplicaSet', 4, 168)];
-  expect(addedTo([1, 1, 1], [old, today], [[today]], 3)).toBe(9);
-});
+test.each([
+  { kind: 'ReplicaSet', todayFromHour: 100, wantAdded: -3 },
+  { kind: 'CronJob', todayFromHour: 100, wantAdded: 0 },
+  // The larger pod came after today's template, and was rolled back.
+  { kind: 'ReplicaSet', todayFromHour: -5, wantAdded: 0 },
+])(
+  'the cut of a $kind in hour $todayFromHour adds $wantAdded to hour 0',
+  ({ kind, todayFromHour, wantAdded }) => {
+    const [old, today] = [template(kind, 4, 0, 100), template(kind, 1, todayFromHour)];
+    expect(addedTo([4], [old, today], [[today]])).toBe(wantAdded);
+  },
+);

@@ -143,6 +143,7 @@ async function inApi(
   specs: Record<string, object>,
   lists: Record<string, object[] | null> = {},
   series = unknownConstraints,
+  nodes = six,
 ) {
   const all: typeof lists = {
     nodes: six.map((_, i) => ({
@@ -162,6 +163,8 @@ async function inApi(
   const failures: string[] = [];
   const objects = await listConstraintObjects(
     (path) => {
+      // Finished pods must be listed too.
+      expect(path).not.toContain('fieldSelector');
       const items = all[/(\w+)\?/.exec(path)?.[1] ?? ''];
       return items === null
         ? Promise.reject(new KubernetesApiError('forbidden'))
@@ -169,7 +172,7 @@ async function inApi(
     },
     ({ message }) => failures.push(message),
   );
-  return { ...review(six, withConstraintObjects(series, objects, offNodeDrivers)), failures };
+  return { ...review(nodes, withConstraintObjects(series, objects, offNodeDrivers)), failures };
 }
 
 const apartFrom = (app: string, topologyKey = host) => ({
@@ -354,6 +357,10 @@ test.each<Record<string, string>>([
 
 const hostPath = { name: 'host', hostPath: { path: '/data' } };
 const emptyDir = { name: 'scratch', emptyDir: {} };
+const safePod = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+const safeVolumes = (names: string) => ({
+  'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': names,
+});
 
 test.each<{ kind: string; volumes: object[]; annotations: object; wantReason: string | undefined }>([
   { kind: 'ReplicaSet', volumes: [hostPath], annotations: {}, wantReason: 'host_path' },
@@ -371,6 +378,20 @@ test.each<{ kind: string; volumes: object[]; annotations: object; wantReason: st
     annotations: { 'karpenter.sh/do-not-disrupt': 'true' },
     wantReason: 'protected_pod',
   },
+  { kind: 'StatefulSet', volumes: [hostPath, emptyDir], annotations: safePod, wantReason: undefined },
+  {
+    kind: 'StatefulSet',
+    volumes: [hostPath, emptyDir],
+    annotations: safeVolumes('host,scratch'),
+    wantReason: undefined,
+  },
+  {
+    kind: 'StatefulSet',
+    volumes: [hostPath, emptyDir],
+    annotations: safeVolumes('host'),
+    wantReason: 'empty_dir',
+  },
+  { kind: 'ReplicaSet', volumes: [hostPath], annotations: safeVolumes('host-logs'), wantReason: 'host_path' },
   { kind: 'DaemonSet', volumes: [hostPath], annotations: {}, wantReason: undefined },
   { kind: 'Node', volumes: [hostPath], annotations: {}, wantReason: undefined },
   { kind: 'ReplicaSet', volumes: [emptyDir], annotations: {}, wantReason: undefined },
@@ -414,5 +435,35 @@ test.each(['rook-ceph.rbd.csi.ceph.com', 'disk.csi.azure.com'])(
       ],
     });
     expect(review(nodes, mounted({ csi_driver })).entry('db')?.status).toBe('ready');
+  },
+);
+
+test.each([
+  { kind: 'Job', volumes: [hostPath], wantKept: ['n0'] },
+  { kind: 'Job', volumes: [], wantKept: [] },
+  { kind: 'ReplicaSet', volumes: [hostPath], wantKept: [] },
+])('the finished pod of a $kind with $volumes keeps $wantKept', async ({ kind, volumes, wantKept }) => {
+  const ownerReferences = [{ kind, name: 'backup-29000000', controller: true }];
+  const annotations = { 'karpenter.sh/do-not-disrupt': 'true' };
+  const metadata = { namespace: 'shop', name: 'backup-29000000-x', annotations, ownerReferences };
+  const { pool } = await inApi(
+    {},
+    { pods: [{ metadata, spec: { nodeName: 'n0', volumes }, status: { phase: 'Succeeded' } }] },
+  );
+  expect(pool?.keptNodes.map(({ node }) => node)).toEqual(wantKept);
+});
+
+test.each([{ openNodes: 2 }, { openNodes: 5 }])(
+  'next to $openNodes nodes, a drained one is deleted only if it is known to have no data',
+  async ({ openNodes }) => {
+    const nodes = [{ pods: [], isCordoned: true }, ...nodesOf(openNodes, { pods: [api] })];
+    const adviceWith = async (lists = {}, series = unknownConstraints) =>
+      (await inApi({}, lists, series, nodes)).pool?.advice;
+    expect(await adviceWith()).toMatch(/^n0 is cordoned and drained.* delete it/);
+    const withData = await adviceWith({}, local);
+    expect(withData).toContain('Keep n0, because the data');
+    expect(withData).not.toMatch(/delete|drained/);
+    expect(await adviceWith(listed({ rbd: {} }))).toContain('Keep it, because the storage driver rbd');
+    expect(sample(nodes).pool?.advice).toContain('To check it for data, run review --kubernetes.pod-specs.');
   },
 );

@@ -140,7 +140,7 @@ test.each([
   { size: 1, wantWords: 'Enough memory for the pods that run: ', wantRemovable: 2 },
   { size: 1, wantWords: 'shop/job waits for a node', wantRemovable: 2 },
   { size: 9, wantWords: 'Memory is short: shop/job waits for 9 GiB', wantRemovable: 0 },
-  { size: 90, wantWords: 'More nodes would not fix this: shop/job waits for 90 GiB', wantRemovable: 2 },
+  { size: 90, wantWords: 'shop/job waits for 90 GiB. More nodes would not fix this.', wantRemovable: 2 },
 ])('a Pending pod of $size GiB: $wantWords', ({ size, wantWords, wantRemovable }) => {
   const waitingPods = [{ cluster: undefined, namespace: 'shop', name: 'job', requestBytes: gi(size) }];
   const { summary, pool } = sample(nodesOf(4, light), undefined, { waitingPods });
@@ -150,7 +150,7 @@ test.each([
 
 test('the answer names a node that nearly fills', () => {
   expect(sample([...nodesOf(3, light), { ...light, system: 9.75 }]).summary).toContain(
-    'system services fill n3',
+    'System services fill n3',
   );
 });
 
@@ -330,4 +330,12 @@ test('replicas that keep apart need a spare node even if theirs are not the full
   const fullest = { pods: [{ name: 'shell', kind: 'Pod', request: 5, cpu: 1000 }], maxPods: 1 };
   const { pool } = sample([fullest, member, member, ...nodesOf(2, { pods: [] })]);
   expect(pool).toMatchObject({ removableNodes: ['n3'], removalLimit: { kind: 'stateful_set' } });
+});
+
+test.each([
+  { roles: [], wantReason: 'each remaining node is the last of its zone' },
+  { roles: ['etcd'], wantReason: 'each remaining node runs the control plane or is the last of its zone' },
+])('names only the reasons that apply: $wantReason', ({ roles, wantReason }) => {
+  const nodes = [...'1234'].map((zone, i) => ({ ...light, zone, roles: i === 0 ? roles : [] }));
+  expect(sample(nodes).pool?.removalLimit.reason).toBe(wantReason);
 });

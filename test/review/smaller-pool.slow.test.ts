@@ -67,7 +67,7 @@ async function reviewAt(hoursAgo: number, requests?: Map<string, number>, gone: 
 
 test('lower the requests, review again, remove the nodes, and nothing is left to do', async () => {
   const first = await reviewAt(patched + 0.5);
-  expect(first.summary).toMatch(/^Enough memory.* You can remove 6 of 10 nodes after the changes/);
+  expect(first.summary).toMatch(/^Enough memory.* You can remove up to 6 of 10 nodes after the changes/);
   expect(first.pool.removableNodes).toEqual([]);
   expect([...first.patches.values()].filter((bytes) => bytes < gi(2))).toHaveLength(10);
 

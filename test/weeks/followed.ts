@@ -56,7 +56,7 @@ function workloadsOf(random: Random): Workload[] {
 
 /** A job between runs gets no patch, so its new request is set by hand. */
 function withPlan(workload: Workload, { workloads }: ReviewJson, fromMs: number): Workload {
-  const row = workloads.find((one) => one.workload === workload.name);
+  const row = workloads.find((reviewed) => reviewed.workload === workload.name);
   const memory = row?.recommendedRequestBytes;
   if (!memory || (row.status !== 'ready' && workload.kind !== 'CronJob')) return workload;
   return {
@@ -103,14 +103,24 @@ async function follow(seed: number, days: number): Promise<void> {
     // Only a pod shows a request, so a job keeps its old one until it runs again.
     const requestOf = (workload: Workload) =>
       pool.pods.findLast((pod) => pod.workload === workload)?.requests.memory ?? 0;
-    const sums = timesIn({ fromMs: atMs - days * dayMs, untilMs: atMs }, hourMs).map((timeMs) =>
-      sum(workloads.map((one) => one.replicasAt(timeMs) * requestOf(one))),
+    const timesMs = timesIn({ fromMs: atMs - days * dayMs, untilMs: atMs + stepMs }, stepMs);
+    const todaysSums = timesMs.map((timeMs) =>
+      sum(workloads.map((workload) => workload.replicasAt(timeMs) * requestOf(workload))),
     );
-    const peakBytes = Math.max(...sums);
+    const measuredSums = timesMs.map((timeMs) =>
+      sum(
+        pool.pods
+          .filter(({ fromMs, untilMs }) => fromMs <= timeMs && timeMs < untilMs)
+          .map(({ requests }) => requests.memory),
+      ),
+    );
+    const peakBytes = Math.max(...todaysSums);
+    const minPeakBytes = Math.max(...measuredSums.map((bytes, i) => Math.min(bytes, todaysSums[i] ?? 0)));
     const row = answer.capacity?.[0]?.pools[0];
     const offer = row?.removableNodes ?? [];
     const countedBytes = (row?.peakRequestedRatio ?? 0) * nodes.length * nodeSize.memory;
-    expect(countedBytes / peakBytes, "the peak at today's requests").toBeCloseTo(1, 2);
+    expect(countedBytes / Math.max(...measuredSums), 'the peak against the measured one').toBeLessThan(1.005);
+    expect(countedBytes / minPeakBytes, 'the peak against that after all cuts').toBeGreaterThan(0.995);
     const left = nodes.filter(({ name, cordonedMs }) => cordonedMs > atMs && !offer.includes(name));
     expect((left.length - 1) * nodeSize.memory, 'the room after a failure').toBeGreaterThanOrEqual(peakBytes);
     return { answer, offer };

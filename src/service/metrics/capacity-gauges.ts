@@ -19,7 +19,7 @@ function ofPools(
     help,
     labels: ['pool'],
     samples({ pools }, add) {
-      for (const one of pools) add(amountOf(one), one.pool);
+      for (const pool of pools) add(amountOf(pool), pool.pool);
     },
   });
 }
@@ -37,7 +37,7 @@ export const capacityGauges = {
   }),
   clusterPeakRequests: cluster({
     name: 'evictrank_cluster_memory_peak_requests_ratio',
-    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. A request that has changed counts with today's amount. Pools with the verdict reserved are left out.",
+    help: "Highest share of the cluster's allocatable memory that pods requested in the window, for two samples in a row. A lowered request counts with today's amount, and the share is never higher than it was measured. Pools with the verdict reserved are left out.",
     samples: ({ peakRequestedRatio }, add) => add(shortened(peakRequestedRatio)),
   }),
   clusterPeak: cluster({
@@ -54,31 +54,31 @@ export const capacityGauges = {
         add(1, pool, verdict, fillsFirst, String(isAutoscaled));
     },
   }),
-  poolNodes: ofPools('evictrank_pool_nodes', 'Nodes of the pool.', (one) => one.nodes),
+  poolNodes: ofPools('evictrank_pool_nodes', 'Nodes of the pool.', (pool) => pool.nodes),
   poolAllocatable: ofPools(
     'evictrank_pool_memory_allocatable_bytes',
     'Allocatable memory of the pool.',
-    (one) => one.allocatableBytes,
+    (pool) => pool.allocatableBytes,
   ),
   poolRequests: ofPools(
     'evictrank_pool_memory_requests_bytes',
     'Sum of the known memory requests of the pods in the pool.',
-    (one) => (one.unknownRequests > 0 ? one.requestedBytes || undefined : one.requestedBytes),
+    (pool) => (pool.unknownRequests > 0 ? pool.requestedBytes || undefined : pool.requestedBytes),
   ),
   poolPlannedRequests: ofPools(
     'evictrank_pool_plan_requests_bytes',
     "Sum of the known memory requests in the pool, if the review's patches were applied.",
-    (one) => one.plannedBytes,
+    (pool) => pool.plannedBytes,
   ),
   poolUsage: ofPools(
     'evictrank_pool_memory_usage_bytes',
     'Sum of the known working sets of the pods in the pool.',
-    (one) => one.usageBytes,
+    (pool) => pool.usageBytes,
   ),
   poolPeak: ofPools(
     'evictrank_pool_memory_peak_ratio',
     "Highest known share of the pool's allocatable memory that pods used at one time in the window.",
-    (one) => shortened(one.peakRatio),
+    (pool) => shortened(pool.peakRatio),
   ),
   poolSpareNodes: ofPools(
     'evictrank_pool_spare_nodes',
@@ -92,17 +92,17 @@ export const capacityGauges = {
   ),
   poolRemovableNodes: ofPools(
     'evictrank_pool_removable_nodes',
-    'Nodes that can be removed from the pool before or after the plan, so that it still survives a failure at its busiest time. Absent if the pool scales by itself, or if evidence is missing.',
+    'Nodes that can be removed from the pool at the current requests, so that it still survives a failure at its busiest time. Absent if the pool scales by itself, or if evidence is missing.',
     (pool) => knownRemoval(pool)?.nodes.length,
   ),
   poolRemovableNodesAfterPlan: ofPools(
     'evictrank_pool_removable_nodes_after_plan',
-    'Nodes that can be removed from the pool once the plan is rolled out, including those that can be removed now. Absent if the pool scales by itself, or if evidence is missing.',
+    'Up to this many nodes can be removed from the pool once the plan is rolled out, including those that can be removed now. Absent if the pool scales by itself, or if evidence is missing.',
     (pool) => knownRemoval(pool)?.afterPlan.length,
   ),
   poolPeakRequests: ofPools(
     'evictrank_pool_memory_peak_requests_ratio',
-    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row. A request that has changed counts with today's amount.",
+    "Highest share of the pool's allocatable memory that pods requested in the window, for two samples in a row. A lowered request counts with today's amount, and the share is never higher than it was measured.",
     (pool) => shortened(pool.peakRequestedRatio),
   ),
   poolSpareInfo: cluster({
@@ -130,7 +130,7 @@ export const capacityGauges = {
   poolEvictions: ofPools(
     'evictrank_pool_evictions',
     'Pods known to have been evicted for memory from nodes of the pool in the window. Updated hourly.',
-    (one) => one.evictions,
+    (pool) => pool.evictions,
   ),
 } as const;
 
@@ -140,11 +140,11 @@ export interface NamespaceFit {
   readonly team: string;
   unusedBytes: number;
   missingBytes: number;
-  /** Undefined without a plan. */
+  /** The amount is undefined without a plan. */
   freedBytes?: number;
 }
 
-/** One for each team in each namespace. */
+/** Returns a sum for each team in each namespace. */
 export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
   const fits = new Map<string, NamespaceFit>();
   for (const { workload, requestBytes, peakBytes, replicas, isStatic } of snapshot.workloads) {

@@ -148,7 +148,14 @@ function circumstancesOf({ nodes, poolTraits, poolWeek: week, constraints }: Sna
   const states = nodes.map(
     ({ requestsBytes, signals }) => `${requestsBytes} ${signals['memory.available'].state}`,
   );
-  return [states, poolTraits?.size, week?.endMs, week?.lacksRaises, constraints?.size].join();
+  return [
+    states,
+    poolTraits?.size,
+    week?.endMs,
+    week?.lacksChanges,
+    week?.lacksRaises,
+    constraints?.size,
+  ].join();
 }
 
 function premiseOf({
@@ -171,7 +178,7 @@ function premiseOf({
 
 function changedSince({ premises }: MadePlan, snapshot: Snapshot): ReadonlySet<string> {
   const changed = allWorkloads(snapshot).filter(
-    (one) => premises.get(workloadText(one.workload)) !== premiseOf(one),
+    (summary) => premises.get(workloadText(summary.workload)) !== premiseOf(summary),
   );
   return new Set(changed.map(({ workload }) => workloadText(workload)));
 }

@@ -22,7 +22,7 @@ interface Restatement {
 export const todaysRequests: SnapshotExtra<Restatement, object, KnownPods> = {
   name: 'todays_requests',
   what: 'the pods whose request has changed',
-  cost: 'The history of pools keeps the old requests. After a raise, no node is offered for removal.',
+  cost: 'Pools have no peak of requests and no removable nodes. Spare nodes are counted only for now.',
   keptMinutes: 60,
   needs: [poolWeek],
   interval: every(15, 'Pods whose request has changed', 'a request changes'),
@@ -62,12 +62,14 @@ function changesIn({ workloads, scaledToZero = [] }: Snapshot): readonly Changed
 /** The restatement may be missing, or older than a raise. */
 function withRestatement(snapshot: Snapshot, restatement?: Restatement): Snapshot {
   if (snapshot.poolWeek === undefined) return snapshot;
-  const lacksRaises = changesIn(snapshot).some((change) => {
+  const changes = changesIn(snapshot);
+  const lacksChanges = restatement === undefined && changes.length > 0;
+  const lacksRaises = changes.some((change) => {
     const countedBytes = restatement?.countedBytes.get(change.key);
     return countedBytes === undefined ? change.isRaise : countedBytes < commonBytes(change);
   });
   return {
     ...snapshot,
-    poolWeek: { ...snapshot.poolWeek, addedBytes: restatement?.addedBytes, lacksRaises },
+    poolWeek: { ...snapshot.poolWeek, addedBytes: restatement?.addedBytes, lacksChanges, lacksRaises },
   };
 }

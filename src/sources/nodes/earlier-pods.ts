@@ -7,20 +7,15 @@ import { controllerOf, topController } from '../../cluster/owner.ts';
 import { nameStem } from '../../cluster/role.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { podRequestsQuery } from '../../inputs/pools/pool-queries.ts';
-import {
-  askHistoryInParts,
-  chunksOf,
-  namesBytesFor,
-  type Question,
-} from '../../inputs/queries/ask-in-parts.ts';
+import { askHistoryInParts, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
-import type { LabelKeys, QueryScope } from '../../inputs/queries/scope.ts';
+import type { LabelKeys } from '../../inputs/queries/scope.ts';
 import { addedLabels } from '../../inputs/workloads/role-inputs.ts';
 import { type ChangedRequest, creatorKey } from '../../ledger/changed-requests.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import type { WeekSampling } from '../../ledger/pool-week.ts';
 import type { Series } from '../../prometheus/client.ts';
-import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
+import { oneOf } from '../../prometheus/promql.ts';
 import { askSteps } from './moments.ts';
 
 /** One pod held this request in every sample from the first to the last. */
@@ -41,14 +36,6 @@ export interface EarlierPods {
 /** The keys are those of `ChangedRequest`. */
 export type KnownPods = Map<string, EarlierPods>;
 
-/** One query selects the pods of these creators. */
-interface Batch {
-  readonly matcher: string;
-  readonly changes: readonly ChangedRequest[];
-}
-
-/** Kubernetes shortens a long name to make room for a suffix, but keeps at least this many characters. */
-const keptNameLength = 50;
 /** A query covers at most this many steps, which bounds the size of its answer. */
 const maxSteps = 576;
 
@@ -73,7 +60,9 @@ export async function readEarlierPods(
   }
   const hoursAtOnce = (maxSteps * stepMs) / hourMs;
   const due = all.filter((change) => dueHours(change).length > 0);
-  for (const { matcher, changes } of batchesOf(due, scope)) {
+  // Pods are selected by namespace, because an operator may give them any name, and a list of names can be too long for a URL.
+  for (const [namespace, changes] of groupBy(due, ({ creator }) => creator.namespace)) {
+    const matcher = oneOf(scope.labels.ksm.namespace, [namespace]);
     const keyOf = creatorLookup(changes, scope.labels.ksm);
     const spans = new Map(changes.map(({ key }) => [key, known.get(key)?.spans ?? []]));
     for (const hours of rangesOf(new Set(changes.flatMap(dueHours)), hoursAtOnce)) {
@@ -91,27 +80,6 @@ export async function readEarlierPods(
       known.set(key, { hours, readAtMs: timeMs, spans: inWindow });
     }
   }
-}
-
-/** An operator may give its pods any name, so those are selected by their namespace. */
-function batchesOf(changes: readonly ChangedRequest[], scope: QueryScope): readonly Batch[] {
-  const { pod, namespace } = scope.labels.ksm;
-  const maxBytes = namesBytesFor((matcher) => podRequestsQuery(scope, [matcher]));
-  const byPrefix = groupBy(
-    changes.filter(({ isBuiltIn }) => isBuiltIn),
-    ({ creator }) => creator.name.slice(0, keptNameLength),
-  );
-  const byNamespace = groupBy(
-    changes.filter(({ isBuiltIn }) => !isBuiltIn),
-    ({ creator }) => creator.namespace,
-  );
-  return [
-    ...chunksOf([...byPrefix.keys()], maxBytes).map((prefixes) => ({
-      matcher: labelMatcher(pod, '=~', `(${prefixes.map(quoteRegex).join('|')}).*`),
-      changes: prefixes.flatMap((prefix) => byPrefix.get(prefix) ?? []),
-    })),
-    ...Array.from(byNamespace, ([name, own]) => ({ matcher: oneOf(namespace, [name]), changes: own })),
-  ];
 }
 
 /** The ledger forgets the owners of Jobs. A CronJob names a Job after the minute of its run, and other owners add a random suffix. */

@@ -1,7 +1,10 @@
 /** The extras that compute the capacity of pools from their facts and the plan. */
+
+import { failureText } from '../../cluster/extra-problems.ts';
 import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { details } from '../../inputs/refresh/extra-inputs.ts';
+import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { capacityInSteps, type NodeEvictions } from '../../placement/capacity.ts';
 import { isCordoned } from '../../placement/node-pools.ts';
@@ -13,6 +16,7 @@ import { plan } from '../extras/plan.ts';
 import { canReadWeek, poolNames, poolWeek } from '../extras/pool-facts.ts';
 import { sizing } from '../extras/sizing.ts';
 import type { CoreFacts, SnapshotExtra } from '../extras/snapshot-extra.ts';
+import { todaysRequests } from '../extras/todays-requests.ts';
 import { createEvictionReader, type EvictionReader } from './pool-evictions.ts';
 import { extentOf } from './slices.ts';
 import { waitingPods } from './waiting-pods.ts';
@@ -34,16 +38,24 @@ export interface KnownEvictions {
   readonly evictions?: readonly NodeEvictions[] | undefined;
 }
 
+function historyFailureOf(runner: ExtraRunner): string | undefined {
+  const names = [poolNames.name, poolWeek.name, todaysRequests.name];
+  const failed = runner.states().find(({ name, error }) => names.includes(name) && error !== undefined);
+  return failed && failureText(failed);
+}
+
 export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & Pick<CoreFacts, 'phase'>> = {
   name: 'pools',
   what: 'the capacity of pools',
   cost: 'Pools and spare nodes are unknown.',
   keptMinutes: 15,
-  needs: [details, cpu, plan, poolNames, poolWeek, poolEvictions, nodeDays, waitingPods],
+  needs: [details, cpu, plan, poolNames, poolWeek, todaysRequests, poolEvictions, nodeDays, waitingPods],
   isHeavy: true,
   cooldownMsPerPod: 18,
   async run(_question, { snapshot, runner, phase, evictions = runner.resultOf(poolEvictions) }) {
-    const capacity = await finishInBackground(capacityInSteps(snapshot, evictions));
+    const historyFailure = historyFailureOf(runner);
+    const clusters = await finishInBackground(capacityInSteps(snapshot, evictions));
+    const capacity = historyFailure ? clusters.map((cluster) => ({ ...cluster, historyFailure })) : clusters;
     // In the service, other names would start other series.
     return snapshot.poolTraits || phase === undefined
       ? capacity
@@ -74,7 +86,7 @@ function circumstancesOf({
     constraints.size,
     ...[...constraints.values()].map((own) => own.volumes.size),
   ];
-  const restatement = [week?.lacksRaises, week?.addedBytes?.size];
+  const restatement = [week?.lacksChanges, week?.lacksRaises, week?.addedBytes?.size];
   return [states, entries && requests, week?.endMs, restatement, waiting?.length, volumes].join();
 }
 

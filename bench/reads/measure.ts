@@ -6,7 +6,8 @@ import { minuteMs } from '../../demo/cluster/units.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { endMs, makeSystemCluster } from '../system/cluster.ts';
 import { cpuSecondsFor } from '../system/prometheus-cpu.ts';
-import { obtainPrometheus3, obtainStore, startOnStore } from '../system/stack-prometheus.ts';
+import { obtainPrometheus3, obtainStore, type Store, startOnStore } from '../system/stack-prometheus.ts';
+import { writeSmallStore } from './changed-store.ts';
 import { type ReadCounts, startMeter } from './meter.ts';
 import { type RunningCommand, startOnTerminal } from './terminal-command.ts';
 
@@ -30,7 +31,7 @@ const readCases = {
   'a second preview': { args: 'alerts --preview', proof: /ratio alert/, isCached: true },
 } as const satisfies Record<string, ReadCase>;
 
-export type ReadName = keyof typeof readCases;
+export type ReadName = keyof typeof readCases | 'a small review' | 'a small review after changed requests';
 
 export interface CommandReads extends ReadCounts {
   /** Of Prometheus. */
@@ -42,13 +43,51 @@ export type ReadFigures = Readonly<Record<ReadName, CommandReads>>;
 
 const pods = 1_000;
 
+type Say = (line: string) => void;
+type Run = (readCase: ReadCase, flags: readonly string[], nowMs?: number) => Promise<CommandReads>;
+
 /** Rejects if a query fails or a command lacks its answer. */
-export async function measureReads(say: (line: string) => void): Promise<ReadFigures> {
-  say('writing the store, unless it is cached');
-  const prometheus = await startOnStore(await obtainPrometheus3(), await obtainStore(pods));
+export async function measureReads(say: Say): Promise<ReadFigures> {
+  const folder = await mkdtemp(join(tmpdir(), 'evictrank-bench-'));
+  try {
+    const figures: Record<string, CommandReads> = {};
+    say('writing the store, unless it is cached');
+    await onStore(await obtainStore(pods), say, async (run) => {
+      const earlier = join(folder, 'earlier');
+      const cache = join(folder, 'cache');
+      await run(readCases['a first review'], [`--window.cache=${earlier}`], endMs - 10 * minuteMs);
+      for (const [name, readCase] of Object.entries<ReadCase>(readCases)) {
+        await copyFile(earlier, cache);
+        figures[name] = await run(readCase, readCase.isCached ? [`--window.cache=${cache}`] : []);
+      }
+    });
+    return { ...figures, ...(await measureChanges(folder, say)) } as ReadFigures;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+async function measureChanges(folder: string, say: Say): Promise<Partial<ReadFigures>> {
+  function review(name: 'same' | 'changed'): Promise<CommandReads> {
+    say(`writing a small store with the ${name} requests`);
+    const store = { folder: join(folder, name) };
+    writeSmallStore(store.folder, name === 'changed');
+    return onStore(store, say, (run) => run(readCases['a first review'], []));
+  }
+  const same = await review('same');
+  const changed = await review('changed');
+  if (changed.queries <= same.queries) throw new Error('the review did not query the changed requests');
+  return { 'a small review': same, 'a small review after changed requests': changed };
+}
+
+async function onStore<Result>(
+  store: Pick<Store, 'folder'>,
+  say: Say,
+  measure: (run: Run) => Promise<Result>,
+): Promise<Result> {
+  const prometheus = await startOnStore(await obtainPrometheus3(), store);
   let command: RunningCommand | undefined;
   const meter = await startMeter(prometheus.url, () => command?.isIdle() === true);
-  const folder = await mkdtemp(join(tmpdir(), 'evictrank-bench-'));
   const source = [
     `--prometheus.url=${meter.url}`,
     '--prometheus.timeout=2m',
@@ -73,18 +112,9 @@ export async function measureReads(say: (line: string) => void): Promise<ReadFig
   }
 
   try {
-    const earlier = join(folder, 'earlier');
-    const cache = join(folder, 'cache');
-    await run(readCases['a first review'], [`--window.cache=${earlier}`], endMs - 10 * minuteMs);
-    const figures: Record<string, CommandReads> = {};
-    for (const [name, readCase] of Object.entries<ReadCase>(readCases)) {
-      await copyFile(earlier, cache);
-      figures[name] = await run(readCase, readCase.isCached ? [`--window.cache=${cache}`] : []);
-    }
-    return figures as ReadFigures;
+    return await measure(run);
   } finally {
     meter.close();
     await prometheus.stop();
-    await rm(folder, { recursive: true });
   }
 }

@@ -31,6 +31,13 @@ export const readBudgets: readonly Budget<ReadFigures>[] = [
     gate: 0,
     measured: (figures) => Number(figures['a first review'].output !== figures['a second review'].output),
   },
+  {
+    name: 'samples of a review after changed requests, against one without',
+    unit: '×',
+    gate: 1.15,
+    measured: (figures) =>
+      figures['a small review after changed requests'].samples / figures['a small review'].samples,
+  },
 ];
 
 export function readTable(figures: ReadFigures): string {

@@ -130,7 +130,7 @@ export const options = {
     value: 'SHARE',
     default: 'auto',
     schema: schema.margin,
-    help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings.',
+    help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings. A request that already works stays, unless a review has --include-small.',
   }),
   ...exceptionOptions,
   ...releaseOptions,

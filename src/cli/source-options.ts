@@ -20,6 +20,7 @@ export interface SettingOptions {
   readonly 'prometheus.url'?: string;
   readonly 'prometheus.service'?: string;
   readonly 'config.file'?: string;
+  readonly 'kubernetes.priorityClasses'?: string;
   readonly priorityClasses?: readonly string[];
 }
 
@@ -40,7 +41,7 @@ interface ChoiceContext extends Pick<CommandContext, 'note'> {
   readonly terminal: { readonly environment: Environment };
 }
 
-/** Passed on to kubectl. */
+/** These options are passed on to kubectl. */
 const kubectlOptions: readonly Option[] = [
   new Option('--kubeconfig <FILE>', 'kubeconfig file; default: $KUBECONFIG or ~/.kube/config'),
   new Option('--context <NAME>', 'context of the kubeconfig'),
@@ -72,7 +73,7 @@ const serviceOption = new Option(
 
 /** Settings for reading from Prometheus. */
 const readingSettings: readonly Row[] = Object.values<Row>(options).filter(({ flag }) =>
-  /^(?:prometheus\.|labels\.|kubelet\.|kubernetes\.pod-specs$|window\.(?:duration|cache)$|review\.)/.test(
+  /^(?:prometheus\.|labels\.|kubelet\.|kubernetes\.(?:pod-specs|priority-classes)$|window\.(?:duration|cache)$|review\.)/.test(
     flag,
   ),
 );
@@ -138,9 +139,10 @@ export function fileFlags(given: SourceOptions): readonly string[] {
   );
 }
 
-/** Returns the given settings that all commands share, so that a printed command gives the same answer. Secrets are left out. */
+/** Returns the given files and settings that all commands share, so that a printed command gives the same answer. Secrets are left out. */
 export function repeatedSettings(given: SettingOptions): readonly string[] {
-  return [serviceOption, ...settingOptions(readingSettings), priorityClassOption].flatMap((option) => {
+  const shared = [...fileOptions, serviceOption, ...settingOptions(readingSettings), priorityClassOption];
+  return shared.flatMap((option) => {
     const row = readingSettings.find(({ flag }) => flag === option.name());
     // A cache changes neither the source nor the answer.
     if (row?.flag === 'window.cache') return [];
@@ -203,12 +205,12 @@ export function chooseSource(
   };
 }
 
-/** For a command that reads no source. @throws ConfigError */
+/** Returns the settings of a command that reads no source. @throws ConfigError */
 export function givenConfig(given: SettingOptions, environment: Environment): Config {
   return configWithoutUrl(splitPriorityClasses(given, environment).sources);
 }
 
-/** For a snapshot file, which needs no other setting. Undefined if none is set. @throws ConfigError */
+/** Returns the exceptions for a snapshot file, which needs no other setting, or undefined if none is set. @throws ConfigError */
 export function givenExceptions(
   given: SettingOptions,
   environment: Environment,
@@ -229,7 +231,7 @@ function optionName(flag: string): string {
   return flag.replace(/=.*/s, '');
 }
 
-/** For a source without a URL. */
+/** Notes the settings that a source without a URL ignores. */
 function noteUnusedSettings(sources: SettingSources, { note }: ChoiceContext): void {
   const names = urlOnlyFlags.filter((flag) => isSet(flag, sources)).map((flag) => `--${flag}`);
   if (names.length > 0) note(`ignoring ${names.join(', ')}: only used with --prometheus.url`);
@@ -294,7 +296,7 @@ export const noSummary =
 export const noPrometheus =
   'this needs the history in a Prometheus: use --prometheus.service=auto or --prometheus.url instead';
 
-/** For commands that need history: the named Prometheus, or else that of the cluster. @throws UsageError, ConfigError */
+/** Returns the named Prometheus, or else that of the cluster. @throws UsageError, ConfigError */
 export function prometheusSource(given: SettingOptions, context: ChoiceContext): PrometheusSource {
   const source = remoteSource(given, context);
   if (source.kind === 'prometheus') return source;
@@ -314,7 +316,7 @@ function splitPriorityClasses(given: SettingOptions, environment: Environment) {
   };
 }
 
-/** For options that come from a table, so that no type lists their names. */
+/** These options come from a table, so no type lists their names. */
 function optionValue(given: SettingOptions, option: Option): string | string[] | undefined {
   return Reflect.get(given, option.attributeName());
 }

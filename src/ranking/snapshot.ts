@@ -182,6 +182,8 @@ export interface Snapshot extends OwnerLabels {
   readonly kubectlFlags?: readonly string[];
   /** Printed evictrank commands also repeat these settings. They are never stored. */
   readonly ownFlags?: readonly string[];
+  /** What a command has read. Not every other command works with that source. */
+  readonly sourceKind?: 'prometheus' | 'live' | 'files' | 'snapshot';
   readonly windowSeconds: number;
   /** Share of the window's hours that have been read and have no gap in the store. */
   readonly windowCoverageRatio: number;

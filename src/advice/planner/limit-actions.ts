@@ -19,6 +19,7 @@ import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import {
   type Action,
+  canReview,
   cautions,
   ifValid,
   kubectl,
@@ -55,7 +56,7 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
     ...(needsLimit && !isLeaking ? higherLimit(found, snapshot, known) : []),
     ...(danger?.secondsLeft === undefined
       ? []
-      : restartWorkload(pod, restart, snapshot).map((one) => ({ ...one, caution: cautions.restart }))),
+      : restartWorkload(pod, restart, snapshot).map((action) => ({ ...action, caution: cautions.restart }))),
   ];
 }
 
@@ -132,7 +133,7 @@ function ofOnlyContainer(summary: WorkloadSummary, spec: PodSpec): Raise | undef
   return only && isAlone && fromBytes && bytes ? { container: only.name, fromBytes, bytes } : undefined;
 }
 
-/** For the container that was killed at its limit, if the workload's template sets that limit. */
+/** Returns the raise for the container that was killed at its limit, if the workload's template sets that limit. */
 function afterKill(summary: WorkloadSummary, spec: PodSpec, { requestMargin }: Snapshot): Raise | undefined {
   const [killed] = summary.killedContainers ?? [];
   if (killed?.limitBytes === undefined || killed.isLimitRaised || killed.byHand === 'pod_limit')
@@ -149,10 +150,10 @@ function afterKill(summary: WorkloadSummary, spec: PodSpec, { requestMargin }: S
 
 function withMemory(spec: PodSpec, { container, bytes }: Raise): PodSpec {
   const memory = quantityOfBytes(bytes);
-  const raised = (one: ContainerSpec): ContainerSpec =>
-    one.name === container
-      ? { ...one, requests: { ...one.requests, memory }, limits: { ...one.limits, memory } }
-      : one;
+  const raised = (listed: ContainerSpec): ContainerSpec =>
+    listed.name === container
+      ? { ...listed, requests: { ...listed.requests, memory }, limits: { ...listed.limits, memory } }
+      : listed;
   return {
     ...spec,
     containers: spec.containers.map(raised),
@@ -161,7 +162,7 @@ function withMemory(spec: PodSpec, { container, bytes }: Raise): PodSpec {
 }
 
 function askReview({ namespace, workload }: Pod, bytes: number, snapshot: Snapshot): readonly Action[] {
-  if (!rollingKinds.has(workload.kind)) return [];
+  if (!rollingKinds.has(workload.kind) || !canReview(snapshot)) return [];
   const object = `${workload.kind.toLowerCase()}/${workload.name}`;
   return ifValid([namespace, workload.name], {
     command: kubectl(['evictrank', 'review', '-n', namespace, object, '--patch', '--raise-limits'], snapshot),

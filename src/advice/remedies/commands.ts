@@ -45,7 +45,14 @@ export const cautions = {
 } as const;
 
 /** The cluster that commands are for. */
-export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags'> & Partial<Pick<Snapshot, 'workloads'>>;
+export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags' | 'sourceKind'> &
+  Partial<Pick<Snapshot, 'workloads'>>;
+
+/** A review of containers and their patches needs a Prometheus. */
+export function canReview({ sourceKind, ownFlags = [] }: Target): boolean {
+  if (ownFlags.includes('--prometheus.service=none') && sourceKind !== 'prometheus') return false;
+  return sourceKind !== 'files' && sourceKind !== 'snapshot';
+}
 
 /** RFC 1123 */
 const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
@@ -259,7 +266,7 @@ function resizeRestarts({ spec, containers }: RequestChange): string {
     return 'restarts a container only if its resizePolicy says so, which is unknown';
   const changed = listContainers(spec)
     .map(({ container }) => container)
-    .filter(({ name }) => containers.some((one) => one.name === name));
+    .filter(({ name }) => containers.some((container) => container.name === name));
   const restarted = changed.filter(({ restartsOnResize }) => restartsOnResize).map(({ name }) => name);
   return restarted.length === 0
     ? 'without a restart by default'

@@ -1,6 +1,6 @@
 import type { Pod, WorkloadKey } from '../../cluster/pod.ts';
 import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
-import { type Action, kubectl, type Target } from './commands.ts';
+import { type Action, canReview, kubectl, type Target } from './commands.ts';
 
 /** Roles and groups add a few characters to the names that Kubernetes allows. */
 const workloadName = /^[a-z\d][\w.:=+-]*$/i;
@@ -12,6 +12,7 @@ export function reviewStep(
   target: Target,
 ): readonly Action[] {
   if (![namespace, name].every((word) => workloadName.test(word))) return [];
+  if (!canReview(target)) return [];
   const change = entry && advisedChange(entry);
   const flag = entry?.killFix ? '--raise-limits' : (entry?.sizingFlag ?? entry?.furtherCut?.flag);
   const flags = flag && (entry?.killFix || change?.patchJson === undefined) ? [flag] : [];
@@ -33,6 +34,8 @@ export function noteFor(note: string, { kubectlFlags = [], ownFlags = [] }: Targ
 /** Returns the command that explains the OOM kills of a workload whose request can stay. */
 export function killsStep({ namespace, name }: WorkloadKey, target: Target): readonly Action[] {
   if (![namespace, name].every((word) => workloadName.test(word))) return [];
+  // A snapshot has no list of kills.
+  if (target.sourceKind === 'snapshot') return [];
   const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${name}`], target);
   return [{ command, effect: 'shows the cause of each OOM kill' }];
 }

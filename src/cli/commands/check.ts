@@ -84,8 +84,9 @@ async function checkMetrics(given: CheckOptions, context: CommandContext): Promi
   const { clock } = context;
   const source = prometheusSource(given, context);
   const podSpecs = await readPodSpecs(source, sourceContext(context));
-  // The settings of the service can be checked outside its pod, without its service account.
-  const config = { ...source.config, kubernetesPriorityClasses: false, kubernetesKubeletThresholds: false };
+  // The settings of the service can be checked outside its pod, without its service account. Only a flag asks Kubernetes.
+  const kubernetesPriorityClasses = given['kubernetes.priorityClasses'] === 'true';
+  const config = { ...source.config, kubernetesPriorityClasses, kubernetesKubeletThresholds: false };
   return withBackend(source, context, async (backend) => {
     const parts = await refreshParts({ ...source, config }, backend);
     const { priorityClasses, priorityClassFailure, kubeletThresholds } = parts;

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { requireWorkload } from '../../advice/names/named-workload.ts';
-import { kubectl } from '../../advice/remedies/commands.ts';
+import { canReview, kubectl } from '../../advice/remedies/commands.ts';
 import { sentences } from '../../advice/words/wording.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
@@ -192,7 +192,7 @@ function partsAskedFor({ compare, teamLabel, top, sort, finding }: ReviewOptions
     (top !== undefined || sort !== 'danger') && 'workloads',
     finding !== undefined && 'findings',
   ];
-  return asked.filter((one) => one !== false);
+  return asked.filter((part) => part !== false);
 }
 
 /** Without `--raise-limits`, a patch would restart OOM-killed pods with the limit that kills them. */
@@ -200,13 +200,13 @@ function withKillFixes(given: ReviewOptions, report: Report): ReviewOptions {
   return killFixesOf(report).length > 0 ? { ...given, raiseLimits: true } : given;
 }
 
-/** Repeats the options that decide which changes are made. Undefined for several clusters, which `--write` refuses. */
+/** Repeats the options that decide which changes are made. Returns undefined for a snapshot or several clusters, which `--write` refuses. */
 function writeCommand(
   names: readonly string[],
   given: ReviewOptions,
   snapshot: Snapshot,
 ): string | undefined {
-  if (clustersIn(snapshot.nodes).length > 1) return undefined;
+  if (clustersIn(snapshot.nodes).length > 1 || !canReview(snapshot)) return undefined;
   const flags = sentences(
     given.limits && '--limits',
     given.raiseLimits && '--raise-limits',
@@ -216,17 +216,17 @@ function writeCommand(
     given.includeMemoryAutoscaled && '--include-memory-autoscaled',
   );
   const filters = [
-    ...(given.namespace ?? []).flatMap((one) => ['-n', one]),
-    ...(given.kind ?? []).flatMap((one) => ['--kind', one]),
-    ...(given.finding ?? []).flatMap((one) => ['--finding', one]),
-    ...(given.team ?? []).flatMap((one) => ['--team', one]),
+    ...(given.namespace ?? []).flatMap((namespace) => ['-n', namespace]),
+    ...(given.kind ?? []).flatMap((kind) => ['--kind', kind]),
+    ...(given.finding ?? []).flatMap((finding) => ['--finding', finding]),
+    ...(given.team ?? []).flatMap((team) => ['--team', team]),
     ...(given.team ? ['--team-label', given.teamLabel ?? ''] : []),
     ...(given.top === undefined ? [] : ['--top', String(given.top), '--sort', given.sort ?? 'danger']),
   ];
   return kubectl(['evictrank', 'review', ...filters, ...names, ...flags, '--write', 'FOLDER'], snapshot);
 }
 
-/** With only the pods of these namespaces, because other pods don't change their recommendations. */
+/** Keeps only the pods of these namespaces, because other pods don't change their recommendations. */
 function nodesOfNamespaces({ nodes }: Snapshot, namespaces: readonly string[]): readonly RankedNode[] {
   if (namespaces.length === 0) return nodes;
   return nodes

@@ -32,6 +32,7 @@ export function define(command: Command, context: CommandContext): void {
     const {
       kubectlFlags: _local,
       ownFlags: _settings,
+      sourceKind: _sourceKind,
       ...snapshot
     } = withScheduling(loaded.snapshot, scheduling);
     noteProblems({ snapshot, source }, context);

@@ -72,7 +72,8 @@ export async function discover(
   const notes = sentences(
     // One of them may have the missing history.
     ...(historyRatio < 1 ? rejections : []),
-    `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
+    (candidates.length > 1 || matchers.length > 0) &&
+      `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
     strangers.length > 0 &&
       `it has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,
   );

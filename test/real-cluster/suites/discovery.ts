@@ -86,7 +86,6 @@ export const suite: Suite = {
       'The same with `--prometheus.service`',
       'Answers',
       `${blind} --prometheus.service=monitoring/stack-prometheus:9090`,
-      usesStack,
       /monitoring.*db/,
     );
 

@@ -12,9 +12,9 @@ import type { CommandContext } from './command-context.ts';
 import { type LoadedSource, load, sourceContext } from './load-source.ts';
 import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod-choice.ts';
 import { sortPods } from './pod-order.ts';
-import { type RunChoice, shownRuns } from './views/pod-runs.ts';
+import { type RowChoice, shownRows } from './views/pod-rows.ts';
 
-export interface ScreenRows extends RunChoice {
+export interface ScreenRows extends RowChoice {
   readonly choice: PodChoice;
   readonly team: ChosenTeam | undefined;
   /** The rank at the peaks depends on all pods of a node. */
@@ -23,7 +23,7 @@ export interface ScreenRows extends RunChoice {
 
 /** @throws CommandError, NotFoundError, PrometheusError */
 export async function podsWithPeaks(
-  { choice, team, hasPeakRanks, ...runChoice }: ScreenRows,
+  { choice, team, hasPeakRanks, ...rowChoice }: ScreenRows,
   present: Snapshot,
   backend: Backend,
 ): Promise<readonly Pod[]> {
@@ -34,8 +34,11 @@ export async function podsWithPeaks(
       .filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod) && (isInTeam?.(pod) ?? true))
       .map((ranked) => ({ node, ranked })),
   );
-  const runs = shownRuns(sortPods(chosen, undefined), runChoice);
-  const rows = new Set(runs.flat().map(({ ranked }) => ranked));
+  // Replicas without a request have no ratio, so one of them is enough for their row.
+  const measured = shownRows(sortPods(chosen, undefined), rowChoice).flatMap((row) =>
+    row.filter(({ ranked }, i) => i === 0 || ranked.pod.requestBytes !== 0),
+  );
+  const rows = new Set(measured.map(({ ranked }) => ranked));
   const needed = hasPeakRanks
     ? present.nodes.flatMap(({ pods }) => (pods.some((ranked) => rows.has(ranked)) ? pods : []))
     : [...rows];

@@ -13,10 +13,12 @@ import type { AddedColumn } from './views/ratio-table.ts';
 
 export interface PodOrder {
   readonly ofMemory: (ranked: RankedPod, basis: Basis) => number | string | undefined;
-  /** For disk and process IDs; undefined if only memory has this value. */
+  /** The value for disk and process IDs; undefined if only memory has this value. */
   readonly ofPlace?: (row: PlaceRow) => number | string | null;
   readonly isDescending?: boolean;
   readonly needsPeaks?: boolean;
+  /** A terminal has its own order by ratio, which doesn't start with the pods without a request. */
+  readonly isByRatio?: boolean;
   /** Only `-o wide` has the column. */
   readonly isWide?: boolean;
   /** What a terminal adds to its table, to show the sorted values. */
@@ -36,7 +38,7 @@ const orders = {
   qos: { ofMemory: podOrders.qos_class, isWide: true },
   group: { ofMemory: podOrders.group, isWide: true },
   peak: { column: 'peak', ofMemory: podOrders.peak, ...amount, needsPeaks: true },
-  ratio: { ofMemory: podOrders.peak_request_ratio, ...amount, needsPeaks: true },
+  ratio: { ofMemory: podOrders.peak_request_ratio, ...amount, needsPeaks: true, isByRatio: true },
   'time-over': { column: 'hoursOver', ofMemory: podOrders.time_over_request, ...amount, needsPeaks: true },
   'peak-rank': { column: 'peakRank', ofMemory: podOrders.peak_rank, isWide: true, needsPeaks: true },
 } satisfies Readonly<Record<string, PodOrder>>;
@@ -77,7 +79,7 @@ export function sortPods(pods: readonly FoundPod[], order: PodOrder | undefined)
   return order === undefined ? nextFirst : sorted(nextFirst, order);
 }
 
-/** By time to impact, like the list of dangers. Rank and distance are those of each pod's nearest threat. */
+/** Sorts by time to impact, like the list of dangers. Rank and distance are those of each pod's nearest threat. */
 export function sortByDanger(pods: readonly FoundPod[], order: PodOrder | undefined): readonly FoundPod[] {
   const urgencyOf = urgencyLookup([...new Set(pods.map(({ node }) => node))]);
   const byRank = (some: readonly FoundPod[]): FoundPod[] =>

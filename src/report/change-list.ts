@@ -10,6 +10,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { isForMemory } from '../history/evictions.ts';
+import { isNeverEvicted } from '../review/excess.ts';
 import { containerNeedText } from '../review/kill-findings.ts';
 import { entryOf, planOf } from '../review/plan.ts';
 import { correctionNotes } from '../review/plan-notes.ts';
@@ -55,7 +56,9 @@ const shortListRows = 8;
 /** Groups without a change are left out. */
 export function changeGroups(report: Report, { isWhole = false } = {}): readonly ChangeGroup[] {
   const folded = new Set(isWhole ? [] : ownerlessPods(report).flat());
-  const changes = mostUrgentFirst(report).filter(({ review }) => !folded.has(review));
+  const changes = mostUrgentFirst(report).filter(
+    ({ review }) => !folded.has(review) && !isQuietAddOn(review, report),
+  );
   const groups = groupBy(changes, groupOf);
   const applicable = (['raise', 'lower'] as const).flatMap(
     (id) => groups.get(id)?.slice(0, maxPerDirection) ?? [],
@@ -78,6 +81,11 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
       hidden: members.filter((change) => !shown.has(change)),
     };
   });
+}
+
+/** An add-on that the provider sizes, and that is neither evicted nor killed, is listed only if the user selects it. */
+export function isQuietAddOn({ reach, pods, oomKills }: WorkloadReview, { filters }: Report): boolean {
+  return filters === undefined && reach.setter?.kind === 'provider' && isNeverEvicted(pods) && !oomKills;
 }
 
 /** The pods without an owner in a namespace usually get their request from one setting, so an amount for each would not help. */
@@ -147,7 +155,7 @@ export function inWindow({ windowSeconds }: Report): string {
   return windowSeconds === undefined ? '' : ` in ${spanText(1000 * windowSeconds)}`;
 }
 
-/** Why the change is made or held back, and what else it takes. */
+/** Says why the change is made or held back, and what else it takes. */
 export function reasonText(change: Change, report: Report): string {
   const { entry, review } = change;
   // If only some containers are killed, the plan's note names them and the flag.
@@ -173,6 +181,8 @@ function reductionReason({ review, entry: { changeBytes } }: Change, report: Rep
   ).join('; ');
 }
 
+export const noRequestReason = 'no request';
+
 function raiseReason(
   { review: { oomKills = 0, hourly, requestBytes }, evictions }: Change,
   report: Report,
@@ -182,7 +192,7 @@ function raiseReason(
     evictions > 0 && count(evictions, 'eviction'),
   );
   if (harm.length > 0) return `${harm.join(', ')}${inWindow(report)}`;
-  if (!requestBytes) return 'no request';
+  if (!requestBytes) return noRequestReason;
   const over = timeOverText(hourly);
   return over ? `over its request ${over}` : 'too close to its peak';
 }
@@ -204,7 +214,7 @@ export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
   return parts.length === 0 ? undefined : `Not shown: ${enumerate(parts)}.`;
 }
 
-/** What the rollout of the patches needs. It also covers the changes that have no row. */
+/** Says what the rollout of the patches needs. It also covers the changes that have no row. */
 export function rolloutRemarks(report: Report): readonly string[] {
   if (report.source === 'snapshot') return [];
   const namesWith = (need: keyof RolloutNeeds): readonly string[] =>

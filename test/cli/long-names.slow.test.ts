@@ -1,5 +1,6 @@
 /** Every table of the terminal, on the ordinary cluster with each style of names. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { PodList } from '../../src/answers/pods.ts';
 import { nameStyles } from '../ordinary/node-names.ts';
 import { type OrdinaryStore, startOrdinaryStore } from '../ordinary/prometheus.ts';
 import { type SessionResult, startSession } from './session.ts';
@@ -41,23 +42,11 @@ const commands = [
   'check',
 ];
 
-/** The cells below each title of a column of names. */
-function nameCells(screen: string): string[][] {
-  const lines = screen.split('\n');
-  return lines.flatMap((header, top) =>
-    [...header.matchAll(/(?<=^| {2})(?:POD|NODE|NEXT POD|WORKLOAD|EVICTION ORDER|EVICTED)(?= {2}|$)/g)].map(
-      ({ index }) =>
-        lines
-          .slice(top + 1, lines.indexOf('', top))
-          .filter((line) => /\S {2,}\S/.test(line))
-          .map((line) => line.slice(index).trim().split(' ')[0] ?? ''),
-    ),
-  );
-}
-
-/** For each cell, the first row that reads the same. */
-function repeatsIn(cells: readonly string[]): number[] {
-  return cells.map((cell) => cells.indexOf(cell));
+/** Returns the pods and workloads on a screen, and the nodes at either end of a row. */
+function namesIn(screen: string): string[] {
+  const paths = screen.match(/(?<=^| {2})[a-z][\w-]*\/\S*\w(?= |$)/gm) ?? [];
+  const nodes = screen.match(/^\S+(?= +fine )|(?<=(?:over|within) +\d+=? {2})[a-z]\S+$/gm) ?? [];
+  return [...paths, ...nodes];
 }
 
 describe.each(nameStyles)('with the names of %s', (style) => {
@@ -70,7 +59,11 @@ describe.each(nameStyles)('with the names of %s', (style) => {
   });
   afterAll(() => store?.prometheus.stop());
 
-  async function run(command: string, columns?: number): Promise<SessionResult> {
+  async function run(
+    command: string,
+    columns?: number,
+    isSaved = /^(pods|simulate|protect)/.test(command),
+  ): Promise<SessionResult> {
     const { nowMs, nodes, pods } = store.cluster;
     const session = startSession({
       nowMs,
@@ -83,7 +76,6 @@ describe.each(nameStyles)('with the names of %s', (style) => {
       FILE: session.file('pod.json', manifest),
     };
     const words = command.split(' ').flatMap((word) => names[word] ?? (word || []));
-    const isSaved = /^(pods|simulate|protect)/.test(command);
     const source = isSaved
       ? ['--snapshot', session.file('snapshot.json', snapshot)]
       : [...store.flags, '--window.duration=26h'];
@@ -92,28 +84,33 @@ describe.each(nameStyles)('with the names of %s', (style) => {
     return result;
   }
 
-  test.each(commands)('no line of "%s" wraps, and different names read differently', async (command) => {
-    const screens: string[] = [];
+  test.each(commands)('no line of "%s" wraps, and no name is cut', async (command) => {
     for (const columns of [80, 120]) {
       const { stdout } = await run(command, columns);
       // Commands and flags stay whole, so that they can be copied.
       const lines = stdout.split('\n').filter((line) => !/kubectl |evictrank .*--|^--/.test(line));
       expect(lines.filter(({ length }) => length > columns)).toEqual([]);
-      screens.push(stdout);
+      expect(stdout).not.toMatch(/\w…|…\w/);
     }
-    const shown = nameCells(screens[1] ?? '');
-    if (!shown.flat().some((cell) => cell.includes('…'))) return;
-    expect(shown.map(repeatsIn)).toEqual(nameCells((await run(command, 400)).stdout).map(repeatsIn));
   });
 
-  test.each([80, 120])(
-    'pods has every pod over its request, and its node, at %i columns',
-    async (columns) => {
-      const { stdout } = await run('pods', columns);
-      expect(stdout.match(/ over +\d+ /g)).toHaveLength(25);
-      expect(nameCells(stdout).map((cells) => new Set(cells).size)).toEqual([25, 9]);
-    },
-  );
+  test.each(['pods', 'nodes', 'review'])('evictrank NAME accepts each name in %s', async (command) => {
+    const narrow = namesIn((await run(command, 80)).stdout);
+    const wide = namesIn((await run(command, 120)).stdout);
+    expect(Math.min(narrow.length, wide.length)).toBeGreaterThan(5);
+    for (const name of new Set([...narrow, ...wide]))
+      expect((await run(name, 120, true)).stdout).toContain(name.split('/').at(-1));
+  });
+
+  test.each([80, 120])('pods has every workload over its request at %i columns', async (columns) => {
+    const { pods }: PodList = JSON.parse((await run('pods -o json')).stdout);
+    const over = pods.filter(({ group }) => group === 'exceeds_request');
+    const names = namesIn((await run('pods', columns)).stdout);
+    expect(over).toHaveLength(25);
+    expect(
+      over.filter(({ namespace, pod }) => !names.some((name) => `${namespace}/${pod}`.startsWith(name))),
+    ).toEqual([]);
+  });
 
   test('-o wide, --no-headers and a pipe have whole names', async () => {
     for (const { stdout } of [

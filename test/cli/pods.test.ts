@@ -149,23 +149,59 @@ async function onTerminal(columns: number, ...args: string[]): Promise<SessionRe
 }
 const demo = ['--snapshot', 'test/released/recorded/6548ed1/snapshot-peaks.json.gz'];
 
-test('folds the replicas of a node into one line with their first rank and highest ratio, above one note', async () => {
+test('starts with the highest ratios, and folds replicas across nodes', async () => {
+  const { stdout } = await onTerminal(120, 'pods', ...demo);
+  const rows = stdout.match(/^\w+\/.*/gm)?.map((row) => row.replaceAll(/ +/g, ' '));
+  expect(rows?.slice(0, 6)).toEqual([
+    'ingress/ingress-nginx 305% Burstable over 2 ip-10-0-1-8',
+    'search/reindex ×1 274% (8 h) Burstable over 3 ip-10-0-1-100',
+    'search/indexer ×3 225% Burstable over 1 3 nodes',
+    'shop/checkout ×4 218% Burstable over 2 4 nodes',
+    'payments/fraud-scorer ×2 184% Burstable over 3 2 nodes',
+    'media/thumbnailer ×1 no request BestEffort over 1 ip-10-0-1-61',
+  ]);
+});
+
+test('has a legend of two lines, and mentions the dangers other than memory', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
-  const [rows = '', note = ''] = stdout.split('\nRank 1');
-  expect(rows.split('\n')).toHaveLength(32);
-  expect(rows.match(/^shop\/checkout/gm)).toHaveLength(4);
-  expect(rows).not.toMatch(/^ |^.{81}/m);
-  expect(rows).toMatch(/^media\/captions ×8 +80% +Burstable +within +1\b/m);
-  expect(note.replaceAll('\n', ' ')).toMatch(
-    /16 pods .* for disk, starting with batch\/report-scratch, and 2 pods are close to a memory limit/,
-  );
-  expect(note).not.toContain('\n\n');
-  expect(stderr).toBe('');
+  expect(stdout).toMatch(/\nRank 1.*\n.*within their request\.\n2 pods are close to a memory limit/);
+  expect(stderr).toMatch(/another signal is worse on\s+ip-10-0-2-101/);
+});
+
+test('names a node in danger, with a command that shows its eviction order', async () => {
+  const { stdout } = await onTerminal(200, 'pods', ...demo);
+  const [, command = ''] = /^ip-10-0-1-61 .* in danger.*kubectl evictrank (.*)\nPOD/.exec(stdout) ?? [];
+  expect(command).toContain('--snapshot=');
+  expect((await onTerminal(200, ...command.split(' '))).stdout).toContain('EVICTION ORDER');
+});
+
+test.each([
+  { flag: '--sort-by=ratio', wantFirst: 'ingress/ingress-nginx' },
+  { flag: '--node=ip-10-0-1-8', wantFirst: 'logging/log-shipper' },
+  { flag: '--sort-by=distance', wantFirst: 'media/thumbnailer' },
+])('starts with $wantFirst for $flag', async ({ flag, wantFirst }) => {
+  const { stdout } = await onTerminal(120, 'pods', flag, ...demo);
+  expect(/^\w+\/\S+/m.exec(stdout)?.[0]).toContain(wantFirst);
+});
+
+test.each(['--verbose', 'pods'])('%s promises no eviction on nodes without a threshold', async (word) => {
+  expect((await onTerminal(120, word, ...files)).stdout).toContain('evicted first');
+  const { stdout } = await onTerminal(120, word, ...files, '--kubelet.memory-threshold=off');
+  expect(stdout).toMatch(/request/);
+  expect(stdout).not.toContain('evicted first');
+});
+
+test('repeats the input files in a printed command, and offers no review of them', async () => {
+  const { stdout } = await onTerminal(120, ...files);
+  const [, command = ''] = /kubectl evictrank (pods --pods=.*)/.exec(stdout) ?? [];
+  expect(command).toContain('--summary=');
+  expect(await session.run(...command.split(' '))).toEqual(await session.run('pods', ...files));
+  expect(stdout).not.toContain('evictrank review');
 });
 
 test.each(['deploy/captions', '--sort-by=ratio', '--peaks'])('names each replica with %s', async (word) => {
   const { stdout } = await onTerminal(80, 'pods', '-n', 'media', word, ...demo);
-  expect(new Set(stdout.match(/^media\/captions[-…]\S+/gm)).size).toBe(8);
+  expect(new Set(stdout.match(/^media\/captions-\S+/gm)).size).toBe(8);
 });
 
 test('tells a pipe on standard error how to get the ratio, class and group', async () => {

@@ -21,12 +21,11 @@ afterAll(() => {
   for (const one of [plain, colored, ascii, pipe]) one.end();
 });
 
-function run(session: Session, snapshot: Snapshot, ...words: string[]): Promise<SessionResult> {
-  return session.run(
-    ...words,
-    '--snapshot',
-    session.file('snapshot.json', serializeSnapshot(snapshot, 'test')),
-  );
+async function run(session: Session, snapshot: Snapshot, ...words: string[]): Promise<SessionResult> {
+  const flag = `--snapshot=${session.file('snapshot.json', serializeSnapshot(snapshot, 'test'))}`;
+  const result = await session.run(...words, flag);
+  // Printed commands repeat the file, whose folder has a random name.
+  return { ...result, stdout: result.stdout.replaceAll(` ${flag}`, '') };
 }
 
 const screen = async (snapshot: Snapshot, ...words: string[]): Promise<string> =>
@@ -63,13 +62,26 @@ describe('evictrank', () => {
     expect(text).not.toContain('evictrank review');
   });
 
+  test.each([
+    { sourceKind: 'live', wantFlag: true },
+    { sourceKind: 'files', wantFlag: false },
+  ] as const)(
+    'names the flag for memory growth only if it works: $sourceKind',
+    ({ sourceKind, wantFlag }) => {
+      const busy = clusterWith({ name: 'busy', pods: [{ name: 'big', memory: 3000, request: 3000 }] });
+      const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
+      const text = overviewText({ ...busy, sourceKind }, () => [], layout);
+      expect(text).toContain('memory growth');
+      expect(text.includes('--prometheus.service=auto')).toBe(wantFlag);
+    },
+  );
+
   test('leads to the requests in a healthy cluster', async () => {
     expect(await screen(clusterWith(...calmNodes))).toMatchInlineSnapshot(`
       "Nothing is in danger now. Not measured: inodes.
       No ranked pod uses more than it requests.
 
       Ratio, group and rank: kubectl evictrank pods
-      Requests to change:    kubectl evictrank review
       "
     `);
   });
@@ -302,8 +314,6 @@ test.each([
 test('pods shows the ratio of now without a history, and says so', async () => {
   const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'api', memory: 150, request: 100 }] });
   const { stdout, stderr } = await run(plain, { ...snapshot, windowCoverageRatio: 0 }, 'pods');
-  expect(stdout).toMatch(
-    /^POD +USED\/REQUEST +QOS +GROUP +RANK +NODE +EVICTED AFTER\n\S+api +150% +\S+ +over +1 +n1/,
-  );
+  expect(stdout).toMatch(/^POD +USED\/REQUEST +QOS +GROUP +RANK +NODE\n\S+api +150% +\S+ +over +1 +n1/);
   expect(stderr).toContain('the ratio is that of current usage');
 });

@@ -38,16 +38,19 @@ const rowsOf = (text: string): string[] =>
     .map((line) => line.replaceAll(/ +/g, ' '));
 
 it.each([
-  ['pods', 20],
-  ['pods -n shop', 2],
-  ['pods --node=web-2', 15],
-  ['pods --team=sales --team-label=team', 2],
-  ['pods --peaks deploy/reviews', 1],
-])('%s has the rows of the whole table, from fewer samples', async (line, count) => {
+  { line: 'pods', wantRows: 10 },
+  { line: 'pods -n shop', wantRows: 2 },
+  { line: 'pods --node=web-2', wantRows: 15 },
+  { line: 'pods --team=sales --team-label=team', wantRows: 2 },
+  { line: 'pods --peaks deploy/reviews', wantRows: 1 },
+])('$line has the rows of the whole table, from fewer samples', async ({ line, wantRows }) => {
   const whole = await store.run(`pods --sort-by=name${line.includes('--peaks') ? ' --peaks' : ''}`);
   const { stdout, samples } = await store.run(line);
-  expect(rowsOf(stdout)).toHaveLength(count);
-  expect(rowsOf(whole.stdout)).toEqual(expect.arrayContaining(rowsOf(stdout)));
+  expect(rowsOf(stdout)).toHaveLength(wantRows);
+  // The columns after the rank depend on the question.
+  const upToRank = (text: string): string[] =>
+    rowsOf(text).map((row) => row.replace(/( web-\d)?( [\d.]+Gi)?$/, ''));
+  expect(upToRank(whole.stdout)).toEqual(expect.arrayContaining(upToRank(stdout)));
   expect(samples).toBeLessThan(0.6 * whole.samples);
 });
 

@@ -34,13 +34,13 @@ const crowded = reportOf({
 });
 
 describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
-  test('lists five raises and five reductions, and sums up the rest', () => {
+  test('lists five raises, five reductions and the workloads with an alert, and sums up the rest', () => {
     const screen = screenOf(crowded, columns);
-    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 high2');
-    expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
-    expect(screen.replaceAll('\n', ' ')).toContain(
-      'Not shown: 2 raises, 1 reduction, 1 change held back and a leak in shop/leaking. Also over the request: shop/low2 and shop/low1. Also far below the request: shop/pinned.',
+    expect(namesIn(screen).join(' ')).toBe(
+      'killed low6 low5 low4 low3 low2 low1 high6 high5 high4 high3 high2 pinned leaking',
     );
+    expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
+    expect(screen.replaceAll('\n', ' ')).toContain('Not shown: 1 reduction.');
   });
 
   test('keeps the request, the ratio and the new request with --verbose', () => {
@@ -166,4 +166,26 @@ test('no finding advises a raise that has no room', () => {
   expect(plannedFindings([finding], entry, mi(3584))[0]?.remedy).toBe(
     'keep the request for now, because its pool is full',
   );
+});
+
+test('spends no line on saying that a workload has no request', () => {
+  const screen = screenOf(reportOf({ 'kube-prometheus-stack-grafana': { request: 0, peak: 400 } }), 80);
+  expect(screen).toMatch(/grafana +none +→/);
+  expect(screen).not.toContain('no request');
+});
+
+test("only counts the provider's add-ons, unless they are killed or can be evicted", () => {
+  const low = { request: 100, peak: 400 };
+  const report = reportOf({ quiet: low, evictable: low, killed });
+  const workloads = report.workloads.map((review) => ({
+    ...review,
+    reach: { ...review.reach, setter: { kind: 'provider', place: 'its settings' } as const },
+    pods: review.pods.map((ranked) =>
+      ranked.pod.name === 'evictable' ? ranked : { ...ranked, pod: { ...ranked.pod, priority: 2e9 } },
+    ),
+  }));
+  const screen = screenOf({ ...report, workloads, matching: workloads }, 100, true);
+  expect(screen).toContain('1 add-on of the provider');
+  expect(screen).not.toContain('quiet');
+  for (const name of ['evictable', 'killed']) expect(screen).toContain(`/${name}`);
 });

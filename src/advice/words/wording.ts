@@ -22,7 +22,7 @@ export function ordinal(rank: number): string {
 
 /** The sentences whose conditions hold: `sentences(isOdd && 'It is odd.', …)`. */
 export function sentences(...all: readonly (string | false | undefined)[]): string[] {
-  return all.filter((one) => typeof one === 'string');
+  return all.filter((text) => typeof text === 'string');
 }
 
 /** `1 pod`, `3 pods`. */
@@ -91,9 +91,17 @@ export const thresholdNames: Readonly<Record<ThresholdSource, string>> = {
 
 export const noEvictions = 'No evictions found in this period.';
 
-/** The count leaves out pods that the kubelet never evicts, and those without data. */
-export function overRequestSentence(pods: number): string {
+/**
+ * @param pods leaves out those that the kubelet never evicts, and those without data.
+ * @param exceptions says for each node why it doesn't evict for memory, if that is so.
+ */
+export function overRequestSentence(
+  pods: number,
+  exceptions: readonly (string | null | undefined)[],
+): string {
   if (pods === 0) return 'No ranked pod uses more than it requests.';
-  if (pods === 1) return '1 pod uses more than it requests, so it is evicted first.';
-  return `${count(pods, 'pod')} use more than they request, so they are evicted first.`;
+  const fact =
+    pods === 1 ? '1 pod uses more than it requests' : `${count(pods, 'pod')} use more than they request`;
+  if (exceptions.includes('threshold_off')) return `${fact}.`;
+  return `${fact}, so ${pods === 1 ? 'it is' : 'they are'} evicted first.`;
 }

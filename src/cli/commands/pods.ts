@@ -33,8 +33,9 @@ import { addSourceOptions, chooseSource, type SourceOptions } from '../source-op
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
+import type { RowChoice } from '../views/pod-rows.ts';
 import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
-import { otherShortage, type RatioScreenOptions, ratioScreen } from '../views/ratio-screen.ts';
+import { type RatioScreenOptions, ratioScreen } from '../views/ratio-screen.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
 import { placeFormats } from '../views/signal-pods.ts';
 import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
@@ -46,7 +47,7 @@ interface PodsOptions extends SourceOptions, TableOptions, PodChoice, SignalOpti
   readonly peaks?: true;
 }
 
-/** `evictrank pods`, and `evictrank -n NAMESPACE`: pods of all nodes, the next to be evicted first. */
+/** `evictrank pods`, and `evictrank -n NAMESPACE`: the ratio, class, group and rank of the pods on all nodes. */
 export function define(command: Command, context: CommandContext): void {
   addPodChoice(addSelection(command, 'pods'))
     .argument('[KIND/NAME]', 'the same as --workload')
@@ -101,9 +102,9 @@ async function listPods(
   const rows = {
     choice: { ...given, workload },
     team: chosenTeam(given, source),
+    ...rowChoice(given, workload),
     // Labels are read later, so any chosen pod may get a row.
-    isNearestFirst: given.sortBy === undefined && labels.length === 0,
-    listsEachPod: listsEachPod(given, workload),
+    ...(labels.length > 0 && { listsAll: true }),
     hasPeakRanks: given.peaks === true || given.sortBy?.column === 'peakRank',
   };
   const needs: Needs = {
@@ -122,8 +123,9 @@ async function listPods(
   }
 }
 
-function listsEachPod({ peaks }: PodsOptions, workload: string | undefined): boolean {
-  return peaks === true || workload !== undefined;
+function rowChoice({ peaks, node, sortBy }: PodsOptions, workload: string | undefined): RowChoice {
+  const listsAll = (workload ?? node ?? sortBy) !== undefined;
+  return { listsAll, foldsReplicas: !listsAll && !peaks };
 }
 
 /** The screen prefers the cluster's Prometheus, but not with `--selector`: a Prometheus rarely has the labels of pods. */
@@ -191,12 +193,18 @@ async function printPods(
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const showsDanger = !isScreen && given.signal === undefined && !programFormats.includes(output);
   const sorted = order?.column;
+  const rows = rowChoice(given, workload);
   const screen: RatioScreenOptions = {
+    ...rows,
+    snapshot,
     windowSeconds: withHistory ? snapshot.windowSeconds : undefined,
     required: [...(given.peaks ? (['peak'] as const) : []), ...(sorted ? [sorted] : [])],
-    optional: [...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []), 'node', 'distance'],
-    isNearestFirst: order === undefined,
-    listsEachPod: listsEachPod(given, workload),
+    optional: [
+      ...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []),
+      ...(given.node === undefined ? (['node'] as const) : []),
+      ...(rows.foldsReplicas ? [] : (['distance'] as const)),
+    ],
+    sortsByRatio: order === undefined ? given.node === undefined : order.isByRatio === true,
     neverEvicted: selected.length - evictable.length,
   };
   const options = { withHistory, showsDanger, screen, isPast: snapshot.isPast };
@@ -209,14 +217,7 @@ async function printPods(
   else if (!isScreen && output === 'table' && given.headers && signalName === undefined)
     context.note('-o wide adds the ratio, QoS class and group');
   const ownNodes = [...new Set(selected.map(({ node }) => node))];
-  // The screen's own note covers these nodes.
-  const noted = new Set(isScreen ? evictable.filter(otherShortage).map(({ node }) => node) : []);
-  if (given.signal === undefined)
-    noteWorseSignals(
-      ownNodes.filter((node) => !noted.has(node)),
-      showsDanger,
-      context,
-    );
+  if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
   noteNamespace(snapshot, given, context);
   noteProblems({ snapshot, source, nodes: ownNodes }, context);
 }
@@ -269,7 +270,7 @@ function listFormats(
       danger: danger === undefined ? null : written<PodDangerFacts>(danger),
     };
   });
-  const dangers = found.flatMap((one) => nearestLimitDanger(one, options.isPast) ?? []).sort(soonestFirst);
+  const dangers = found.flatMap((pod) => nearestLimitDanger(pod, options.isPast) ?? []).sort(soonestFirst);
   const formats = podFormats(pods, options);
   return {
     ...formats,

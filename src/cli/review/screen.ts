@@ -1,7 +1,7 @@
 /** The review on one screen: its pools, and the most important changes. */
 
 import { findSystemUse } from '../../advice/causes/system-use.ts';
-import { enumerate, sentences } from '../../advice/words/wording.ts';
+import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import {
@@ -9,6 +9,8 @@ import {
   type ChangeGroup,
   changeGroups,
   hiddenText,
+  isQuietAddOn,
+  noRequestReason,
   ownerlessRemarks,
   reasonText,
   rolloutRemarks,
@@ -18,14 +20,15 @@ import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
-import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
+import { unlistedAlerts, withAlertRows } from '../../report/unlisted-alerts.ts';
 import { entryOf, planOf } from '../../review/plan.ts';
 import { needsHigherLimit } from '../../review/plan-notes.ts';
 import { advisedChange } from '../../sizing/plan-entry.ts';
 import { bar, fills } from '../terminal/charts.ts';
-import { type Block, commandField, field, screenTable } from '../terminal/screen.ts';
-import { type Column, wrap } from '../terminal/table.ts';
+import { type Block, commandField, field } from '../terminal/screen.ts';
+import { type Column, tableParts, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { withUnits } from '../terminal/typography.ts';
 import { poolBlocks } from './pools.ts';
 
 /** @param command applies the changes. Undefined if none can. */
@@ -33,7 +36,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
   const { requestedBytes } = reviewTotals(report);
   const isWhole = listsAllChanges(report, layout);
-  const groups = changeGroups(report, { isWhole });
+  const groups = withAlertRows(changeGroups(report, { isWhole }), report);
   const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
   const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
@@ -91,24 +94,22 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
     changes.map((change, i) => ({ ...change, heading: i === 0 ? title : undefined })),
   );
   const room = Math.min(width, 100) - minReasonWidth;
-  const [titles, ...cells] = screenTable(columnsFor(layout), shown, {
-    ...layout,
-    colors: { ...colors, dim: String },
-  });
-  if (titles === undefined) return [];
-  const indent = 2 + Math.max(titles.length, ...cells.map(({ length }) => length));
+  if (shown.length === 0) return [];
+  const { titles, rowLines } = tableParts(columnsFor(layout), shown, { typography: withUnits, ...layout });
+  const indent = 2 + Math.max(titles.length, ...rowLines.flat().map(({ length }) => length));
   const isOnSameLine = indent <= room || layout.width === undefined;
-  const lines = shown.flatMap((row, i) => {
-    const [first = '', ...more] = wrap(reasonText(row, report), layout, {
-      indent: isOnSameLine ? indent : 6,
-    });
-    const cell = cells[i] ?? '';
-    return [
-      ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
-      ...(isOnSameLine ? [cell + first.slice(cell.length)] : [cell, first]),
-      ...more,
-    ];
-  });
+  const withReason = (own: Block, reason: string): Block => {
+    // The row already shows that there is no request.
+    if (!isOnSameLine)
+      return reason === noRequestReason ? own : [...own, ...wrap(reason, layout, { indent: 6 })];
+    const [cells = ''] = own;
+    const [first = '', ...more] = wrap(reason, layout, { indent });
+    return [cells + first.slice(cells.length), ...more];
+  };
+  const lines = shown.flatMap((row, i) => [
+    ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
+    ...withReason(rowLines[i] ?? [], reasonText(row, report)),
+  ]);
   return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
 
@@ -122,7 +123,7 @@ function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[
   return [...line('now', nowBytes), ...line('after', afterBytes)];
 }
 
-/** Exact, because it goes into a manifest. */
+/** The amount is exact, because it goes into a manifest. */
 const requestText = (bytes: number | undefined): string => (bytes ? formatMebibytes(bytes) : 'none');
 
 /** A pipe keeps the released titles, and has the peak in place of the ratio. */
@@ -150,17 +151,20 @@ function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
 /** What the changes leave out. A shortened list already ends with a line about the rest. */
 function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   const plan = report.source === 'snapshot' ? undefined : planOf(report);
-  const small = report.workloads.filter((one) => plan?.get(one)?.obstacle?.kind === 'small').length;
+  const own = report.workloads.filter((review) => !isQuietAddOn(review, report));
+  const addOns = report.workloads.length - own.length;
+  const small = own.filter((review) => plan?.get(review)?.obstacle?.kind === 'small').length;
   const systemUseOf = findSystemUse(report.rankedNodes);
   // The answer about the pools names these nodes.
   const nodes =
     report.filters || report.capacity?.length
       ? []
       : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
-  const unsized = report.workloads.filter(({ recommendation }) => recommendation.abstention !== undefined);
+  const unsized = own.filter(({ recommendation }) => recommendation.abstention !== undefined);
   const leftOut = sentences(
     small > 0 && `${small} not worth a restart`,
     unsized.length > 0 && `${unsized.length} without a recommendation`,
+    addOns > 0 && `${count(addOns, 'add-on')} of the provider`,
   );
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,

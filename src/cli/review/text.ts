@@ -4,7 +4,7 @@ import { count, sentences } from '../../advice/words/wording.ts';
 import { poolTable, tableNotes } from '../../answers/pool-table.ts';
 import { summaryLines } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
-import { inWindow } from '../../report/change-list.ts';
+import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
 import {
   findingList,
   firstChangesTitle,
@@ -44,17 +44,23 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const { state, sections } = reviewHead(report);
   const listsAll = layout.isWide === true || report.filters?.workloads !== undefined;
   const isWhole = listsAllChanges(report, layout);
-  const withRow = new Set(report.workloads.filter((one) => isWhole && entryOf(one, report)).map(nameOf));
+  const withRow = new Set(
+    report.workloads.filter((review) => isWhole && entryOf(review, report)).map(nameOf),
+  );
   // After the whole list of changes, the table only adds why the other workloads have no amount.
   const isRest = isWhole && !asked.includes('workloads');
-  const rest = report.workloads.filter((one) => !isRest || !withRow.has(nameOf(one)));
+  const rest = report.workloads.filter((review) => !isRest || !withRow.has(nameOf(review)));
   const listed = rest.filter(
-    (one) => listsAll || (isRest ? one.recommendation.abstention : !isUnchanged(one)),
+    (review) => listsAll || (isRest ? review.recommendation.abstention : !isUnchanged(review)),
   );
   const unchanged = rest.length - listed.length;
   const groups = groupTable(report, layout.isWide ? undefined : maxGroups, !layout.isFolded);
+  const addOns = new Set(
+    report.workloads.filter((review) => isWhole && isQuietAddOn(review, report)).map(nameOf),
+  );
   const found = foundIn(report).filter(
-    ([subject, { id }]) => asked.includes('findings') || !(withRow.has(subject) && saidByRow.has(id)),
+    ([subject, { id }]) =>
+      asked.includes('findings') || !(addOns.has(subject) || (withRow.has(subject) && saidByRow.has(id))),
   );
   const trend = trendSection(report);
   const notes = sentences(
@@ -119,7 +125,7 @@ function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: Workl
 
 const codeLine = (command: string): string => `    ${printable(command)}`;
 
-/** For a ticket, a merge request or a chat. */
+/** Writes the review for a ticket, a merge request or a chat. */
 export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const { gain, state, gaps, sections } = reviewHead(report);
   const groups = groupTable(report);

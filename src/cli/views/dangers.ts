@@ -1,5 +1,5 @@
 /** The list of dangers, as `evictrank` shows it. */
-import { kubectl } from '../../advice/remedies/commands.ts';
+import { canReview, kubectl } from '../../advice/remedies/commands.ts';
 import { amountText } from '../../advice/words/signal-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
 import { count, enumerate, overRequestSentence, sentences } from '../../advice/words/wording.ts';
@@ -12,13 +12,15 @@ import { readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { isEviction } from '../../history/pod-end.ts';
+import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';
 import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
-import { type Block, screenTable, screenText, showsDetails } from '../terminal/screen.ts';
-import { type Column, foldedLines, wrap } from '../terminal/table.ts';
+import { type Block, screenText, showsDetails } from '../terminal/screen.ts';
+import { type Column, foldedLines, tableParts, wrap } from '../terminal/table.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
+import { withUnits } from '../terminal/typography.ts';
 
 /** More would not leave the verdict on the screen of a small terminal. */
 const mostShown = 5;
@@ -82,14 +84,14 @@ export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, 
 function overRequestLines({ nodes, isPast }: Snapshot, layout: Layout): Block {
   const groups = nodes.flatMap(({ pods }) => pods.flatMap(({ now }) => now.group ?? []));
   if (isPast || groups.length === 0) return [];
-  return wrap(overRequestSentence(groups.filter((group) => group === 'exceeds_request').length), layout);
+  const { length } = groups.filter((group) => group === 'exceeds_request');
+  return wrap(overRequestSentence(length, nodes.map(memoryExceptionOf)), layout);
 }
 
 function nextCommands(snapshot: Snapshot, { colors }: Layout): Block {
   if (snapshot.isPast || snapshot.nodes.length === 0) return [];
   const pods = `Ratio, group and rank: ${colors.cyan(kubectl(['evictrank', 'pods'], snapshot))}`;
-  // A review needs Prometheus.
-  if (snapshot.ownFlags?.includes('--prometheus.service=none')) return [pods];
+  if (!canReview(snapshot)) return [pods];
   return [pods, `Requests to change:    ${colors.cyan(kubectl(['evictrank', 'review'], snapshot))}`];
 }
 
@@ -122,7 +124,7 @@ function calmVerdict(snapshot: Snapshot, steady: readonly Danger[]): string {
   return `${all}${known.length} nodes ${are} fine${at}. Closest: ${fullName(closest.node)}, with ${left}.`;
 }
 
-/** What the list may be missing. */
+/** Says what the list may be missing. */
 export function describeUnknown(snapshot: WatchedSnapshot): readonly string[] {
   const unknown = unknownNodes(snapshot).flatMap(({ node }) => (node.notReady ? [] : fullName(node)));
   const notReady = snapshot.nodes.flatMap(({ node }) =>
@@ -144,20 +146,26 @@ export function describeUnknown(snapshot: WatchedSnapshot): readonly string[] {
 }
 
 /** Says what "fine" doesn't cover. No setting makes Prometheus measure process IDs, so only --verbose names them. */
-export function describeUnmeasured({ nodes }: Pick<Snapshot, 'nodes'>, layout: Layout): string | undefined {
+export function describeUnmeasured(
+  { nodes, sourceKind }: Pick<Snapshot, 'nodes' | 'sourceKind'>,
+  layout: Layout,
+): string | undefined {
   const fine = nodes.filter((node) => worstSignal(node).state === 'fine');
   const gap = (signal: RowSignal, name: string): string | undefined => {
     const { length } = fine.filter((node) => rowOf(node, signal).state === 'unknown');
     if (length === 0) return undefined;
     return length === fine.length ? name : `${name} (${length} of ${nodes.length} nodes)`;
   };
+  const isGrowthUnknown = fine.some(({ signals }) => lacksGrowth(signals['memory.available']));
   const gaps = sentences(
     gap('nodefs.available', 'disk space'),
     gap('nodefs.inodesFree', 'inodes'),
     layout.isVerbose === true && gap('pid.available', 'process IDs'),
-    fine.some(({ signals }) => lacksGrowth(signals['memory.available'])) && 'memory growth',
+    isGrowthUnknown && 'memory growth',
   );
-  return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.`;
+  const remedy =
+    isGrowthUnknown && sourceKind === 'live' ? ' To measure growth, add --prometheus.service=auto.' : '';
+  return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.${remedy}`;
 }
 
 /**
@@ -177,10 +185,10 @@ export function dangerLines(
     { title: 'WHERE', isName: true, text: subjectName, color: () => 'bold' },
     { title: 'PROBLEM', text: ({ problem }) => problem },
   ];
-  const heads = screenTable(columns, dangers, { ...layout, isBare: true });
-  const indent = 2 + Math.max(0, ...dangers.map((one) => when(one).length));
+  const { rowLines } = tableParts(columns, dangers, { typography: withUnits, ...layout, isBare: true });
+  const indent = 2 + Math.max(0, ...dangers.map((danger) => when(danger).length));
   return dangers.flatMap((danger, i) => [
-    heads[i] ?? '',
+    ...(rowLines[i] ?? []),
     ...(i < explained
       ? wrap(
           sentences(
@@ -205,7 +213,7 @@ export function causeText(danger: Danger, snapshot: Snapshot): string {
   return `${cause.name}${amount}.`;
 }
 
-/** Undefined if the subject already says it. */
+/** Returns undefined if the subject already says it. */
 function describeHit(danger: Danger): string | undefined {
   const hit = hitText(danger);
   if (hit === undefined) return undefined;

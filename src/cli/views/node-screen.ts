@@ -46,7 +46,10 @@ export function dangersOnScreen({ dangers }: NodeFacts): {
   others: readonly Danger[];
 } {
   const first = dangers.find(isOwn);
-  return { first, others: dangers.filter((one) => one !== first && one.when !== 'steady').slice(0, 2) };
+  return {
+    first,
+    others: dangers.filter((danger) => danger !== first && danger.when !== 'steady').slice(0, 2),
+  };
 }
 
 /** What grew, unless the cause says that, or the screen is not about memory. */
@@ -99,7 +102,7 @@ function calmLines(ranked: RankedNode, snapshot: Snapshot, layout: Layout): stri
   if (state !== 'fine') return unknown(`${has} too little data${at}. Run evictrank check.`);
   const rest = sentences(
     `: ${name} ${has} ${readableBytes(memoryLeft(ranked) ?? 0)} of memory left${at}.`,
-    describeUnmeasured({ nodes: [ranked] }, layout),
+    describeUnmeasured({ ...snapshot, nodes: [ranked] }, layout),
   );
   return verdictLines('FINE', rest.join(' '), 'green', layout);
 }
@@ -234,14 +237,9 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
     ...(signal === 'memory.available' ? [qosColumn] : []),
     ...(hasRequests ? [groupColumn] : []),
     { ...column('PRIORITY', ({ pod }) => String(pod.priority)), dropOrder: 2 },
-    { ...column('USES', ({ usage }) => text(usage)), dropOrder: 5 },
+    column('USES', ({ usage }) => text(usage)),
     ...(hasRequests
-      ? [
-          {
-            ...column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request))),
-            dropOrder: 4,
-          },
-        ]
+      ? [column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request)))]
       : []),
     column('EVICTED AFTER', ({ distance }) =>
       distance === 0

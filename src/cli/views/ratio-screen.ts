@@ -1,21 +1,25 @@
-/** `evictrank pods` on a terminal: the table of ratios, and one note on how to read it and what it leaves out. */
-import { isLimit } from '../../advice/threats/threat.ts';
-import { causeName } from '../../advice/threats/threat-names.ts';
-import { shortHistoryHours } from '../../advice/words/ratio-wording.ts';
+/** `evictrank pods` on a terminal: a node in danger, the table of ratios, and its legend. */
+import { kubectl } from '../../advice/remedies/commands.ts';
+import { hoursText, shortHistoryHours } from '../../advice/words/ratio-wording.ts';
+import { verbsFor } from '../../advice/words/tense.ts';
 import { count, sentences } from '../../advice/words/wording.ts';
-import { podDangerFacts } from '../../answers/nearest-threat.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import type { FoundPod } from '../../ranking/snapshot.ts';
+import { fullName } from '../../cluster/names.ts';
+import { findDangers } from '../../dangers/list.ts';
+import { subjectName } from '../../dangers/wording.ts';
+import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
+import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { type PodRun, type RunChoice, shownRuns } from './pod-runs.ts';
+import { highestRatioFirst, isWithinRequest, type RowChoice, type RowPods, shownRows } from './pod-rows.ts';
 import { podRow } from './pods.ts';
 import { type RatioRow, type RatioTableOptions, ratioTable } from './ratio-table.ts';
 
-export interface RatioScreenOptions extends RatioTableOptions, RunChoice {
+export interface RatioScreenOptions extends RatioTableOptions, RowChoice {
+  readonly snapshot: Snapshot;
+  /** If false, the pods keep their order. */
+  readonly sortsByRatio: boolean;
   /** Pods that were chosen, but have no row. */
   readonly neverEvicted: number;
 }
@@ -23,46 +27,66 @@ export interface RatioScreenOptions extends RatioTableOptions, RunChoice {
 /** How many of the chosen pods are close to each kind of limit. */
 type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
 
-function rowOf(run: PodRun, options: RatioScreenOptions): RatioRow {
-  const [{ node, ranked }] = run;
-  const { workload } = ranked.pod;
-  // The replicas have the same request, so the highest peak has the highest ratio. An unknown one may be the highest.
-  const peakOf = (found: FoundPod): number => found.ranked.peak.usageBytes ?? Infinity;
-  const highest = run.reduce((a, b) => (peakOf(b) > peakOf(a) ? b : a)).ranked;
+/** Each cell has the worst value of the row's pods. */
+function rowOf(pods: RowPods, { windowSeconds = 0, foldsReplicas }: RatioScreenOptions): RatioRow {
+  const lowest = (amountOf: (ranked: RankedPod) => number): FoundPod =>
+    pods.reduce((a, b) => (amountOf(b.ranked) < amountOf(a.ranked) ? b : a));
+  const earliest = lowest(({ now }) => now.rank ?? Infinity);
+  // The replicas have the same request, so the highest usage has the highest ratio. An unknown one may be the highest.
+  const highestPeak = lowest(({ peak }) => -(peak.usageBytes ?? Infinity)).ranked;
+  const highestNow = lowest(({ now }) => -(now.usageBytes ?? Infinity)).ranked;
   const row: RatioRow = {
-    ...podRow(node, ranked),
-    ...written<PodHistory>(podHistoryOf(highest)),
-    shortHistoryHours: shortHistoryHours(highest.observedHours, options.windowSeconds ?? 0),
+    ...podRow(earliest.node, earliest.ranked),
+    ...written<PodHistory>(podHistoryOf(highestPeak)),
+    shortHistoryHours: shortHistoryHours(highestPeak.observedHours, windowSeconds),
   };
-  return workload !== undefined && run.length > 1 ? { ...row, pod: `${workload.name} ×${run.length}` } : row;
+  const { name, workload } = earliest.ranked.pod;
+  // The name of a Deployment's only pod adds nothing but hashes, which would often cost a second line.
+  const hasHashes = workload.kind === 'Deployment' && /-\w+-\w{5}$/.test(name);
+  if (!foldsReplicas || (pods.length === 1 && !hasHashes)) return row;
+  const nodes = new Set(pods.map(({ node }) => node)).size;
+  return {
+    ...row,
+    pod: `${workload.name} ×${pods.length}`,
+    node: nodes === 1 ? row.node : count(nodes, 'node'),
+    usageBytes: highestNow.now.usageBytes ?? null,
+    group: highestNow.now.group ?? null,
+  };
 }
 
-/** Names the resource, other than memory, for which the pod's node may evict it sooner. */
-export function otherShortage(found: FoundPod): string | undefined {
-  const cause = podDangerFacts(found)?.cause;
-  return cause === undefined || cause === 'memory.available' || isLimit(cause) ? undefined : causeName(cause);
+/** A list by ratio doesn't show what is urgent, so these lines lead to the most urgent node of its pods. */
+function nodeDangerLines(pods: readonly FoundPod[], snapshot: Snapshot, layout: Layout): string[] {
+  const ownNodes = new Set(pods.map(({ node }) => fullName(node.node)));
+  const dangers = findDangers(snapshot).filter(({ when }) => when !== 'steady' && when !== 'past');
+  const [first, ...others] = new Set(dangers.map(subjectName).filter((name) => ownNodes.has(name)));
+  if (first === undefined) return [];
+  const { is, are } = verbsFor(snapshot.isPast);
+  const subject =
+    others.length === 0 ? `${first} ${is}` : `${first} and ${count(others.length, 'more node')} ${are}`;
+  const text = `${subject} in danger. Eviction order:`;
+  const command = kubectl(['evictrank', first], snapshot);
+  const lines = [...wrap(text, layout).map(layout.colors.yellow), layout.colors.cyan(command)];
+  return text.length + command.length < (layout.width ?? Infinity) ? [lines.join(' ')] : lines;
 }
 
-/** A high rank for memory is no comfort on a node with a full disk, or close to a limit. */
-function otherDangers(pods: readonly FoundPod[], nearLimits: NearLimits): string[] {
-  const threatened = pods.flatMap((found) => {
-    const resource = otherShortage(found);
-    return resource ? { ...podDangerFacts(found), resource, pod: found.ranked.pod } : [];
-  });
-  const byRank = sortBy(threatened, ({ rank }) => rank);
-  const shortages = groupBy(
-    sortBy(byRank, ({ distance }) => distance),
-    ({ resource }) => resource,
+function unlistedText(
+  pods: readonly FoundPod[],
+  shown: readonly RowPods[],
+  { neverEvicted, windowSeconds }: RatioScreenOptions,
+): string | false {
+  const listed = new Set(shown.flat());
+  const hidden = pods.filter((found) => !listed.has(found));
+  if (hidden.length === 0)
+    return neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`;
+  const state = hidden.every(isWithinRequest) ? 'now within their request' : 'some of them at risk';
+  return `--sort-by ${windowSeconds === undefined ? 'name' : 'ratio'} adds ${count(hidden.length, 'pod')}, ${state}.`;
+}
+
+function nearLimitLines(nearLimits: NearLimits, layout: Layout): string[] {
+  const parts = Object.entries(nearLimits).flatMap(([kind, near]) =>
+    near === 0 ? [] : `${count(near, 'pod')} ${near === 1 ? 'is' : 'are'} close to a ${kind} limit`,
   );
-  return [
-    ...[...shortages].map(
-      ([resource, own]) =>
-        `${count(own.length, 'pod')} may be evicted sooner for ${resource}, starting with ${own[0]?.pod.namespace}/${own[0]?.pod.name}`,
-    ),
-    ...Object.entries(nearLimits).flatMap(([kind, near]) =>
-      near === 0 ? [] : `${count(near, 'pod')} ${near === 1 ? 'is' : 'are'} close to a ${kind} limit`,
-    ),
-  ];
+  return parts.length === 0 ? [] : wrap(`${parts.join(', and ')}; see -o wide.`, layout);
 }
 
 export function ratioScreen(
@@ -72,22 +96,23 @@ export function ratioScreen(
   layout: Layout,
 ): string[] {
   if (pods.length === 0) return [];
-  const runs = shownRuns(pods, options);
-  const rows = runs.map((run) => rowOf(run, options));
-  const shown = runs.flat().length;
-  const replicas = runs.find((run) => run.length > 1)?.length;
-  const dangers = otherDangers(pods, nearLimits);
-  const note = sentences(
-    'Rank 1 is evicted first if its node runs out of memory.',
-    replicas !== undefined && `×${replicas} marks replicas, with their highest ratio.`,
-    rows.some((row) => row.shortHistoryHours && row.peakRequestRatio) &&
-      'A time in parentheses is how much history a young pod has.',
-    shown < pods.length
-      ? `These ${shown} of ${pods.length} pods are most at risk; --sort-by ${options.windowSeconds === undefined ? 'name' : 'ratio'} lists all.`
-      : options.neverEvicted > 0 &&
-          `Not listed: ${count(options.neverEvicted, 'pod')} that the kubelet never evicts.`,
-    dangers.length > 0 && `${dangers.join(', and ')}; see -o wide.`,
-  ).join(' ');
-  // A note with a danger is not dimmed.
-  return [...ratioTable(rows, options, layout), ...(dangers.length > 0 ? wrap : foldedLines)(note, layout)];
+  const chosen = shownRows(pods, options);
+  const basis = options.windowSeconds === undefined ? 'now' : 'peak';
+  const shown = options.sortsByRatio ? highestRatioFirst(chosen, basis) : chosen;
+  const rows = shown.map((rowPods) => rowOf(rowPods, options));
+  const replicas = shown.find(({ length }) => length > 1)?.length;
+  const hours = rows.find((row) => row.shortHistoryHours && row.peakRequestRatio)?.shortHistoryHours;
+  const isEvictionOff = pods.every(({ node }) => memoryExceptionOf(node) === 'threshold_off');
+  const legend = sentences(
+    isEvictionOff ? 'Ranks have no effect on these nodes.' : 'Rank 1 is evicted first on its node.',
+    replicas !== undefined && `×${replicas} is the worst of ${replicas} replicas.`,
+    typeof hours === 'number' && `(${hoursText(hours)}) marks a young pod.`,
+    unlistedText(pods, shown, options),
+  );
+  return [
+    ...nodeDangerLines(pods, options.snapshot, layout),
+    ...ratioTable(rows, options, layout),
+    ...foldedLines(legend.join(' '), layout),
+    ...nearLimitLines(nearLimits, layout),
+  ];
 }

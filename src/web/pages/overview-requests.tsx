@@ -21,7 +21,10 @@ interface RequestsProps {
 
 function podsLine(nodes: RequestsProps['nodes']): string {
   if (nodes === undefined) return '…';
-  return overRequestSentence(nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0));
+  return overRequestSentence(
+    nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0),
+    nodes.map(({ memoryException }) => memoryException),
+  );
 }
 
 function planLine({ data, error }: Resource<PoolList>): string {

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Action, kubectl } from '../advice/remedies/commands.ts';
 import { type Danger, dangerKinds } from '../dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../dangers/pod-verdict.ts';
-import { stepFor } from '../dangers/steps.ts';
+import { runawayOf, stepFor } from '../dangers/steps.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { actions } from './memory-order.ts';
 import type { Unwritten } from './schema.ts';
@@ -65,6 +65,7 @@ export function orderSentence({
 /** All steps for the pod, the one to take first. Its own limit comes before its place in the order. */
 export function podSteps({ explained, verdict: { danger }, snapshot, found }: LeadFacts): readonly PodStep[] {
   const isOwnFault =
+    runawayOf(danger) === found.ranked.pod ||
     danger?.kind === 'storage_limit' ||
     (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
   const own = explained.explanation.actions.flatMap((one): Action[] =>

@@ -4,10 +4,14 @@ import { findSystemUse } from '../advice/causes/system-use.ts';
 import { safeActions, signalActions } from '../advice/planner/actions.ts';
 import { kubeletCheck } from '../advice/planner/disk-actions.ts';
 import { limitActions } from '../advice/planner/limit-actions.ts';
-import { type Action, ifValid, kubectl } from '../advice/remedies/commands.ts';
+import { type Action, deletePod, ifValid, kubectl, rollingKinds } from '../advice/remedies/commands.ts';
 import { openShell } from '../advice/remedies/disk-commands.ts';
 import { needsAction } from '../advice/threats/need-for-action.ts';
+import { hasInputDoubt } from '../cluster/order-doubts.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
+import { keyOfPod } from '../ledger/pod-peaks.ts';
+import { isRunningOut, trendOf } from '../ranking/near-eviction.ts';
 import { rowOf } from '../ranking/signal-row.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import type { Danger, HitPod } from './danger.ts';
@@ -38,8 +42,35 @@ export function furtherSteps(danger: Danger, snapshot: Snapshot): readonly Actio
     .sort((a, b) => Number(a.isFinal ?? false) - Number(b.isFinal ?? false));
 }
 
-/** Empty if the cause is outside pods: the planner's own first step is about that. */
-function againstCause({ kind, cause, place, hit: [first] }: Danger, snapshot: Snapshot): readonly Action[] {
+/** Returns the pod that is about to fill its node: it has most of the usage above requests, and most of the growth. */
+export function runawayOf(danger: Danger | undefined): Pod | undefined {
+  if (danger?.kind !== 'memory' || danger.cause.type !== 'pod' || danger.place === undefined)
+    return undefined;
+  const { node, pods, signals } = danger.place.node;
+  const trend = trendOf(signals['memory.available']);
+  if (trend === undefined || !isRunningOut(trend) || hasInputDoubt(node)) return undefined;
+  const podKey = signals['memory.available'].growth?.podKey;
+  return pods.find(({ pod }) => pod === danger.cause.pod && keyOfPod(pod) === podKey)?.pod;
+}
+
+/** A Job may count a deleted pod as a failure, and what an operator does with one is unknown. */
+const recreatingKinds: ReadonlySet<string> = new Set([
+  ...rollingKinds,
+  'ReplicaSet',
+  'ReplicationController',
+  'Rollout',
+]);
+
+function stopRunaway(pod: Pod | undefined, snapshot: Snapshot): readonly Action[] {
+  if (pod === undefined || !recreatingKinds.has(pod.workload.kind)) return [];
+  const effect = `stops its growth, but interrupts its work and deletes its emptyDir files. Its ${pod.workload.kind} starts a new pod`;
+  return deletePod(pod, effect, snapshot);
+}
+
+/** Returns no step if the planner's own first one applies, such as the cordon. */
+function againstCause(danger: Danger, snapshot: Snapshot): readonly Action[] {
+  const { kind, cause, place } = danger;
+  const [first] = danger.hit;
   if (place === undefined) {
     if (kind === 'oom_killed') return askAbout(first, 'shows its kills and the amount to set', snapshot);
     return first === undefined ? [] : askWhy(first, snapshot);
@@ -52,7 +83,7 @@ function againstCause({ kind, cause, place, hit: [first] }: Danger, snapshot: Sn
     const { node } = place;
     const ranked = growthCause(node) && node.pods.find(({ pod }) => pod === cause.pod);
     if (ranked !== undefined) return againstKill({ node, ranked }, snapshot);
-    return askAbout(cause.pod, 'shows the request that covers its usage, and how to set it', snapshot);
+    return stopRunaway(runawayOf(danger), snapshot);
   }
   if (cause.type === 'pod' && cause.pod !== undefined) return openShell(cause.pod, snapshot);
   const isUnexplained = kind !== 'pids' && cause.type === 'unknown';

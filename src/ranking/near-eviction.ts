@@ -110,7 +110,8 @@ export function projectGrowth(
     return [{ hourly, expected, ending: endingBytes }];
   });
   if (projections.length === 0) return undefined;
-  const least = (field: keyof Growth): number => Math.min(...projections.map((one) => one[field]));
+  const least = (field: 'hourly' | 'expected' | 'ending'): number =>
+    Math.min(...projections.map((one) => one[field]));
   return { hourly: least('hourly'), expected: least('expected'), ending: least('ending') };
 }
 

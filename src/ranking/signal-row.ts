@@ -32,6 +32,8 @@ export interface Growth {
   readonly expected: number;
   /** The part of `hourly` from containers that reach their own limit within the hour. */
   readonly ending: number;
+  /** This is the key of the pod that accounts for most of the growth of memory, if one does. It is never stored. */
+  readonly podKey?: string | undefined;
 }
 
 /** What is measured or configured, in bytes, inodes or processes; undefined = unknown. */

@@ -13,6 +13,7 @@ import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
 import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';
 import type { PodVerdict } from '../../dangers/pod-verdict.ts';
+import { runawayOf } from '../../dangers/steps.ts';
 import { spanText, subjectName } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
@@ -198,6 +199,7 @@ export function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const { explained, found, workload, verdict, snapshot } = facts;
   const { namespace, workload: owner } = found.ranked.pod;
   const [step] = podSteps(facts);
+  if (step && runawayOf(verdict.danger) === found.ranked.pod) return stepLines('do', step, layout);
   const { whyNoRequest } = explained.explanation;
   const { recommendedRequestBytes: recommended, requestBytes = 0, leak } = workload.summary ?? {};
   const isSetInGit = recommended !== undefined && rollingKinds.has(owner.kind) && !hasRole(owner.name);

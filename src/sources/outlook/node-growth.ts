@@ -13,6 +13,7 @@ import { askByName, askSamples, mostByName, type Question } from '../../inputs/q
 import type { LabelKeys } from '../../inputs/queries/scope.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { add, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
+import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import {
   dependsOnContainers,
@@ -60,13 +61,19 @@ export async function readGrowth(
   const ofPods = await readPodsGrowth(pods, question);
   return new Map(
     nodes.map((ranked) => {
-      const own = asked.has(ranked)
-        ? ranked.pods.flatMap(({ pod }) => ofPods.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [])
-        : [];
+      const keys = asked.has(ranked) ? ranked.pods.map(({ pod }) => keyOfPod(pod)) : [];
+      const own = keys.flatMap((key) => ofPods.get(key) ?? []);
       const grown = fallOf(ranked).map((bytes, span) => bytes ?? summedGrowth(own, span));
-      return [ranked, projectGrowth(grown, own)];
+      const growth = projectGrowth(grown, own);
+      const grower = growth && keys.find((key) => causesGrowth(ofPods.get(key) ?? [], growth));
+      return [ranked, grower ? { ...growth, podKey: grower } : growth];
     }),
   );
+}
+
+function causesGrowth(containers: readonly GrowingContainer[], ofNode: Growth): boolean {
+  const grown = spanMinutes.map((_minutes, span) => summedGrowth(containers, span));
+  return ofNode.expected > 0 && (projectGrowth(grown, containers)?.expected ?? 0) > ofNode.expected / 2;
 }
 
 export function atSpanStarts<Asked extends Question, Answer>(

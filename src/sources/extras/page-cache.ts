@@ -46,6 +46,13 @@ const mostSuspects = 100;
 const excessBytesOf = ({ peakBytes = 0, requestBytes = 0 }: WorkloadSummary): number =>
   peakBytes - requestBytes;
 
+/** Nearly every program has this share of its usage in page cache, so less is not worth a sentence. */
+const minCacheShare = 0.1;
+
+function explainsExcess(cacheBytes: number, summary: WorkloadSummary): boolean {
+  return cacheBytes > excessBytesOf(summary) / 2 && cacheBytes >= (summary.peakBytes ?? 0) * minCacheShare;
+}
+
 export const pageCache: SnapshotExtra<Caches> = {
   name: 'page_cache',
   what: 'page cache',
@@ -63,7 +70,7 @@ export const pageCache: SnapshotExtra<Caches> = {
       : mapWorkloads(snapshot, (summary) => {
           const { excess, family, workload } = summary;
           const cacheBytes = excess && caches.get(workloadText(family ?? workload))?.cacheBytes;
-          return excess && cacheBytes && cacheBytes > excessBytesOf(summary) / 2
+          return excess && cacheBytes && explainsExcess(cacheBytes, summary)
             ? { ...summary, excess: extend(excess, { isMostlyCache: true }) }
             : summary;
         }),

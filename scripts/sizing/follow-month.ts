@@ -1,9 +1,8 @@
 /** Follows weekly advice for four weeks of a trace. scripts/sizing/README.md describes the method. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { findLeak } from '../../src/sizing/leaks.ts';
 import { recommendRequest } from '../../src/sizing/recommendation.ts';
 import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
+import { factsOfOnePod } from './one-pod.ts';
 
 const weekHours = 168;
 const weeks = 4;
@@ -17,11 +16,8 @@ const minPeakBytes = 30 * mebibyte;
 type Advisor = (pastHours: readonly number[], requestBytes: number) => number;
 
 const evictrank: Advisor = (pastHours, requestBytes) => {
-  const hours = pastHours.slice(-weekHours);
-  const hourly = summarizeHourlyPeaks(hours, requestBytes);
-  const facts = { isStatic: false, replicas: 1, seenReplicas: 1, requestBytes, hourly };
-  const isLeaking = findLeak(hours) !== undefined;
-  const toBytes = recommendRequest({ ...facts, isLeaking, margin: 'auto' }).requestBytes ?? requestBytes;
+  const facts = factsOfOnePod(pastHours.slice(-weekHours), requestBytes);
+  const toBytes = recommendRequest(facts).requestBytes ?? requestBytes;
   return isWorthRestart(facts, { fromBytes: requestBytes, toBytes }) ? toBytes : requestBytes;
 };
 

@@ -3,6 +3,7 @@ import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { findLeak } from '../../src/sizing/leaks.ts';
 import { type Recommendation, recommendRequest } from '../../src/sizing/recommendation.ts';
+import { factsOfOnePod } from './one-pod.ts';
 
 const WEEK_HOURS = 168;
 const LEAST_LATER_HOURS = 72;
@@ -25,10 +26,8 @@ export function weeksOf(series: readonly number[]): Week[] {
   return weeks;
 }
 
-function recommend({ hours, hourly }: Week): Recommendation {
-  const isLeaking = findLeak(hours) !== undefined;
-  const onePod = { isStatic: false, replicas: 1, seenReplicas: 1, requestBytes: undefined };
-  return recommendRequest({ ...onePod, hourly, isLeaking, margin: 'auto' });
+function recommend({ hours }: Week): Recommendation {
+  return recommendRequest(factsOfOnePod(hours, undefined));
 }
 
 function dailyPeaks(hours: readonly number[]): number[] {

@@ -5,12 +5,16 @@ import { noteFor } from '../advice/remedies/review-step.ts';
 import { peakName } from '../advice/words/peak-name.ts';
 import { sentences } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
+import { spanText } from '../dangers/wording.ts';
 import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
 import { percentText } from '../foundation/percent-text.ts';
+import { hourAt, hourMs } from '../inputs/queries/hours.ts';
 import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import { containerChangesText, podTotalText } from '../sizing/container-text.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import { advisedChange, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import { advisedChange, ordinaryEntry, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import { ordinaryDaysText, rareEventText, rarePeakStep } from '../sizing/rare-peak-text.ts';
 import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { bytesOrNull, type Unwritten } from './schema.ts';
@@ -37,8 +41,53 @@ export function requestAdviceOf(
   snapshot: Snapshot,
   name?: string,
 ): AdviceInWords | undefined {
+  const advice = changeAdviceOf(summary, snapshot, name);
+  if (!asksAboutRarePeak(summary)) return advice;
+  if (advice)
+    return {
+      ...advice,
+      note: sentences(advice.note ?? undefined, `It ${rareEventText(summary)}.`, rarePeakStep(summary)).join(
+        ' ',
+      ),
+    };
+  return {
+    step: `It ${rareEventAt(summary, snapshot)}`,
+    requestBytes: undefined,
+    why: ordinaryDaysText(summary),
+    note: rarePeakStep(summary),
+  };
+}
+
+export function asksAboutRarePeak({ rarePeak, isStatic, exception }: WorkloadSummary): boolean {
+  return rarePeak !== undefined && !isStatic && !exception?.isIgnored;
+}
+
+/** Says what happened and when, without a subject. */
+export function rareEventAt(summary: WorkloadSummary, { evaluatedAtMs }: Snapshot): string {
+  const hoursAgo = hourAt(evaluatedAtMs) - Math.max(...(summary.rarePeak?.peakHours ?? []));
+  return rareEventText(
+    summary,
+    hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours',
+  );
+}
+
+/** Returns the advice without that about a rare peak. */
+export function changeAdviceOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name?: string,
+): AdviceInWords | undefined {
   const key = workloadText(summary.workload);
-  const entry = snapshot.plan?.get(key);
+  const planned = snapshot.plan?.get(key);
+  const entry = planned && ordinaryEntry(planned);
+  if (planned?.ordinary?.status === 'ready' && planned.requestBytes === undefined) return undefined;
+  if (entry?.needsLargerNodes && entry.status === 'unsafe')
+    return {
+      step: 'No node has room for the request that it needs',
+      requestBytes: undefined,
+      why: undefined,
+      note: 'Use larger nodes.',
+    };
   // The plan lacks some kinds of workloads while they have no pods.
   const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
@@ -46,7 +95,16 @@ export function requestAdviceOf(
   const bytes = amountOf(summary, entry);
   const { requestBytes: nowBytes } = summary;
   if (bytes === undefined || nowBytes === undefined || bytes === nowBytes)
-    return entry && { step: stepWithoutAmount(entry), requestBytes: undefined, why: undefined, note };
+    return (
+      entry && { step: stepWithoutAmount(entry, summary), requestBytes: undefined, why: undefined, note }
+    );
+  const why = whyAmount(bytes, summary, snapshot);
+  const limit = entry?.killFix ? ', and the limit with it' : '';
+  const containers = entry && advisedChange(entry).containers;
+  if (containers !== undefined) {
+    const step = `Set ${containerChangesText(containers)}${limit}. ${podTotalText(containers, bytes)}`;
+    return { step: name ? `${name}: ${step}` : step, requestBytes: bytes, why, note };
+  }
   const [from, to] = [formatMebibytes(nowBytes), formatMebibytes(bytes)];
   const [ofName, forName] = name ? [` of ${name}`, ` for ${name}`] : ['', ''];
   const step =
@@ -57,11 +115,9 @@ export function requestAdviceOf(
     entry?.status === 'needs_decision' &&
     (advisedChange(entry).requestBytes ?? entry.raiseByHandBytes) === undefined;
   return {
-    step: isOpen
-      ? `Decide whether to request ${to} instead of ${from}${forName}`
-      : `${step}${entry?.killFix ? ', and the limit with it' : ''}`,
+    step: isOpen ? `Decide whether to request ${to} instead of ${from}${forName}` : `${step}${limit}`,
     requestBytes: bytes,
-    why: whyAmount(bytes, summary, snapshot),
+    why,
     note,
   };
 }
@@ -74,9 +130,13 @@ function notesOf(
   return [...notes].map((text) => noteFor(text, snapshot)).join(' ') || undefined;
 }
 
-function stepWithoutAmount({ status }: PlanEntry): string {
+function stepWithoutAmount(
+  { status }: PlanEntry,
+  { requestBytes = 0, recommendedRequestBytes = 0 }: WorkloadSummary,
+): string {
   if (status === 'ready') return 'Change the requests of its containers';
-  return status === 'unsafe' ? 'Keep the request' : planStatuses[status];
+  if (status !== 'unsafe') return planStatuses[status];
+  return recommendedRequestBytes > requestBytes ? 'Make room for a higher request' : 'Keep the request';
 }
 
 /** Without a plan, only a raise is advised: whether a lower request is safe depends on the other workloads. */
@@ -97,7 +157,7 @@ const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
   minimum: 'is the lowest request that evictrank recommends',
   init_container: 'is what its largest init container needs',
   limit: 'is its limit, which it keeps nearly full',
-  one_spike: 'covers its usual peak with a margin. One short spike of a single pod is left out',
+  one_spike: 'covers the peak of its ordinary days with a margin',
   oom_kill: 'is the least that it may request after an OOM kill',
   floor: 'is the lowest request that the settings of evictrank allow for it',
   cap: 'is the highest request that the settings of evictrank allow for it',
@@ -105,30 +165,34 @@ const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
 
 function whyAmount(bytes: number, summary: WorkloadSummary, snapshot: Snapshot): string | undefined {
   const { recommendedRequestBytes: wantedBytes = bytes, limitBytes } = summary;
-  const reason = recommendationReason(summary, snapshot);
+  const isHeld = bytes === limitBytes && bytes !== wantedBytes;
+  const reason = recommendationReason(summary, snapshot, isHeld ? wantedBytes : bytes);
   if (reason === undefined) return undefined;
-  if (bytes === wantedBytes) return `${formatMebibytes(bytes)} ${reason}.`;
-  const held = bytes === limitBytes ? 'its limit allows' : 'a patch of its containers reaches';
-  return `${formatMebibytes(bytes)} is what ${held}. The recommended ${formatMebibytes(wantedBytes)} ${reason}.`;
+  return isHeld
+    ? `${formatMebibytes(bytes)} is what its limit allows. The recommended ${formatMebibytes(wantedBytes)} ${reason}.`
+    : `${formatMebibytes(bytes)} ${reason}.`;
 }
 
 /** If a typical hour reaches this share of the peak, swings explain little of the margin. */
 const steadyRatio = 0.9;
 
-/** Follows the recommended amount in a sentence. */
+/** Returns the rest of a sentence about the amount. */
 function recommendationReason(
   summary: WorkloadSummary,
   { requestMargin, windowSeconds }: Snapshot,
+  bytes: number,
 ): string | undefined {
-  const { hourly, recommendedRequestBytes: bytes, exception } = summary;
+  const { hourly, recommendedRequestBytes, exception } = summary;
   const own = recommendRequest({ ...summary, margin: requestMargin });
-  if (own.abstention !== undefined || own.requestBytes !== bytes || hourly === undefined)
+  if (own.abstention !== undefined || own.requestBytes !== recommendedRequestBytes || hourly === undefined)
     return exception && 'follows from its exception in the settings of evictrank';
-  if (own.setBy !== undefined) return fixedReasons[own.setBy];
+  if (own.setBy !== undefined)
+    return bytes === own.requestBytes || own.setBy === 'one_spike' ? fixedReasons[own.setBy] : undefined;
   const killedBytes = killedNeedBytes(summary);
   if (killedBytes !== undefined && !summary.isLimitRaised)
     return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;
   const { peakBytes, medianBytes } = hourly;
+  if (bytes < peakBytes) return undefined;
   const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}`;
   if (requestMargin !== 'auto') return sum;
   if (!coversDay(hourly))

@@ -55,6 +55,18 @@ export interface LeakTrend {
   readonly resets: number;
 }
 
+/** A peak that sets no request. See sizing/rare-peak.ts. */
+export interface RarePeak {
+  /** The hour in which each of its one or two episodes peaked. */
+  readonly peakHours: readonly number[];
+  /** The request that one pod would need for it. */
+  readonly coveringRequestBytes: number;
+  /** It is true if the peak ended in an OOM kill that may have been at a limit. */
+  readonly hitLimit: boolean;
+  /** It is true if the largest container is known to have no memory limit today. */
+  readonly isUnlimited: boolean;
+}
+
 /** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
 export type MissingEvidence =
   | 'history_late'
@@ -120,8 +132,10 @@ export interface SizingFacts extends GateFacts {
   // The remaining fields are optional: an unknown value has no effect on the recommendation.
   /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
-  /** Peak without one short spike of a single pod; undefined if there was none. */
+  /** The peak of the ordinary days is set only if the highest peak was rare. */
   readonly usualPeakBytes?: number | undefined;
+  /** Snapshot files of earlier releases have `usualPeakBytes` without these details. */
+  readonly rarePeak?: RarePeak | undefined;
   /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
   readonly initNeedBytes?: number | undefined;
   /** True if the audit of the inputs found a contradiction about one of its pods. */
@@ -149,6 +163,13 @@ export type Confidence = 'high' | 'medium' | 'low';
 
 export type PlanStatus = 'ready' | 'needs_decision' | 'fix_the_code' | 'set_elsewhere' | 'unsafe';
 
+/** The request of one container, before and after a change. */
+export interface ContainerRequest {
+  readonly name: string;
+  readonly fromBytes: number;
+  readonly toBytes: number;
+}
+
 /** What `--raise-limits` does to a workload that is OOM-killed at its limit. */
 export interface KillFix {
   /** The request of one pod. */
@@ -156,16 +177,23 @@ export interface KillFix {
   /** What it adds for all its pods. */
   readonly changeBytes: number;
   readonly patchJson: string;
+  readonly containers?: readonly ContainerRequest[] | undefined;
 }
 
 export interface PlanEntry {
   readonly status: PlanStatus;
   /** What is left for a person to do or to know. Only a ready workload may have none. */
   readonly note: string | undefined;
+  /** After a rare peak, these are the status and note of the change for the ordinary days. */
+  readonly ordinary?: Pick<PlanEntry, 'status' | 'note'>;
   /** The request of one pod with the patch. Undefined without a patch. */
   readonly requestBytes: number | undefined;
   /** What the patch adds for all its pods; negative = freed, 0 without a patch. */
   readonly changeBytes: number;
+  /** The containers are listed only if the pod has several, and the change is made, with the patch or by hand. */
+  readonly containers?: readonly ContainerRequest[] | undefined;
+  /** It is set if no node could hold a pod with the request that it needs. */
+  readonly needsLargerNodes?: true;
   /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
   readonly isRefused?: true;
   /** The pool whose lack of room holds the change back. */

@@ -141,6 +141,7 @@ export function planPastRemedies(
       saving.length === 0 &&
         isUsageKnown &&
         !isLeaking &&
+        !workload.summary?.rarePeak &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
       helpful?.change.requestBytes !== undefined &&
         'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',
@@ -189,7 +190,7 @@ function withoutGrowth(
     readableBytes(bytes),
   );
   return grower === ranked
-    ? `Keeping its usage at ${before}. Find out why it grew to ${after}.`
+    ? `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`
     : `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
 }
 

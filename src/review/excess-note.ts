@@ -1,15 +1,26 @@
 /** What the receiver of a ratio alert must know in addition to the amounts. */
 import { sentences } from '../advice/words/wording.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
+import { podTotalNote } from '../sizing/container-text.ts';
 import { wholeDayShare } from '../sizing/lasting-excess.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
-import { noteSentence, type PlanEntry } from '../sizing/plan-entry.ts';
+import { advisedChange, noteSentence, ordinaryEntry, type PlanEntry } from '../sizing/plan-entry.ts';
+import { rarePeakNote } from '../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../sizing/time-over.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return 'It grows like a leak.';
-  return sentences(entry && raiseNote(entry, summary), causeNote(summary)).join(' ') || undefined;
+  const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
+  const total = hasAmount && podTotalNote(advisedChange(entry).containers);
+  const rare = rarePeakNote(summary);
+  return (
+    sentences(
+      total && noteSentence(total),
+      entry && raiseNote(ordinaryEntry(entry), summary),
+      rare ? noteSentence(rare) : causeNote(summary),
+    ).join(' ') || undefined
+  );
 }
 
 /** Says why the plan holds a raise back, or what must come with it. */

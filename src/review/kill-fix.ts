@@ -2,7 +2,7 @@
 import type { KillFix } from '../cluster/workload-figures.ts';
 import { fitsNodes } from '../sizing/gate.ts';
 import { containerNeedText, keptLimitText } from './kill-findings.ts';
-import { highestBytes, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
+import { containerRequestsOf, highestBytes, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
 import { findRefused } from './raises.ts';
 import type { Review, WorkloadReview } from './review.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
@@ -21,6 +21,7 @@ export function killFixOf(change: ReviewPatch): KillFix {
   return {
     requestBytes: change.patchedBytes ?? change.newRequestBytes,
     changeBytes: change.patchedChangeBytes,
+    containers: containerRequestsOf(change),
     patchJson: JSON.stringify(change.patch),
   };
 }

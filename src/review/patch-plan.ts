@@ -1,3 +1,4 @@
+import type { ContainerRequest } from '../cluster/workload-figures.ts';
 import { quantityToNumber } from '../foundation/quantity.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { podRequest } from '../kubelet/request.ts';
@@ -72,6 +73,22 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
 /** The most that one pod requests after the change. Its containers can add up to more than its recommendation. */
 export function highestBytes({ newRequestBytes, patchedBytes = 0 }: ReviewPatch): number {
   return Math.max(newRequestBytes, patchedBytes);
+}
+
+/** Returns undefined if the pod's request is also the amount for its manifest. */
+export function containerRequestsOf({
+  review,
+  own,
+  injected,
+  patch,
+}: ReviewPatch): readonly ContainerRequest[] | undefined {
+  const changed = patch ? own : [...own, ...injected];
+  const containers = sizedParts(review).map((container) => {
+    const { name, requestBytes: fromBytes = 0, recommendedRequestBytes = fromBytes } = container;
+    return { name, fromBytes, toBytes: changed.includes(container) ? recommendedRequestBytes : fromBytes };
+  });
+  const hasChange = containers.some(({ fromBytes, toBytes }) => fromBytes !== toBytes);
+  return containers.length > 1 && hasChange ? containers : undefined;
 }
 
 /** The parts of a pod that have a recommended request. */

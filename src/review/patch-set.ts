@@ -10,9 +10,10 @@ import { mayLowerLimits } from '../sizing/gate.ts';
 import type { Abstention } from '../sizing/recommendation.ts';
 import type { Offer } from './offers.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from './patch-plan.ts';
-import { type Obstacle, planOf } from './plan.ts';
+import { planOf } from './plan.ts';
 import { needsHigherLimit } from './plan-notes.ts';
 import { isRaise, type RolloutNeeds } from './plan-room.ts';
+import type { Obstacle } from './plan-verdict.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 export interface PatchChoice {

@@ -5,51 +5,32 @@
  * review that leaves out a raise also holds back a lower request that depends on it, and no alert advises that request.
  */
 
-import { count, enumerate } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
-import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../foundation/steps.ts';
-import type { RankedPod } from '../ranking/snapshot.ts';
-import { fitsNodes, wasKilled } from '../sizing/gate.ts';
+import { fitsNodes } from '../sizing/gate.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';
 import { leastAdmittedBytes } from '../sizing/range-floors.ts';
-import { peaksOverRequest } from '../sizing/time-over.ts';
 import { findDependentCuts } from './dependent-cuts.ts';
-import { containerNeedText, keptLimitText } from './kill-findings.ts';
 import { killFixOf, planKillFix } from './kill-fix.ts';
 import { findCrowding, isFutile } from './new-requests.ts';
-import { findOffers, type Offer } from './offers.ts';
-import { highestBytes, isSmall, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
-import { correctionNotes, heldLimitNote, placeNote, withoutPodNote } from './plan-notes.ts';
+import { findOffers } from './offers.ts';
+import { containerRequestsOf, highestBytes, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
+import { findRoom, isRaise, missingRoomNote, type PlanRoom, rolloutNotes } from './plan-room.ts';
 import {
-  findRoom,
-  isRaise,
-  missingRoomNote,
-  type PlanRoom,
-  type RolloutNeeds,
-  rolloutNotes,
-} from './plan-room.ts';
+  autoscaledFlag,
+  type Choice,
+  type Obstacle,
+  outgrowsAutoscaler,
+  outgrowsNodes,
+  verdictOn,
+} from './plan-verdict.ts';
 import { findRefused } from './raises.ts';
 import { type Review, reviewedAtOnce, type WorkloadReview } from './review.ts';
 import { findCrowdedOut } from './shared-room.ts';
 
-/** Why a change is not made. */
-export type Obstacle =
-  | { readonly kind: 'small' | 'too_large' | 'crowded_out' | 'leak' }
-  | { readonly kind: 'no_room'; readonly reason: string; readonly pool: string }
-  | { readonly kind: 'refused'; readonly reason: string }
-  | { readonly kind: 'crowding'; readonly displaced: readonly RankedPod[] };
-
-export interface Decision {
-  /** There is no change if every amount must stay. */
-  readonly change: ReviewPatch | undefined;
-  readonly obstacle: Obstacle | undefined;
-  /** Only a change that is made has needs. */
-  readonly needs: RolloutNeeds | undefined;
-  /** A flag that would free more. */
-  readonly offer: Offer | undefined;
+export interface Decision extends Choice {
   /** A workload that can stay as it is has no entry. */
   readonly entry: PlanEntry | undefined;
 }
@@ -178,6 +159,7 @@ export function* planInSteps(review: Review): Steps<Plan> {
           : undefined;
       const choice = { change, obstacle, needs, offer };
       const verdict = verdictOn(workload, choice);
+      const containers = change && !obstacle ? containerRequestsOf(change) : undefined;
       const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
       const amounts = { requestBytes: made?.patchedBytes, changeBytes: made?.patchedChangeBytes ?? 0 };
       const fix = verdict?.status === 'needs_decision' ? killFixes.get(workload) : undefined;
@@ -193,6 +175,8 @@ export function* planInSteps(review: Review): Steps<Plan> {
             ...verdict,
             ...amounts,
             ...roomFields(choice),
+            ...(containers && { containers }),
+            ...(outgrowsNodes(workload, obstacle) && { needsLargerNodes: true }),
             ...(isRefused && { isRefused }),
             ...(killFix && { killFix }),
             ...(outgrowsAutoscaler(workload) && { sizingFlag: autoscaledFlag }),
@@ -203,8 +187,6 @@ export function* planInSteps(review: Review): Steps<Plan> {
     }),
   );
 }
-
-type Choice = Omit<Decision, 'entry'>;
 
 type RoomFields = Pick<
   PlanEntry,
@@ -228,86 +210,4 @@ function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
 function isBelowMinimum({ workload, spec, recommendation }: WorkloadReview, { boundsOf }: Review): boolean {
   const ranges = boundsOf?.(workload).ranges ?? [];
   return (recommendation.requestBytes ?? Infinity) < leastAdmittedBytes(ranges, spec?.containers.length ?? 1);
-}
-
-type Verdict = Pick<PlanEntry, 'status' | 'note'>;
-
-/** The workload's status: the first that applies. A workload that needs more than its patch still gets that patch. */
-function verdictOn(review: WorkloadReview, { change, obstacle, needs, offer }: Choice): Verdict | undefined {
-  const { leak, exception, isStatic, recommendation } = review;
-  if (isStatic || exception?.isIgnored) return undefined;
-  if (leak !== undefined) {
-    const note = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour; no request or limit stops that`;
-    return { status: 'fix_the_code', note };
-  }
-  if (recommendation.abstention === 'too_large_for_nodes' || obstacle?.kind === 'too_large')
-    return { status: 'unsafe', note: 'its pods would not fit on their nodes' };
-  if (obstacle?.kind === 'crowded_out')
-    return { status: 'unsafe', note: 'its pods would not fit next to the raised DaemonSets' };
-  if (obstacle?.kind === 'no_room') return { status: 'unsafe', note: obstacle.reason };
-  if (obstacle?.kind === 'crowding') return { status: 'unsafe', note: crowdingNote(obstacle.displaced) };
-  if (obstacle?.kind === 'refused') return { status: 'needs_decision', note: obstacle.reason };
-  const made = obstacle === undefined ? change : undefined;
-  const open = openLimitNote(review, made, offer) ?? autoscalerNote(review);
-  if (made === undefined && open === undefined) return undefined;
-  const place = made?.patch === undefined ? placeNote(review, made) : undefined;
-  if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
-  if (open !== undefined) return { status: 'needs_decision', note: open };
-  if (made?.patch === undefined) {
-    const step =
-      review.replicas === 0 ? withoutPodNote : 'its containers are unknown: set the request by hand';
-    return { status: 'needs_decision', note: elsewhereNote(step, made) };
-  }
-  const notes = [...(needs ? rolloutNotes(needs) : []), ...correctionNotes(review)];
-  return { status: 'ready', note: notes.join('; ') || undefined };
-}
-
-const autoscaledFlag = '--include-memory-autoscaled';
-
-/** More pods have not kept such a workload within its request, so its owner must decide. */
-function outgrowsAutoscaler(review: WorkloadReview): boolean {
-  return (
-    review.recommendation.abstention === 'memory_autoscaler' &&
-    (peaksOverRequest(review) || wasKilled(review))
-  );
-}
-
-function autoscalerNote(review: WorkloadReview): string | undefined {
-  if (!outgrowsAutoscaler(review)) return undefined;
-  return `it scales on memory, so a higher request may give it fewer pods; to size it anyway: add ${autoscaledFlag}`;
-}
-
-/** No patch shows the amount, so the note does. If only an injected container changes, it is that container's. */
-function elsewhereNote(place: string, made: ReviewPatch | undefined): string {
-  const [injected] = made?.own.length === 0 ? made.injected : [];
-  const bytes = injected?.recommendedRequestBytes ?? made?.newRequestBytes;
-  return bytes === undefined
-    ? place
-    : `${injected ? 'a sidecar ' : ''}needs ${formatMebibytes(bytes)}, but ${place}`;
-}
-
-function crowdingNote(displaced: readonly RankedPod[]): string {
-  return `a lower request would ${displaced.length > 0 ? `evict ${count(displaced.length, 'pod')} of ${enumerate([...new Set(displaced.map(({ pod }) => `${pod.namespace}/${pod.workload.name}`))], 2)}` : 'overfill its nodes'}`;
-}
-
-/** A note if the patch leaves a limit that kills the workload, or that keeps its request far from the recommendation. */
-function openLimitNote(
-  review: WorkloadReview,
-  made: ReviewPatch | undefined,
-  offer: Offer | undefined,
-): string | undefined {
-  const need = containerNeedText(review);
-  if (need !== undefined) return `${count(review.oomKills ?? 0, 'OOM kill')}: ${need}`;
-  const killing = keptLimitText(review);
-  if (killing !== undefined) return `killed at ${killing}`;
-  const { requestBytes: wantedBytes } = review.recommendation;
-  const reachedBytes = made?.newRequestBytes ?? review.requestBytes;
-  const note = heldLimitNote(review, offer);
-  if (note === undefined || wantedBytes === undefined || reachedBytes === undefined) return undefined;
-  // A patch that frees a part, or covers the peak, is enough.
-  const isEnough = made !== undefined && (review.hourly?.peakBytes ?? 0) <= reachedBytes;
-  if (isEnough || isSmall(review, reachedBytes, wantedBytes)) return undefined;
-  if (wantedBytes > reachedBytes) return `needs ${formatMebibytes(wantedBytes)}, but ${note}`;
-  const freedBytes = review.replicas * (reachedBytes - (offer?.change.newRequestBytes ?? wantedBytes));
-  return `could free ${readableBytes(freedBytes)}, but ${note}`;
 }

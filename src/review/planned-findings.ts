@@ -1,6 +1,7 @@
 /** Findings are made before the plan. This file replaces the remedies that the plan doesn't follow. */
 import { formatMebibytes } from '../foundation/byte-text.ts';
-import { noteClause, type PlanEntry } from '../sizing/plan-entry.ts';
+import { containerChangesText } from '../sizing/container-text.ts';
+import { advisedChange, noteClause, ordinaryEntry, type PlanEntry } from '../sizing/plan-entry.ts';
 import type { Finding } from './findings.ts';
 import { isWaste } from './workload-findings.ts';
 
@@ -13,21 +14,21 @@ export function plannedFindings<Id extends string>(
   recommendedBytes: number | undefined,
 ): Finding<Id>[] {
   return findings.map((finding) => {
-    const remedy = entry && recommendedBytes !== undefined && plannedRemedy(finding, entry);
+    const remedy = entry && recommendedBytes !== undefined && plannedRemedy(finding, ordinaryEntry(entry));
     return remedy ? { ...finding, remedy } : finding;
   });
 }
 
-function plannedRemedy(
-  finding: Finding,
-  { status, note, requestBytes, killFix }: PlanEntry,
-): string | undefined {
+function plannedRemedy(finding: Finding, entry: PlanEntry): string | undefined {
+  const { status, note, requestBytes, killFix } = entry;
   if (status === 'unsafe' && isWaste(finding)) return `keep the request: ${noteClause(note)}`;
-  if (status === 'unsafe' && askingForMore.has(finding.id))
-    return `keep the request for now, because ${noteClause(note)}`;
+  if (status === 'unsafe' && askingForMore.has(finding.id)) return noteClause(note);
   if (finding.id === 'leak_trend' && requestBytes === undefined)
     return 'find the leak, because no request or limit stops it';
+  const { containers } = advisedChange(entry);
+  const step = containers && `set ${containerChangesText(containers)}`;
   if (finding.id === 'oom_killed' && killFix !== undefined)
-    return `raise the limit, and request ${formatMebibytes(killFix.requestBytes)}; evictrank review --raise-limits does both`;
-  return undefined;
+    return `raise the limit, and ${step ?? `request ${formatMebibytes(killFix.requestBytes)}`}; evictrank review --raise-limits does both`;
+  if (finding.id === 'oom_killed') return status === 'ready' ? step : undefined;
+  return askingForMore.has(finding.id) || finding.id === 'over_requested' ? step : undefined;
 }

@@ -1,12 +1,13 @@
 import { count } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
-import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { formatAmount, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
-import { capOf } from '../sizing/exceptions.ts';
+import { capOf } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { withMargin } from '../sizing/margin.ts';
+import { rareEventText, rarePeakRemedy } from '../sizing/rare-peak-text.ts';
 import { abstentions } from '../sizing/recommendation.ts';
 import { timeOverText } from '../sizing/time-over.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
@@ -92,7 +93,7 @@ export const workloadFindings = {
       const overRatio = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0;
       return (
         requestBytes > 0 &&
-        (hourly?.peakBytes ?? 0) > requestBytes &&
+        (subject.usualPeakBytes ?? hourly?.peakBytes ?? 0) > requestBytes &&
         overRatio >= overRequestTimeRatio && {
           numbers: `over its request of ${readableBytes(requestBytes)} ${hourly?.excessTimeRatio === undefined ? '' : 'for '}${timeOverText({ ...hourly, timeOverRequestRatio: overRatio })}, up to ${sizeOf(hourly?.peakBytes)}`,
           remedy: requestText(recommendation, effect, limitToRaiseOf(subject)),
@@ -149,11 +150,10 @@ export const workloadFindings = {
   },
   one_spike: {
     title: 'one spike',
-    find: ({ recommendation, hourly, usualPeakBytes, replicas }) =>
-      recommendation.abstention === undefined &&
-      recommendation.setBy === 'one_spike' && {
-        numbers: `one of ${replicas} pods reached ${sizeOf(hourly?.peakBytes)} for a moment, the others never more than ${sizeOf(usualPeakBytes)}`,
-        remedy: 'check what that pod did: the recommended request ignores this spike',
+    find: (subject) =>
+      subject.usualPeakBytes !== undefined && {
+        numbers: `${rareEventText(subject)}; on other days, it peaks at ${formatAmount(subject.usualPeakBytes)}`,
+        remedy: rarePeakRemedy(subject),
       },
   },
   guaranteed_low_priority: {

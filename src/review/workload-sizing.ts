@@ -92,7 +92,7 @@ export function sizeWorkload(
   facts: ReviewFacts,
   settings: SizingSettings,
 ): SizedWorkload {
-  const { workload, requestBytes } = summary;
+  const { workload, requestBytes, rarePeak } = summary;
   const hasMemoryAutoscaler = summary.hasMemoryAutoscaler && !settings.includesMemoryAutoscaled;
   const isHistoryRead = summary.abstention !== 'history_unread';
   const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
@@ -103,6 +103,8 @@ export function sizeWorkload(
     killedNeedBytes(summary) === undefined
       ? []
       : (summary.killedContainers ?? []).filter(({ byHand }) => !byHand);
+  // After a rare peak, only the owner's cap lowers a container.
+  const onlyRaises = rarePeak !== undefined && !recommendation.abstention && recommendation.setBy !== 'cap';
   const need =
     recommendation.abstention === undefined
       ? {
@@ -112,7 +114,9 @@ export function sizeWorkload(
           changesLimits,
           keepsLimits: settings.keepsLimits && areBurstable(pods),
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
-          killed: wasKilled(summary) || summary.missingEvidence ? killed : undefined,
+          killed: wasKilled(summary) || summary.missingEvidence || onlyRaises ? killed : undefined,
+          rareEpisodes: rarePeak?.peakHours.map((hour) => hour - (history.firstHour ?? 0)),
+          keepsRequests: onlyRaises && recommendation.requestBytes === requestBytes && killed.length === 0,
           sparedBytes: summary.sparedBytes,
           ...(recommendation.setBy === 'cap' && underCap),
         }

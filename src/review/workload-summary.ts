@@ -7,6 +7,7 @@ import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
 import { hourAt } from '../inputs/queries/hours.ts';
+import { highest } from '../ledger/hour-rows.ts';
 import {
   clustersIn,
   coverageOf,
@@ -18,9 +19,10 @@ import {
 } from '../ranking/snapshot.ts';
 import { exceptionLookup, recommendWithException } from '../sizing/exceptions.ts';
 import type { History, PastFacts } from '../sizing/history.ts';
-import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
-import { type Margin, marginShare } from '../sizing/margin.ts';
+import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
+import type { Margin } from '../sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
+import { findOrdinaryDays } from '../sizing/ordinary-days.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import { recommendRequest } from '../sizing/recommendation.ts';
 import { comesInRuns, exceededRequests, excessOfHours, peaksOverRequest } from '../sizing/time-over.ts';
@@ -33,8 +35,9 @@ interface Tally {
   readonly pods: Pod[];
   seenReplicas: number;
   requestBytes: number | undefined;
-  /** The two highest peaks among its pods. */
-  podPeaks: readonly [number, number];
+  readonly podPeaks: number[];
+  /** The capacity of the smallest node that runs one of its pods; Infinity = unknown. */
+  nodeBytes: number;
 }
 
 export interface SizingRule {
@@ -50,7 +53,8 @@ export interface SizingParts {
 }
 
 /** What follows from the hours of a workload. */
-interface Week extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'requestBytes' | 'excess'> {
+interface Week
+  extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'rarePeak' | 'requestBytes' | 'excess'> {
   /** Hours since the last one with usage. */
   readonly idleHours: number;
   readonly lastNode: string | undefined;
@@ -77,10 +81,10 @@ export function* summarizeWorkloads(
 ): Steps<Summaries> {
   const tallies = new Map<string, Tally>();
   const keyOf = ownerTextLookup();
-  for (const { pods } of nodes) {
+  for (const { node, pods } of nodes) {
     for (const ranked of pods) {
       const tally = valueAt(tallies, keyOf(ranked.pod), () => emptyTally(ranked.pod));
-      count(tally, ranked);
+      count(tally, ranked, node.capacityBytes);
     }
   }
   const clusters = clustersIn(nodes);
@@ -96,6 +100,7 @@ export function* summarizeWorkloads(
   for (const tally of tallies.values()) {
     if (done++ % workloadsAtOnce === 0) yield;
     tally.exception = exceptionOf(tally.workload);
+    if (tally.pods.length === 0) tally.nodeBytes = boundsOf(tally.workload).largestNodeBytes ?? Infinity;
     const week = weekOf(tally, known, rule);
     if (tally.pods.length > 0)
       workloads.push(summarize({ tally, week }, known, rule, boundsOf(tally.workload)));
@@ -124,17 +129,17 @@ function emptyTally({
     pods: [],
     seenReplicas: 0,
     requestBytes: undefined,
-    podPeaks: [0, 0],
+    podPeaks: [],
+    nodeBytes: Infinity,
   };
 }
 
-function count(tally: Tally, { pod, peak }: RankedPod): void {
+function count(tally: Tally, { pod, peak }: RankedPod, nodeBytes = Infinity): void {
   const { requestBytes, usageBytes, isRunning, isDoubted } = pod;
   if (isDoubted) tally.isDoubted = true;
   tally.pods.push(pod);
-  const [highest, next] = tally.podPeaks;
-  const peakBytes = peak.usageBytes ?? 0;
-  if (peakBytes > next) tally.podPeaks = peakBytes > highest ? [peakBytes, highest] : [highest, peakBytes];
+  tally.podPeaks.push(peak.usageBytes ?? 0);
+  tally.nodeBytes = Math.min(tally.nodeBytes, nodeBytes);
   if (requestBytes === undefined) return;
   // A pod that doesn't run has no usage.
   if (usageBytes !== undefined || !isRunning) tally.seenReplicas++;
@@ -142,10 +147,10 @@ function count(tally: Tally, { pod, peak }: RankedPod): void {
 }
 
 function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule): Week {
-  const { workload, pods, podPeaks } = tally;
+  const { workload, pods, podPeaks, nodeBytes, exception } = tally;
   const hasPeaks = isHistoryKnown(coverageOf(history)) && !pods.some(({ hasTwoValues }) => hasTwoValues);
   const ofLedger = weeks && hasPeaks ? history.versionOf?.(workload, pods) : undefined;
-  const version = ofLedger && [ofLedger, tally.requestBytes, podPeaks].join(' ');
+  const version = ofLedger && [ofLedger, tally.requestBytes, highest(podPeaks), nodeBytes].join(' ');
   const key = workloadText(workload);
   const known = weeks?.get(key);
   const isAbovePeak = pods.some(({ usageBytes = 0 }) => usageBytes > (known?.hourly?.peakBytes ?? 0));
@@ -154,9 +159,16 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
   const { facts, hours, requestRatios } = past;
   const requestBytes = pods.length > 0 ? tally.requestBytes : past.lastRequestBytes;
   const hourly = hours && hasPeaks ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
+  // With a floor that covers the peak, the owner has said that it is a need.
+  const today = {
+    requestBytes: Math.max(requestBytes ?? Infinity, exception?.floorBytes ?? 0),
+    nodeBytes,
+    podPeaks,
+  };
+  const ordinary = hourly && findOrdinaryDays(past, today, rule.margin);
   const week = {
     version,
-    facts,
+    facts: ordinary?.facts ?? facts,
     requestBytes,
     hourly,
     excess:
@@ -168,7 +180,8 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
         : undefined,
     lastNode: past.lastNode,
     idleHours: hours ? hours.length - 1 - hours.findLastIndex((bytes) => bytes >= 0) : 0,
-    usualPeakBytes: hours && hourly && peakWithoutSpike(hours, hourly, tally, rule),
+    usualPeakBytes: ordinary?.usualPeakBytes,
+    rarePeak: ordinary?.rarePeak,
   };
   weeks?.set(key, week);
   return week;
@@ -213,6 +226,7 @@ function summarize(
     hasMemoryAutoscaler: facts.hasMemoryAutoscaler,
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: facts.leak,
+    ...(week.rarePeak && { rarePeak: week.rarePeak }),
     ...(facts.changedRequests && { changedRequests: facts.changedRequests }),
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes: undefined,
@@ -243,30 +257,6 @@ export function recommendForWorkload(
   return recommendWithException(facts, (nodeRoomBytes) =>
     recommendRequest(nodeRoomBytes === facts.nodeRoomBytes ? facts : { ...facts, nodeRoomBytes }),
   );
-}
-
-/** A single pod's spike is only ignored in workloads with at least this many pods. */
-const LEAST_PODS = 5;
-/** The largest share of the hours that a spike may last: three hours of a week. */
-const SPIKE_HOURS_RATIO = 0.02;
-
-/**
- * The peak of the other pods, if a single pod exceeded it and the margin for a short time.
- * @param hours hourly peaks of the highest pod.
- */
-function peakWithoutSpike(
-  hours: readonly number[],
-  hourly: HourlyPeaks,
-  { podPeaks: [highestBytes, nextBytes], pods }: Tally,
-  { margin }: SizingRule,
-): number | undefined {
-  const { peakBytes, observedHours } = hourly;
-  if (pods.length < LEAST_PODS) return undefined;
-  // If a deleted pod had the peak, the current pods can't show that it was a lone spike: its siblings were replaced, too.
-  if (peakBytes > highestBytes) return undefined;
-  const coveredBytes = nextBytes * (1 + marginShare(nextBytes, margin, hourly));
-  const above = hours.filter((bytes) => bytes > coveredBytes).length;
-  return above > 0 && above <= observedHours * SPIKE_HOURS_RATIO ? nextBytes : undefined;
 }
 
 function compareWorkloads({ workload: a }: WorkloadSummary, { workload: b }: WorkloadSummary): number {

@@ -15,6 +15,8 @@ import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
 import { withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, memoryOf, roundDown, roundUp } from './memory-amount.ts';
+import { withoutEpisodes } from './rare-peak.ts';
+import { isWorthRestart } from './worth-restart.ts';
 
 export interface ContainerSizing {
   readonly name: string;
@@ -52,6 +54,10 @@ interface PodNeed {
   readonly keepsLimits?: boolean | undefined;
   /** Set if no request may be lowered, as after an OOM kill. Lists the killed containers whose limit at the kill is known. */
   readonly killed?: readonly KilledContainer[] | undefined;
+  /** These are the indexes of the hours with a rare peak, whose episodes size no container. */
+  readonly rareEpisodes?: readonly number[] | undefined;
+  /** It is true if every container keeps its request. */
+  readonly keepsRequests?: boolean | undefined;
   /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
   /**
@@ -122,6 +128,8 @@ const HOURS_FOR_SHARES = 6;
 interface RunningContainer {
   readonly container: ContainerSpec;
   readonly isSidecar: boolean;
+  readonly measured: HourlyPeaks | undefined;
+  /** These peaks size the container. They leave out a rare one. */
   readonly peaks: HourlyPeaks | undefined;
   /** True if its peaks cover about as much time as those of the pod. */
   readonly isKnown: boolean;
@@ -146,20 +154,52 @@ export function sizeContainers(
     .filter(({ kind }) => kind !== 'init')
     .toSorted((a, b) => Number(b.kind === 'sidecar') - Number(a.kind === 'sidecar'))
     .map(({ container, kind }, _index, { length }): RunningContainer => {
-      const seen = summarizeHourlyPeaks(hours.get(container.name) ?? [], undefined);
+      const ownHours = hours.get(container.name) ?? [];
+      const seen = summarizeHourlyPeaks(ownHours, undefined);
       // In a sandbox such as gVisor, all memory counts for the pod, and each container reads 0.
-      const peaks = seen?.peakBytes === 0 ? undefined : seen;
+      const measured = seen?.peakBytes === 0 ? undefined : seen;
+      const peaks =
+        measured && need?.rareEpisodes
+          ? summarizeHourlyPeaks(withoutEpisodes(ownHours, need.rareEpisodes), undefined)
+          : measured;
       const killedAtBytes = need?.killed?.find(({ name }) => name === container.name)?.limitBytes;
       // A single container has the peaks of the pod.
-      const isKnown = length === 1 || (peaks !== undefined && peaks.observedHours >= wantedHours);
-      return { container, isSidecar: kind === 'sidecar', peaks, isKnown, killedAtBytes };
+      const isKnown = length === 1 || (measured !== undefined && measured.observedHours >= wantedHours);
+      return { container, isSidecar: kind === 'sidecar', measured, peaks, isKnown, killedAtBytes };
     });
   const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
-  const rounded = need && sharesAfterKills(totalBytes, running, need);
-  const shares = rounded && need.setBy === 'cap' ? withinCap(rounded, totalBytes) : rounded;
+  const shares = need && !need.keepsRequests ? newShares(totalBytes, running, need) : undefined;
   // With a single container, the pod's margin already applies to it, so it gets no second one.
   const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
   return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
+}
+
+/**
+ * A sidecar whose request works gets no share, and so stays as it is: in Git, its request is often shared or hard to find. If
+ * its share was higher, the largest container takes the rest, because the kubelet compares the sum.
+ */
+function newShares(
+  totalBytes: number,
+  running: readonly RunningContainer[],
+  need: PodNeed,
+): (number | undefined)[] {
+  const shares = sharesAfterKills(totalBytes, running, need);
+  if (need.setBy === 'cap') return withinCap(shares, totalBytes);
+  if (need.setBy === 'limit') return shares;
+  const largest = shares.indexOf(Math.max(...shares));
+  let restBytes = 0;
+  const changed = running.map(({ container, peaks, killedAtBytes }, index) => {
+    const change = { fromBytes: memoryOf(container.requests) ?? 0, toBytes: shares[index] ?? 0 };
+    const isCovered =
+      peaks !== undefined && killedAtBytes === undefined && peaks.peakBytes <= change.fromBytes;
+    if (index === largest || !isCovered || isWorthRestart({ replicas: 1, hourly: peaks }, change))
+      return change.toBytes;
+    restBytes += change.toBytes - change.fromBytes;
+    return undefined;
+  });
+  return changed.map((bytes, index) =>
+    index === largest && bytes && restBytes > 0 ? roundUp(bytes + restBytes) : bytes,
+  );
 }
 
 /** After OOM kills, only the killed containers get a share. `leastAfterKill` keeps the requests of the others. */
@@ -205,10 +245,10 @@ function sizeContainer(
   shareBytes: number | undefined,
   need: PodNeed | undefined,
 ): ContainerSizing {
-  const { container, isSidecar, peaks, isKnown } = running;
+  const { container, isSidecar, measured, peaks, isKnown } = running;
   const requestBytes = memoryOf(container.requests);
   const limitBytes = memoryOf(container.limits);
-  const { peakBytes, p99Bytes, p95Bytes } = peaks ?? {};
+  const { peakBytes, p99Bytes, p95Bytes } = measured ?? {};
   const kept: ContainerSizing = {
     name: container.name,
     isSidecar,
@@ -241,8 +281,8 @@ function sizeContainer(
   const isLimitHeld = wantedBytes < limitBytes && (!isKnown || need.onlyRaisesLimits === true);
   const recommendedRequestBytes = Math.max(
     isLimitHeld ? limitBytes : wantedBytes,
-    withMargin(peakBytes ?? 0, need.margin),
-    withMargin(peakBytes ?? 0, need.containerMargin ?? 0, peaks),
+    withMargin(peaks?.peakBytes ?? 0, need.margin),
+    withMargin(peaks?.peakBytes ?? 0, need.containerMargin ?? 0, peaks),
   );
   const recommendedLimitBytes = limitFor(recommendedRequestBytes, requestBytes, limitBytes);
   return { ...kept, recommendedRequestBytes, recommendedLimitBytes, isLimitHeld };

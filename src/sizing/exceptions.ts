@@ -5,7 +5,7 @@ import { readWorkloadName, workloadMatcher } from '../cluster/workload-name.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { fitsNodes, type GateFacts, wasKilled } from './gate.ts';
+import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
 import { roundUp } from './memory-amount.ts';
 import type { Recommendation } from './recommendation.ts';
 
@@ -30,16 +30,6 @@ export function exceptionLookup(all: readonly WorkloadException[] = []): Excepti
           cluster === workload.cluster && matches({ namespace: workload.namespace, workload }),
       )?.exception;
   };
-}
-
-export interface ExceptedFacts extends GateFacts {
-  readonly exception?: WorkloadException | undefined;
-  readonly initNeedBytes?: number | undefined;
-}
-
-/** The cap in force. Samples don't show the need of a killed pod, so it has none. */
-export function capOf(facts: ExceptedFacts): number | undefined {
-  return wasKilled(facts) ? undefined : facts.exception?.capBytes;
 }
 
 /**

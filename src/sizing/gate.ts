@@ -3,6 +3,7 @@
  * lowered.
  */
 import type { ByHand, GateFacts, MissingEvidence } from '../cluster/workload-figures.ts';
+import type { WorkloadException } from '../config/exception-settings.ts';
 
 export type { ByHand, GateFacts, MissingEvidence };
 
@@ -44,4 +45,14 @@ export function isPossiblePeak(
   peakBytes: number,
 ): boolean {
   return isPeakAboveLimit !== true && peakBytes <= largestNodeBytes;
+}
+
+export interface ExceptedFacts extends GateFacts {
+  readonly exception?: WorkloadException | undefined;
+  readonly initNeedBytes?: number | undefined;
+}
+
+/** The cap in force. Samples don't show the need of a killed pod, so it has none. */
+export function capOf(facts: ExceptedFacts): number | undefined {
+  return wasKilled(facts) ? undefined : facts.exception?.capBytes;
 }

@@ -28,6 +28,24 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly leak?: LeakTrend | undefined;
 }
 
+export type KillFacts = Pick<
+  PastFacts,
+  | 'killedAtLimitBytes'
+  | 'isLimitRaised'
+  | 'areKillsFixed'
+  | 'killProof'
+  | 'killedByHand'
+  | 'sparedBytes'
+  | 'killedContainers'
+>;
+
+export interface KillHours {
+  /** The highest limit at which a container was killed in each hour; NaN = none. */
+  readonly limitHours: readonly number[];
+  /** Judges only the kills outside the episodes that peaked at these indexes of the hours. */
+  outside(episodes: readonly number[]): KillFacts;
+}
+
 /** The template of a running pod, and the first hour in which the pod was seen. */
 export interface PodTemplate {
   readonly spec: TemplateSpec;
@@ -37,6 +55,12 @@ export interface PodTemplate {
 /** The past of a workload. Each array has one entry per hour of the window, oldest first; NaN = no data. Undefined is unknown. */
 export interface WorkloadHistory {
   readonly facts: PastFacts;
+  /** The hour of each array's first entry. */
+  readonly firstHour?: number | undefined;
+  /** The kills are set only if it had some. */
+  readonly kills?: KillHours | undefined;
+  /** Returns whether the container with the highest peak has no memory limit today. */
+  readonly isUnlimited?: (() => boolean) | undefined;
   /** The highest peak among its pods in each hour, as measured. */
   readonly measuredHours?: readonly number[] | undefined;
   /**

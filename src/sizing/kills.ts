@@ -2,29 +2,21 @@
 
 import { groupBy } from '../foundation/maps.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
+import { type HourRange, hourAt } from '../inputs/queries/hours.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../kubelet/kill-cause.ts';
+import { listHours } from '../ledger/hour-rows.ts';
 import { lastKills } from '../ledger/kills.ts';
 import type { Template } from '../ledger/ledger.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
-import type { KilledContainer, PastFacts } from './history.ts';
+import type { KilledContainer, KillFacts, KillHours } from './history.ts';
 import { roundUp } from './memory-amount.ts';
+import { isInEpisode } from './rare-peak.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
 /** A template with its kills since the last fix, oldest first. */
 export interface KilledTemplate extends CountedTemplate {
   readonly kills: readonly KillStep[];
 }
-
-export type KillFacts = Pick<
-  PastFacts,
-  | 'killedAtLimitBytes'
-  | 'isLimitRaised'
-  | 'areKillsFixed'
-  | 'killProof'
-  | 'killedByHand'
-  | 'sparedBytes'
-  | 'killedContainers'
->;
 
 /** The workload's current state, with which past kills are compared. */
 export interface Today {
@@ -75,6 +67,36 @@ export function judgeKills(
     killedByHand: containers.every(({ byHand }) => byHand) ? containers[0]?.byHand : undefined,
     sparedBytes: isLimitRaised === false ? sparedBytes(sized, today) : undefined,
     killProof: containers.toSorted(byProof)[0]?.proof,
+  };
+}
+
+/** Places the kills in the hours of the window, so that those of a rare peak can be left out. */
+export function killsByHour(
+  killed: readonly KilledTemplate[],
+  window: HourRange,
+  judge: (some: readonly KilledTemplate[], episodes: readonly number[]) => KillFacts,
+): KillHours {
+  const placeOf = ({ atMs }: KillStep): number => hourAt(atMs) - window.first;
+  const limitHours = listHours(undefined, window);
+  for (const template of killed) {
+    const { killedContainers = [] } = judge([template], []);
+    for (const kill of template.kills) {
+      const name = template.changes.todaysName(kill.container);
+      const { limitBytes, byHand } = killedContainers.find((container) => container.name === name) ?? {};
+      const place = placeOf(kill);
+      if (limitBytes && byHand !== 'init' && place in limitHours)
+        limitHours[place] = Math.max(limitBytes, limitHours[place] || 0);
+    }
+  }
+  return {
+    limitHours,
+    outside(episodes) {
+      const isOrdinary = (kill: KillStep): boolean => !isInEpisode(placeOf(kill), episodes);
+      return judge(
+        killed.map((template) => ({ ...template, kills: template.kills.filter(isOrdinary) })),
+        episodes,
+      );
+    },
   };
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { Pod } from '../cluster/pod.ts';
+import { sortBy } from '../foundation/sort.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
@@ -68,4 +69,14 @@ export function requestRatios(
       listHours(template.podPeaks, window).map((bytes) => bytes / (requests.get(template) ?? Number.NaN)),
     )
     .reduce(higherHours, listHours(undefined, window));
+}
+
+/** Returns whether the container with the highest peak has no limit today. A sidecar's limit doesn't stop it. */
+export function isLargestUnlimited(
+  current: readonly Template[],
+  containerHours: ReadonlyMap<string, readonly number[]>,
+): boolean {
+  const containers = current.flatMap(({ spec }) => spec.containers);
+  const [largest] = sortBy(containers, ({ name }) => -highest(containerHours.get(name) ?? []));
+  return largest !== undefined && largest.limitBytes === undefined;
 }

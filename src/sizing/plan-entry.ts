@@ -30,11 +30,16 @@ export function noteWithCommand(note: string): string {
   return note.replace(new RegExp(`^${flagNotePattern}$`), commandNote);
 }
 
-export type AdvisedChange = Pick<PlanEntry, 'requestBytes' | 'changeBytes' | 'patchJson'>;
+export type AdvisedChange = Pick<PlanEntry, 'requestBytes' | 'changeBytes' | 'patchJson' | 'containers'>;
 
 /** The one change that people are shown for a workload. */
 export function advisedChange(entry: PlanEntry): AdvisedChange {
   return entry.killFix ?? entry;
+}
+
+/** Returns the entry without its rare peak, for a view that names that peak elsewhere. */
+export function ordinaryEntry(entry: PlanEntry): PlanEntry {
+  return entry.ordinary ? { ...entry, ...entry.ordinary } : entry;
 }
 
 /** Whether the plan advises against the recommended request, so that people are not shown it. */

@@ -11,6 +11,7 @@ import {
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
+import { isWorthRestart } from './worth-restart.ts';
 
 export type { Abstention, Confidence, SizingFacts };
 
@@ -87,7 +88,7 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   const abstention = abstentionOf(facts);
   if (abstention !== undefined) return withheld(abstention);
   if (hourly === undefined) return withheld('no_data');
-  const proposed = proposeRequest(facts, hourly);
+  const proposed = proposeForOrdinaryDays(facts, hourly) ?? proposeRequest(facts, hourly);
   const { requestBytes = 0 } = proposed;
   if (facts.missingEvidence && requestBytes < (facts.requestBytes ?? 0))
     return withheld(facts.missingEvidence);
@@ -115,7 +116,27 @@ export function limitAfterKill(limitBytes: number, margin: Margin): number {
   return margin === 'auto' ? roundAmount(bytes, limitBytes * share) : bytes;
 }
 
-function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Recommendation {
+type Proposal = Extract<Recommendation, { readonly abstention: undefined }>;
+
+/** A rare peak doesn't raise the request. It may be a need, though, so the request is not lowered either. */
+function proposeForOrdinaryDays(facts: SizingFacts, measured: HourlyPeaks): Proposal | undefined {
+  const { usualPeakBytes, requestBytes: fromBytes = 0 } = facts;
+  if (usualPeakBytes === undefined) return undefined;
+  const hourly = { ...measured, peakBytes: usualPeakBytes };
+  const hasOtherKills = killedNeedBytes(facts) !== undefined;
+  const ordinary = { ...facts, hourly, oomKills: hasOtherKills ? facts.oomKills : 0 };
+  const proposed = proposeRequest(ordinary, hourly);
+  const toBytes = proposed.requestBytes;
+  const isDue = toBytes > fromBytes && (hasOtherKills || isWorthRestart(ordinary, { fromBytes, toBytes }));
+  return {
+    ...proposed,
+    requestBytes: isDue ? toBytes : fromBytes,
+    setBy: (isDue ? proposed.setBy : undefined) ?? 'one_spike',
+    confidence: confidenceOf(facts, measured),
+  };
+}
+
+function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Proposal {
   const margin = marginOf(facts, hourly);
   const needed = neededRequest(facts, hourly, margin);
   const highest = [
@@ -154,21 +175,16 @@ function neededRequest(
   facts: SizingFacts,
   hourly: HourlyPeaks,
   margin: number,
-): { readonly bytes: number; readonly setBy: 'limit' | 'one_spike' | undefined } {
+): { readonly bytes: number; readonly setBy: 'limit' | undefined } {
   const peakBytes = measuredNeedBytes(facts, hourly);
-  const { limitBytes, requestBytes = 0, usualPeakBytes = peakBytes } = facts;
+  const { limitBytes } = facts;
   const isAtPlateau = hourly.medianBytes >= (limitBytes ?? Infinity) * PLATEAU_RATIO && !wasKilled(facts);
   if (limitBytes !== undefined && (facts.isLeaking === true || isAtPlateau)) {
     return { bytes: limitBytes, setBy: 'limit' };
   }
   if (facts.sparedBytes !== undefined && killedNeedBytes(facts) !== undefined)
     return { bytes: limitAfterKill(peakBytes, facts.margin) + facts.sparedBytes, setBy: undefined };
-  const bytes = requestFor(peakBytes, margin, facts);
-  const usualMargin = marginShare(usualPeakBytes, facts.margin, hourly);
-  const usualBytes = wasKilled(facts) ? bytes : requestFor(usualPeakBytes, usualMargin, facts);
-  // One spike of one pod doesn't raise the request of all pods, and a request that covers it stays.
-  const keptBytes = Math.max(usualBytes, requestBytes);
-  return keptBytes < bytes ? { bytes: keptBytes, setBy: 'one_spike' } : { bytes, setBy: undefined };
+  return { bytes: requestFor(peakBytes, margin, facts), setBy: undefined };
 }
 
 /**

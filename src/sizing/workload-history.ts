@@ -7,6 +7,7 @@
 
 import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { workloadText } from '../cluster/workload.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
 import { changedRequests } from '../ledger/changed-requests.ts';
@@ -20,10 +21,11 @@ import { type UnattributedPeaks, unattributedPeaks } from '../ledger/unattribute
 import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../ledger/workloads.ts';
 import { missingEvidence } from './evidence-of-work.ts';
 import type { MissingEvidence } from './gate.ts';
-import type { History, PodTemplate, WorkloadHistory } from './history.ts';
-import { judgeKills } from './kills.ts';
+import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
+import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
-import { isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
+import { isLargestUnlimited, isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
+import { withoutEpisodes } from './rare-peak.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
 import { releasesOf } from './rollbacks.ts';
 import {
@@ -43,7 +45,7 @@ export interface Circumstances {
   isLate(cluster: string | undefined): boolean;
   /** False if usage was last read at an earlier refresh. */
   readonly hasUsageOfNow: boolean;
-  /** By the key of a pod. */
+  /** Leaks are keyed by their pod, or by their workload if they show only over several pods. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
   /** Undefined = not read. */
   readonly stillExists?: ExistenceLookup | undefined;
@@ -108,7 +110,7 @@ function versionOf(
     reading.isLate(workload.cluster),
     reading.unattributed(workload),
     reading.hasMemoryAutoscaler(workload),
-    JSON.stringify(worstLeak(running, reading)),
+    JSON.stringify(worstLeak(workload, running, reading)),
   ].join(' ');
 }
 
@@ -148,18 +150,20 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   const killed =
     oomKills === 0
       ? undefined
-      : judgeKills(
-          counted.map((one) => ({
-            ...one,
-            kills: killsOf(one.template).filter(({ atMs }) => atMs > fixedAtMs),
-          })),
-          { current, peakOf: (name) => highest(containerHours().get(name) ?? []) },
-          (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
-        );
+      : counted.map((entry) => ({
+          ...entry,
+          kills: killsOf(entry.template).filter(({ atMs }) => atMs > fixedAtMs),
+        }));
+  const judge = (some: readonly KilledTemplate[], episodes: readonly number[]): KillFacts =>
+    judgeKills(
+      some,
+      { current, peakOf: (name) => highest(withoutEpisodes(containerHours().get(name) ?? [], episodes)) },
+      (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
+    );
   return {
     facts: {
       oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
-      ...killed,
+      ...(killed && judge(killed, [])),
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
       missingEvidence:
@@ -167,8 +171,11 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         missingEvidence(counted, current, { neededHours: hours, window }),
       changedRequests: changedRequests(templates, running, window),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
-      leak: fix.wasLeak ? undefined : worstLeak(running, reading),
+      leak: fix.wasLeak ? undefined : worstLeak(workload, running, reading),
     },
+    firstHour: window.first,
+    kills: killed && killsByHour(killed, window, judge),
+    isUnlimited: () => isLargestUnlimited(current, containerHours()),
     measuredHours: measured.all,
     hours,
     containerHours,
@@ -287,8 +294,14 @@ function findFix(
   };
 }
 
-function worstLeak(running: readonly Pod[], { leaks }: IndexedLedger): LeakTrend | undefined {
+function worstLeak(
+  workload: WorkloadKey,
+  running: readonly Pod[],
+  { leaks }: IndexedLedger,
+): LeakTrend | undefined {
   if (leaks.size === 0) return undefined;
   const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
-  return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
+  return (
+    own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0] ?? leaks.get(workloadText(workload))
+  );
 }

@@ -6,8 +6,7 @@
  * it is unused. docs/evidence.md has the measurements.
  */
 import { mebibyte } from '../foundation/byte-units.ts';
-import { capOf, type ExceptedFacts } from './exceptions.ts';
-import { wasKilled } from './gate.ts';
+import { capOf, type ExceptedFacts, wasKilled } from './gate.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';
 
 /** A request is raised once the peak is above this share of it. */

@@ -36,7 +36,8 @@ type Summaries = ReadonlyMap<string, WorkloadSummary>;
 function withPastPeaks(node: RankedNode, isChosen: (pod: Pod) => boolean, summaries: Summaries): RankedNode {
   const pods = node.pods.map((ranked) => {
     if (!isChosen(ranked.pod)) return ranked;
-    const { peakBytes = 0, hourly } = summaries.get(ownerText(ranked.pod)) ?? {};
+    const { usualPeakBytes, hourly } = summaries.get(ownerText(ranked.pod)) ?? {};
+    const peakBytes = usualPeakBytes ?? hourly?.peakBytes ?? 0;
     if ((ranked.observedHours ?? 0) >= Math.min(24, hourly?.observedHours ?? 0)) return ranked;
     const { usageBytes = Number.POSITIVE_INFINITY } = ranked.peak;
     return usageBytes >= peakBytes ? ranked : { ...ranked, peak: { ...ranked.peak, usageBytes: peakBytes } };

@@ -2,7 +2,8 @@
 
 import { ownerText } from '../../cluster/workload.ts';
 import type { FoundPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import { advisedChange, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { rarePeakAdvice } from '../../sizing/rare-peak-text.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
@@ -34,6 +35,8 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   const bytes = (entry && advisedChange(entry).requestBytes) ?? 0;
   if (entry?.killFix || (bytes > (ranked.pod.requestBytes ?? 0) && !isUndecided))
     return { entry, requestBytes: bytes, refusal: undefined };
+  if (summary.rarePeak && !entry?.ordinary?.note)
+    return { entry, requestBytes: undefined, refusal: rarePeakAdvice(summary) };
   const reason = snapshot.unplanned?.has(key)
     ? 'its workload changed after the last plan, and the next one will have its request'
     : (entry?.heldRaiseNote ?? entry?.note ?? reasonToStay(summary));
@@ -61,7 +64,7 @@ export function plannedActions(
   const { patchJson } = advisedChange(entry);
   if (patchJson === undefined) return [];
   // The note of a ready patch includes those about its rollout.
-  const rollout = entry.status === 'ready' ? [] : (entry.rolloutNotes ?? []);
+  const rollout = ordinaryEntry(entry).status === 'ready' ? [] : (entry.rolloutNotes ?? []);
   const notes = sentences(!entry.killFix && entry.note, ...rollout, ...(entry.reachNotes ?? []));
   const warnings = [...notes.map((note) => noteFor(note, snapshot)), ...roomWarnings(snapshot)];
   const [instead] = snapshot.isRoomUnchecked ? reviewStep(pod, entry, snapshot) : [];

@@ -11,7 +11,7 @@ import { isDanger } from '../../ranking/worst-signal.ts';
 import type { RankOnNode } from '../nodes/node-order.ts';
 import { placesAfter } from '../remedies/counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../remedies/covering-request.ts';
-import { failedCheck, leaksWithoutLimit } from '../remedies/proposals.ts';
+import { failedCheck, failedChecks, leaksWithoutLimit } from '../remedies/proposals.ts';
 import { plannedRaise } from './planned-raise.ts';
 import { outgrowsNode } from './raise-room.ts';
 import { shortageThatEvicts, tryChanges } from './trial.ts';
@@ -31,6 +31,7 @@ export const obstacleTexts = {
     'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Move other pods off the full ones, or use a DaemonSet for each node pool.',
   node: 'With a request that covers its usage, it would not fit on its node, even if other pods moved away. Use a larger node.',
   peak: 'No request is advised: its peak is above its limit of that time or the memory of its node, so its series are wrong.',
+  rare_peak: `No request is advised: ${failedChecks.rare_peak}.`,
   order:
     'A request that covers its usage is not enough on this node, because too little else would be evicted first. Free memory there, or move the pod.',
 } as const;
@@ -56,8 +57,11 @@ export function planRequest(
   if (leaksWithoutLimit(summary)) return { obstacle: 'leak' };
   const plannedBytes = plannedRaise(found, snapshot)?.requestBytes;
   const requestBytes = Math.min(plannedBytes ?? coveringRequestOfPod(ranked, snapshot), mostBytes);
+  // The plan's raise is for the ordinary days, so it need not cover a rare peak.
+  if (summary?.rarePeak && plannedBytes !== undefined) return undefined;
   const failed = failedCheck(summary, requestBytes);
   if (failed === 'impossible_peak') return { obstacle: 'peak' };
+  if (failed === 'rare_peak') return { obstacle: 'rare_peak' };
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
   if (failed !== undefined || outgrowsNode(found, snapshot, requestBytes))
     return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };

@@ -20,10 +20,9 @@ import {
   type WorkloadSummary,
 } from '../../ranking/snapshot.ts';
 import { groupPods } from '../../ranking/workload-pods.ts';
-import { abstentions } from '../../sizing/recommendation.ts';
 import { fits } from '../remedies/counterfactuals.ts';
 import { coveringRequest, highestUsage } from '../remedies/covering-request.ts';
-import { type FailedCheck, failedCheck } from '../remedies/proposals.ts';
+import { type FailedCheck, failedCheck, failedChecks } from '../remedies/proposals.ts';
 import { preemptionEffect } from '../remedies/side-effects.ts';
 import { peakName } from '../words/peak-name.ts';
 import { count, enumerate, requestText, sentences } from '../words/wording.ts';
@@ -227,7 +226,7 @@ function withheldRequests(
     if (failed !== undefined) valueAt(withheld, failed, () => []).push(ranked.pod.workload.name);
   }
   return [...withheld].map(
-    ([failed, names]) => `No request for ${enumerate(names)}: ${abstentions[failed]}.`,
+    ([failed, names]) => `No request for ${enumerate(names)}: ${failedChecks[failed]}.`,
   );
 }
 

@@ -5,6 +5,7 @@ import { type KillEvidence, killCause } from '../../kubelet/kill-cause.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import type { Margin } from '../../sizing/margin.ts';
+import { ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
@@ -47,6 +48,9 @@ export function killFix(
   if (summary?.leak !== undefined)
     return `Fix its leak of ${readableBytes(summary.leak.growthBytesPerHour)} an hour. More memory only delays the kill.`;
   if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
+  // The kills of a rare peak are not among the killed containers.
+  if (summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container))
+    return `${ordinaryDaysText(summary)} ${rarePeakStep(summary)}`;
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)
     return `Make room on ${node ?? 'its node'}, so that the resize to ${formatMebibytes(wantedLimitBytes)} is applied.`;

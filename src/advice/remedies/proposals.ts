@@ -2,6 +2,7 @@
 import { SYSTEM_CRITICAL_PRIORITY } from '../../kubelet/critical.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { fitsNodes, isPossiblePeak } from '../../sizing/gate.ts';
+import { abstentions } from '../../sizing/recommendation.ts';
 
 /** What changes for the pods of a workload; empty = nothing. */
 export interface Change {
@@ -43,7 +44,13 @@ export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean
   return summary?.leak !== undefined && summary.limitBytes === undefined;
 }
 
-export type FailedCheck = 'impossible_peak' | 'too_large_for_nodes';
+export const failedChecks = {
+  impossible_peak: abstentions.impossible_peak,
+  rare_peak: 'its peak is far above that of its other days, so find out why it grew',
+  too_large_for_nodes: abstentions.too_large_for_nodes,
+} as const;
+
+export type FailedCheck = keyof typeof failedChecks;
 
 /** Why the gate withholds a request that covers the usage; undefined if it passes, or no request is needed. */
 export function failedCheck(
@@ -52,6 +59,8 @@ export function failedCheck(
 ): FailedCheck | undefined {
   if (summary === undefined || requestBytes === undefined) return undefined;
   if (!isPossiblePeak(summary, summary.peakBytes ?? 0)) return 'impossible_peak';
+  const { rarePeak, recommendedRequestBytes = 0 } = summary;
+  if (rarePeak && requestBytes > recommendedRequestBytes) return 'rare_peak';
   return fitsNodes(summary, requestBytes) ? undefined : 'too_large_for_nodes';
 }
 

@@ -42,7 +42,7 @@ function causeSentence(evidence: KillEvidence): string {
     case 'near_limit':
       return `It reached ${limit}: it used ${used} just before.`;
     case 'limit_reached':
-      return `It reached ${limit}, by the kernel's record of its pod's peak.`;
+      return `It reached ${limit}.`;
     case 'like_earlier':
       return `It reached ${limit}, as at its previous kill. The node was not full.`;
     case 'node_had_room':

@@ -4,23 +4,33 @@ import type { Action } from '../../advice/remedies/commands.ts';
 import { killsStep, reviewStep } from '../../advice/remedies/review-step.ts';
 import { uncertainRankText } from '../../advice/words/uncertain-rank.ts';
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
-import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
+import { podSteps } from '../../answers/pod-lead.ts';
+import {
+  type AdviceInWords,
+  asksAboutRarePeak,
+  changeAdviceOf,
+  rareEventAt,
+  requestAdviceOf,
+} from '../../answers/request-advice.ts';
 import { noStepText, usageText } from '../../answers/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import type { PodVerdict } from '../../dangers/pod-verdict.ts';
+import { runawayOf } from '../../dangers/steps.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { formatAmount } from '../../foundation/byte-text.ts';
+import { momentOf } from '../../history/pod-end.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { RankedPod, ScaledToZeroWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { firstPlaces } from '../../review/excess.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
+import { ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../../sizing/time-over.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { detailBlocks } from './pod.ts';
+import { detailBlocks, explanationText } from './pod.ts';
 import {
   adviceLines,
   evictionLines,
@@ -34,16 +44,24 @@ export interface WorkloadFacts<Summary = WorkloadSummary> {
   readonly summary: Summary;
   readonly snapshot: Snapshot;
   readonly hours: readonly number[] | undefined;
+  readonly evictions?: PodFacts['evictions'];
 }
 
 /** The facts are those of its pod in the nearest danger, which the details are about. */
 export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): string {
   const { summary, snapshot, verdict, workload } = facts;
+  // The peak of a pod that is running away says nothing about the request, so the screen is about stopping it.
+  if (runawayOf(verdict.danger) === facts.found.ranked.pod) return explanationText(facts, layout);
   const advice = adviceOf(facts);
   const [podVerdict = [], podAmounts = []] = podBlocks(facts, layout);
   const isUrgent = isBeingEnded(verdict);
   const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
-  const needsPodStep = summary.leak !== undefined || (isUrgent && !endsKills && !startsWithReview(facts));
+  const needsPodStep =
+    summary.leak !== undefined ||
+    (isUrgent &&
+      !endsKills &&
+      !startsWithReview(facts) &&
+      (!isOnlyRarePeak(facts) || podSteps(facts).length > 0));
   const screen = [
     isUrgent ? podVerdict : [],
     leadLines(facts, advice, layout),
@@ -52,7 +70,11 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
       ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
       ...field('pods', podsText(workload.replicas, snapshot), layout),
       ...field('danger', !isUrgent && dangerText(facts), layout),
-      ...field('node', isUrgent && !needsPodStep && facts.explained.explanation.whyNoRequest, layout),
+      ...field(
+        'node',
+        isUrgent && !needsPodStep && !isOnlyRarePeak(facts) && facts.explained.explanation.whyNoRequest,
+        layout,
+      ),
       ...evictionLines(facts, layout),
     ],
     needsPodStep ? adviceLines(facts, layout) : reviewLines(facts, advice, layout),
@@ -87,14 +109,32 @@ function isBeingEnded({ level, danger }: PodVerdict): boolean {
 const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
 
 function adviceOf({ summary, snapshot }: WorkloadFacts): AdviceInWords | undefined {
-  return requestAdviceOf(summary, snapshot, nameOf(summary));
+  return isOnlyRarePeak({ summary, snapshot })
+    ? undefined
+    : requestAdviceOf(summary, snapshot, nameOf(summary));
 }
 
-function leadLines(
-  { summary, snapshot }: WorkloadFacts,
-  advice: AdviceInWords | undefined,
-  layout: Layout,
-): Block {
+/** If the ordinary days need no change, the rare peak is the verdict. */
+function isOnlyRarePeak({ summary, snapshot }: Omit<WorkloadFacts, 'hours'>): boolean {
+  return asksAboutRarePeak(summary) && changeAdviceOf(summary, snapshot) === undefined;
+}
+
+function rarePeakLines({ summary, snapshot, evictions = [] }: WorkloadFacts, layout: Layout): Block {
+  const { peakHours = [], isUnlimited, hitLimit } = summary.rarePeak ?? {};
+  // The last sample can be from the hour before the eviction.
+  const wasEvicted = evictions.some((end) =>
+    [0, 1].includes(hourAt(momentOf(end) ?? 0) - Math.max(...peakHours)),
+  );
+  const event = `${nameOf(summary)} ${rareEventAt(summary, snapshot)}${wasEvicted && !hitLimit ? ', and was evicted' : ''}.`;
+  return [
+    ...wrap(sentences(event, isUnlimited && 'It has no limit.').join(' '), layout).map(layout.colors.bold),
+    ...wrap(ordinaryDaysText(summary), layout),
+  ];
+}
+
+function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  if (isOnlyRarePeak(facts)) return rarePeakLines(facts, layout);
+  const { summary, snapshot } = facts;
   const figures = workloadFigures(summary, snapshot);
   const headline = advice?.requestBytes
     ? advice.step
@@ -113,10 +153,15 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
   return field(spanText(1000 * snapshot.windowSeconds), text, layout);
 }
 
-function reasonLines({ summary }: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
+  return snapshot.plan?.get(workloadText(summary.workload))?.needsLargerNodes === true;
+}
+
+function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  const { summary } = facts;
   return [
     ...field('amount', advice?.why ?? undefined, layout),
-    ...field('note', !summary.leak && (advice?.note ?? undefined), layout),
+    ...field('note', !summary.leak && !needsLargerNodes(facts) && (advice?.note ?? undefined), layout),
     ...field('cache', cacheNote(summary), layout),
   ];
 }
@@ -165,6 +210,8 @@ function lastRunText({
 }
 
 function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  if (isOnlyRarePeak(facts)) return field('do', rarePeakStep(facts.summary), layout);
+  if (needsLargerNodes(facts)) return field('do', advice?.note ?? undefined, layout);
   return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
 }
 

@@ -1,11 +1,13 @@
 /** The plan of changes. Workloads that can stay as they are have no series. */
 
+import { sentences } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatAmount } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import { advisedChange, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { podTotalNote } from '../../sizing/container-text.ts';
+import { advisedChange, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
 import { leastUnusedMib } from './workload-gauges.ts';
@@ -61,7 +63,13 @@ function cutNote(planned: PlannedWorkload): string | undefined {
   const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
   const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;
   const usage = `It peaked at ${percentText(peakBytes / requestBytes)} of its request (${peak} of ${request}).`;
-  return `${usage} Lower the request to ${advised}.${confidence ? ` Confidence: ${confidence}.` : ''}`;
+  const total = podTotalNote(planned.entry?.containers);
+  return sentences(
+    usage,
+    `Lower the request to ${advised}.`,
+    total && noteSentence(total),
+    confidence && `Confidence: ${confidence}.`,
+  ).join(' ');
 }
 
 const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');

@@ -164,6 +164,7 @@ function premiseOf({
   limitBytes,
   oomKills,
   leak,
+  rarePeak,
   replicas,
 }: WorkloadSummary): string {
   return [
@@ -172,6 +173,7 @@ function premiseOf({
     limitBytes,
     Boolean(oomKills),
     Boolean(leak),
+    Boolean(rarePeak),
     replicas > 0,
   ].join();
 }

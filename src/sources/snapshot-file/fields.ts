@@ -138,6 +138,7 @@ export const sameFields = {
     'excessTimeRatio',
     'peakRequestRatio',
   ],
+  rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited'],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],
   input: ['id', 'outcome', 'source', 'series', 'error'],

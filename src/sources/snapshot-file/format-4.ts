@@ -348,6 +348,7 @@ export interface StoredWorkload {
   readonly hourly: StoredHourlyPeaks | undefined;
   readonly limitBytes?: number | undefined;
   readonly usualPeakBytes?: number | undefined;
+  readonly rarePeak?: StoredRarePeak | undefined;
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;
@@ -367,6 +368,13 @@ export interface StoredWorkload {
   readonly confidence: 'high' | 'medium' | 'low' | undefined;
   readonly abstention: Abstention | undefined;
   readonly exception?: StoredException | undefined;
+}
+
+interface StoredRarePeak {
+  readonly peakHours: readonly number[];
+  readonly coveringRequestBytes: number;
+  readonly hitLimit: boolean;
+  readonly isUnlimited: boolean;
 }
 
 export interface StoredException {

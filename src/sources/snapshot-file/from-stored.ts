@@ -122,6 +122,7 @@ function readWorkload(summary: StoredWorkload): WorkloadSummary {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && readHourlyPeaks(hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });
 }

@@ -109,6 +109,7 @@ function storedWorkload(summary: WorkloadSummary): StoredWorkload {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && pick(hourly, sameFields.hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });
 }

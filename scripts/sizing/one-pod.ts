@@ -1,0 +1,20 @@
+import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
+import { findLeak } from '../../src/sizing/leaks.ts';
+import { findOrdinaryDays } from '../../src/sizing/ordinary-days.ts';
+import type { SizingFacts } from '../../src/sizing/recommendation.ts';
+
+/** Returns what a review would know about a workload of one pod with these hourly peaks. A trace has no nodes and no kills. */
+export function factsOfOnePod(hours: readonly number[], requestBytes: number | undefined): SizingFacts {
+  const leak = findLeak(hours);
+  const ordinary = findOrdinaryDays({ facts: { leak }, hours }, { requestBytes: requestBytes ?? 0 }, 'auto');
+  return {
+    isStatic: false,
+    replicas: 1,
+    seenReplicas: 1,
+    requestBytes,
+    hourly: summarizeHourlyPeaks(hours, requestBytes),
+    isLeaking: leak !== undefined,
+    usualPeakBytes: ordinary?.usualPeakBytes,
+    margin: 'auto',
+  };
+}

@@ -1,0 +1,48 @@
+/** Separates a rare peak, and the OOM kills that ended it, from the history that sizes a workload. */
+import type { RarePeak } from '../cluster/workload-figures.ts';
+import { higherHours, highest } from '../ledger/hour-rows.ts';
+import { NEAR_LIMIT_RATIO } from './gate.ts';
+import type { PastFacts, WorkloadHistory } from './history.ts';
+import { type Margin, withMargin } from './margin.ts';
+import { findRareEpisodes, type PeakFacts, withoutEpisodes } from './rare-peak.ts';
+import { limitAfterKill } from './recommendation.ts';
+
+export interface OrdinaryDays {
+  /** These still count all OOM kills, but derive no amount from those of the rare peak. */
+  readonly facts: PastFacts;
+  readonly usualPeakBytes: number;
+  readonly rarePeak: RarePeak;
+}
+
+/** Returns undefined if the workload had no rare peak. */
+export function findOrdinaryDays(
+  { facts, hours = [], firstHour = 0, requestRatios, kills, isUnlimited }: WorkloadHistory,
+  today: Omit<PeakFacts, 'hours' | 'requestRatios'>,
+  margin: Margin,
+): OrdinaryDays | undefined {
+  if (facts.leak !== undefined || facts.isPeakAboveLimit) return undefined;
+  const limitHours = kills?.limitHours ?? [];
+  // A limit cuts off a peak, often between two samples. So a kill counts as the amount that would be advised for it.
+  const killNeeds = limitHours.map((bytes) => bytes && limitAfterKill(bytes, margin));
+  const needs = kills ? higherHours(hours, killNeeds) : hours;
+  const places = findRareEpisodes({ ...today, hours: needs, requestRatios, ...(kills && { podPeaks: [] }) });
+  if (places === undefined) return undefined;
+  const usualPeakBytes = highest(withoutEpisodes(hours, places));
+  // If ordinary days come near the limit too, the limit is too low.
+  if (usualPeakBytes > Math.max(highest(hours), highest(limitHours)) * NEAR_LIMIT_RATIO) return undefined;
+  return {
+    facts: {
+      ...facts,
+      ...kills?.outside(places),
+      areKillsFixed: facts.areKillsFixed,
+      killProof: facts.killProof,
+    },
+    usualPeakBytes,
+    rarePeak: {
+      peakHours: places.map((place) => firstHour + place),
+      coveringRequestBytes: Math.max(withMargin(highest(hours), margin), highest(killNeeds)),
+      hitLimit: highest(limitHours) > highest(withoutEpisodes(needs, places)),
+      isUnlimited: isUnlimited?.() === true,
+    },
+  };
+}

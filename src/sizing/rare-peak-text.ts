@@ -1,0 +1,61 @@
+/** What every view says about a rare peak. */
+import type { SizingFacts } from '../cluster/workload-figures.ts';
+import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
+import { NEAR_LIMIT_RATIO } from './gate.ts';
+import { noteSentence } from './plan-entry.ts';
+
+export type RareFacts = Pick<
+  SizingFacts,
+  'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes' | 'limitBytes'
+>;
+
+/** Says what happened, without a subject: "grew to 20.8Gi once". */
+export function rareEventText({ rarePeak, hourly, usualPeakBytes = 0 }: RareFacts, when?: string): string {
+  const peakBytes = hourly?.peakBytes ?? 0;
+  const isTwice = rarePeak?.peakHours.length === 2;
+  const time = when === undefined ? '' : `, ${isTwice ? 'last ' : ''}${when}`;
+  const grew = `grew to ${formatAmount(peakBytes)} ${isTwice ? 'twice' : 'once'}${time}`;
+  if (!rarePeak?.hitLimit) return grew;
+  // A spike between two samples shows only as its kill.
+  return peakBytes * NEAR_LIMIT_RATIO >= usualPeakBytes
+    ? `${grew}, and was OOM-killed`
+    : `was OOM-killed on ${isTwice ? 'two occasions' : 'one occasion'}${time}`;
+}
+
+/** Returns the plan's note, or undefined without a rare peak. It has no time, because it is also the label of a metric. */
+export function rarePeakNote(facts: RareFacts): string | undefined {
+  return facts.rarePeak && `it ${rareEventText(facts)}: find out why`;
+}
+
+export function ordinaryDaysText({ usualPeakBytes = 0, requestBytes = 0 }: RareFacts): string {
+  const covered =
+    usualPeakBytes <= requestBytes ? `, which its request of ${formatMebibytes(requestBytes)} covers` : '';
+  return `On other days, it peaks at ${formatAmount(usualPeakBytes)}${covered}.`;
+}
+
+/** Returns the owner's choices, each in lowercase and without a period. */
+function choicesOf({ rarePeak, limitBytes }: RareFacts): readonly string[] {
+  const findCause = 'find out why it grew';
+  if (rarePeak === undefined) return [findCause];
+  const { isUnlimited, coveringRequestBytes, hitLimit } = rarePeak;
+  const needsLimit =
+    !isUnlimited && (limitBytes === undefined ? hitLimit : coveringRequestBytes > limitBytes);
+  return [
+    findCause,
+    ...(isUnlimited ? ['a memory limit would stop it before it fills a node'] : []),
+    `if it really needs that much, request ${formatMebibytes(coveringRequestBytes)} per pod${needsLimit ? ', and raise its limit' : ''}`,
+  ];
+}
+
+export function rarePeakRemedy(facts: RareFacts): string {
+  return choicesOf(facts).join('; ');
+}
+
+export function rarePeakStep(facts: RareFacts): string {
+  return choicesOf(facts).map(noteSentence).join(' ');
+}
+
+/** Returns all of it for a view that has only one paragraph, or undefined without a rare peak. */
+export function rarePeakAdvice(facts: RareFacts): string | undefined {
+  return facts.rarePeak && `It ${rareEventText(facts)}. ${ordinaryDaysText(facts)} ${rarePeakStep(facts)}`;
+}

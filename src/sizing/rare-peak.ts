@@ -1,0 +1,80 @@
+/**
+ * Tells a rare peak, such as that of a runaway pod or a bad release, from what a workload needs on ordinary days.
+ *
+ * A rare peak sets no request, because all replicas would reserve it all week. It can still be a weekly need, which only its
+ * owner knows. docs/evidence.md has the measurements behind the bounds.
+ */
+import { mebibyte } from '../foundation/byte-units.ts';
+import { highest } from '../ledger/hour-rows.ts';
+
+/** A rare peak is at least this many times all other usage. */
+const minPeakFactor = 3;
+/** A smaller excess over the request costs too little to ask the owner about it. */
+const minExcessBytes = 1024 * mebibyte;
+/** An episode is the hour of a peak, and this many hours before and after it. */
+const episodeHours = 12;
+const minHistoryHours = 72;
+/** Usage that has stayed high for this long, until now, is a new level. */
+const newLevelHours = 6;
+/** Two episodes usually come back, so they are rare only if each took more than this share of a node. */
+const minNodeShare = 0.5;
+/** If only one of this many pods had the peak, any excess is costly, because all the others would request it too. */
+const minPodsForAnyExcess = 5;
+
+export interface PeakFacts {
+  /** The peak of each hour, oldest first; NaN = no data. */
+  readonly hours: readonly number[];
+  readonly requestBytes: number;
+  /** Each hour's peak / request, if pods had other requests than today's. */
+  readonly requestRatios?: readonly number[] | undefined;
+  /** The capacity of a node that its pods run on. */
+  readonly nodeBytes?: number | undefined;
+  /** The peak of each running pod. */
+  readonly podPeaks?: readonly number[] | undefined;
+}
+
+/** Returns the index of each episode's peak in the hours, or undefined if the highest peak counts as a need. */
+export function findRareEpisodes(facts: PeakFacts): readonly number[] | undefined {
+  const { hours, nodeBytes = Infinity } = facts;
+  const first = placeOfPeak(hours);
+  if (!isCostly(first, facts)) return undefined;
+  if (hours.findLastIndex(hasData) - hours.findIndex(hasData) + 1 < minHistoryHours) return undefined;
+  if (areRare([first], hours)) return [first];
+  const second = placeOfPeak(withoutEpisodes(hours, [first]));
+  const tookNode = (hours[second] ?? 0) > nodeBytes * minNodeShare;
+  return tookNode && areRare([first, second], hours) ? [first, second] : undefined;
+}
+
+export function isInEpisode(hour: number, peakHours: readonly number[]): boolean {
+  return peakHours.some((peakHour) => Math.abs(hour - peakHour) <= episodeHours);
+}
+
+export function withoutEpisodes(hours: readonly number[], places: readonly number[]): number[] {
+  return hours.map((bytes, place) => (isInEpisode(place, places) ? Number.NaN : bytes));
+}
+
+function isFarAbove(peakBytes: number, usualBytes: number): boolean {
+  return peakBytes >= usualBytes * minPeakFactor;
+}
+
+const hasData = (bytes: number): boolean => bytes >= 0;
+const placeOfPeak = (hours: readonly number[]): number => hours.indexOf(highest(hours));
+
+function isCostly(place: number, { hours, requestBytes, requestRatios, podPeaks = [] }: PeakFacts): boolean {
+  const peakBytes = hours[place] ?? 0;
+  if (peakBytes <= requestBytes) return false;
+  // The request of that hour counts too. Otherwise, a raise for the ordinary days could turn the peak into a need.
+  const ratio = requestRatios?.[place];
+  const lowestRequestBytes = ratio ? Math.min(requestBytes, peakBytes / ratio) : requestBytes;
+  if (peakBytes - lowestRequestBytes >= minExcessBytes) return true;
+  const highPods = podPeaks.filter((bytes) => !isFarAbove(peakBytes, bytes));
+  return podPeaks.length >= minPodsForAnyExcess && highPods.length === 1;
+}
+
+function areRare(places: readonly number[], hours: readonly number[]): boolean {
+  const usualPeakBytes = highest(withoutEpisodes(hours, places));
+  // The last hour is still running, so one more is needed.
+  const levelBytes = Math.min(...hours.filter(hasData).slice(-newLevelHours - 1));
+  const ordinaryBytes = Math.max(usualPeakBytes, levelBytes);
+  return usualPeakBytes >= mebibyte && places.every((place) => isFarAbove(hours[place] ?? 0, ordinaryBytes));
+}

@@ -8,7 +8,7 @@ import { causes, counted, headlines, states, urgencies } from './look.ts';
 import { refIdAt } from './panels.ts';
 import { inClusters, inNamespaces, labeled, stateOf } from './queries.ts';
 import { stat, statRow, textSizes, tile, tileList } from './stats.ts';
-import { type Columns, minNodePixels, table } from './table.ts';
+import { type Columns, table } from './table.ts';
 
 const entryKey = 'cluster, kind, node, namespace, workload_kind, workload';
 const entryValue = ({ name }: { readonly name: string }): string => maxBy(entryKey, select(name, inClusters));
@@ -123,23 +123,23 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
     height: 7,
     sortBy: '#',
     columns: {
-      '#': { expr: read(metrics.dangerPosition, ', cause, step'), pixels: 55 },
+      '#': { expr: read(metrics.dangerPosition, ', cause, step'), pixels: 50 },
       ...subject,
       When: { expr: read(metrics.dangerUrgency), shown: urgencies },
-      'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's' },
+      'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's', pixels: 75 },
       Problem: { label: 'kind', shown: causes, pixels: 140 },
       Cause: { label: 'cause' },
-      ...('Node' in subject && { 'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes' } }),
+      ...('Node' in subject && {
+        'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes', pixels: 85 },
+      }),
       'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm', pixels: 70 },
-      Step: { label: 'step', leastPixels: 235 },
+      Step: { label: 'step', leastPixels: 250 },
     },
   });
 }
 
 export const allDangers = [
-  dangerTable('Dangers of nodes', 'workload=""', {
-    Node: { label: 'node', links: links.node, pixels: minNodePixels },
-  }),
+  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node } }),
   dangerTable('Dangers of workloads', 'workload!=""', {
     Workload: { label: 'workload', links: links.workload, pixels: 140 },
     Namespace: { label: 'namespace' },

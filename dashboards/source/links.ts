@@ -81,7 +81,6 @@ export const links = {
   cluster: [toChosenClusters],
   node: [named(inRange(toBoard('node', { node: 'Node' }))), toPage('nodes', 'Node')],
   pod: [named(toPage('pods', 'Namespace', 'Pod'))],
-  nextPod: [named(toPage('pods', 'Namespace', 'Next pod'))],
   pool: [{ ...inRange(toBoard('capacity', { pool: 'Pool' })), title: 'Only this pool' }, toPoolNodes],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
   eviction: [toEviction],

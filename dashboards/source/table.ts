@@ -77,7 +77,7 @@ const labelPixels: Readonly<Record<string, number>> = {
 };
 
 /** A node's name of 30 characters fits in this width. */
-export const minNodePixels = 260;
+const minNodePixels = 260;
 /** Two columns of this width fit on a phone. */
 const leastPixels = 175;
 /** In a narrower column, a long text would make its row too high. */
@@ -166,7 +166,8 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
   const pixels = pixelsOf(title, column);
   const label = isValue(column) ? '' : column.label;
   const isOneLine = ['pod', 'node', 'namespace'].includes(label);
-  const isNarrowNode = label === 'node' && (pixels ?? minNodePixels) <= minNodePixels;
+  // A column of nodes with its own width has room for any name.
+  const isNarrowNode = label === 'node' && pixels === undefined;
   return [
     // Otherwise, Grafana prints the panel's `noValue` text in each empty cell.
     { id: 'noValue', value: '–' },

@@ -407,7 +407,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     }
   });
 
-  test('Cluster has the first pod of each node, with its ratio, class and group', async () => {
+  test('Cluster has the first pod of each node, with its ratio and group', async () => {
     const rows = await rowsOf('cluster.json', 'First in line on each node');
     const ranked = store.snapshot.nodes.filter(({ podCounts }) => podCounts.firstToGo !== undefined);
     expect(new Set(rows.map(({ Node }) => Node))).toEqual(new Set(ranked.map(({ node }) => node.name)));
@@ -415,7 +415,6 @@ describe('on a real Prometheus with the demo cluster', () => {
       Pod: 'log-shipper',
       'Evicted after': '822.0 MiB',
       'Peak / request': 'No request',
-      'QoS class': 'BestEffort',
       'Memory group': 'Over request',
     });
     expect(rows.find(({ Node }) => Node === diskNode)).toMatchObject({
@@ -537,6 +536,60 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(answer?.series[0]?.samples.map(([, value]) => value).filter(Boolean)).toEqual([1, 2, 4]);
   });
 
+  test.each([
+    { containers: ['app'], wantLimits: [1024] },
+    { containers: ['app', 'istio-proxy'], wantLimits: [] },
+  ])('draws the limits $wantLimits for a pod with $containers', async ({ containers, wantLimits }) => {
+    const prometheus = await startPrometheusWith(
+      containers.flatMap((container) =>
+        Object.entries({ kube_pod_container_info: 1, kube_pod_container_resource_limits: 1024 }).map(
+          ([name, value]) => ({
+            labels: { __name__: name, namespace: 'search', pod: 'indexer-0', container, resource: 'memory' },
+            timesMs: [1000 * (store.endSeconds - 630)],
+            values: [value],
+          }),
+        ),
+      ),
+    );
+    onTestFinished(() => prometheus.stop());
+    const chosen = { ...(await variablesOf(store, 'workload.json')), pods: 'indexer-0' };
+    const [, limit] = await answersOf(
+      { ...store, prometheus },
+      panelOf('workload.json', 'Usage of each pod'),
+      chosen,
+    );
+    expect(limit?.series.map(({ samples }) => samples[0]?.[1])).toEqual(wantLimits);
+  });
+
+  test('lists a cut that needs a decision, with the amount of its alert', async () => {
+    const workload = { namespace: 'data', workload_kind: 'StatefulSet', workload: 'rabbitmq' };
+    const prometheus = await startPrometheusWith(
+      [
+        { metric: metrics.workloadReplicas, value: 3 },
+        { metric: metrics.workloadMemoryPeak, value: 2 ** 29 },
+        { metric: metrics.workloadMemoryRequest, value: 2 ** 31 },
+        { metric: metrics.workloadAdvisedRequest, value: 2 ** 30 },
+        { metric: metrics.workloadPlanStatus, value: 1, labels: { status: 'needs_decision' } },
+      ].map(({ metric, value, labels }) => ({
+        labels: { __name__: metric.name, ...workload, ...labels },
+        timesMs: [1000 * store.endSeconds],
+        values: [value],
+      })),
+    );
+    onTestFinished(() => prometheus.stop());
+    const panel = panelOf('workloads.json', 'Workloads that can free the most');
+    const answers = await answersOf(
+      { ...store, prometheus },
+      panel,
+      await variablesOf(store, 'workloads.json'),
+    );
+    const [columns = []] = await textsOf(panel, answers);
+    expect(Object.fromEntries(columns)).toMatchObject({
+      'Can be freed': ['3.0 GiB'],
+      Status: ['Needs a decision'],
+    });
+  });
+
   test('draws tied pods once each, in the place that they share', async () => {
     const prometheus = await startPrometheusWith(
       [9, 5, 5, 5, 1].map((bytes, i) => ({
@@ -606,12 +659,15 @@ describe('on a real Prometheus with the demo cluster', () => {
 
   test('each other node names its next pod, and tells 0 from unknown', async () => {
     const rows = await rowsOf('cluster.json', 'Nodes');
+    const firstRows = await rowsOf('cluster.json', 'First in line on each node');
     for (const ranked of store.snapshot.nodes) {
       if (isDanger(nodeDanger(ranked).state)) continue;
       const { node, complete, pods, podCounts } = ranked;
       const row = rows.find(({ Node }) => Node === node.name);
       const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);
-      expect(first.length > 0 ? first : ['–']).toContain(row?.['Next pod']);
+      expect(first.length > 0 ? first : ['–']).toContain(
+        firstRows.find(({ Node }) => Node === node.name)?.Pod ?? '–',
+      );
       expect(row?.['Pods over']).toBe(complete ? String(podCounts.groups.exceeds_request ?? 0) : '–');
     }
   });

@@ -8,7 +8,7 @@ import { framesFor } from './frames.ts';
 import { boards, grafana, panelOf, panelsOf } from './shown.ts';
 
 test.each(nameStyles)(
-  'the main table tells the pods and nodes of %s apart, and links to their whole names',
+  'the main table shows whole names for %s, except that nodes of GKE keep their end',
   async (style) => {
     const { pods } = buildOrdinaryCluster({ nowMs: 0, style });
     const panel = panelOf('workloads.json', podTableTitle);
@@ -18,16 +18,14 @@ test.each(nameStyles)(
     }));
     const answers = panel.targets.map((target) => ({ target, series }));
     const [frame] = await framesFor(grafana, panel, { answers, theme: grafana.createTheme() });
-    for (const [label, maxLength] of [
-      ['node', 20],
-      ['pod', 38],
-    ] as const) {
+    for (const label of ['node', 'pod'] as const) {
       const { values, display, config } = (frame?.fields ?? []).find(
         ({ name }) => name === label,
       ) as Field<string>;
       const shown = values.map((name) => display?.(name).text ?? name);
       expect(new Set(shown).size).toBe(new Set(values).size);
-      expect(shown.filter(({ length }) => length > maxLength)).toEqual([]);
+      if (style === 'gke' && label === 'node') expect(shown.filter(({ length }) => length > 30)).toEqual([]);
+      else expect(shown).toEqual(values);
       expect(values).toEqual(series.map(({ metric }) => metric[label]));
       expect(config.links?.[0]?.url).toMatch(/(var-node=|\/pods\/.*\/)\$\{__value\.raw\}/);
     }

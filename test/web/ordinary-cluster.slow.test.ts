@@ -17,29 +17,29 @@ test('the first screen has the highest ratios, with class, group and rank', asyn
   expect(await page.locator('.requests li a').allTextContents()).toEqual(['Pods', 'Workloads', 'Capacity']);
   const first = page.getByRole('table', { name: 'Pods with the highest ratios' }).locator('tbody tr').first();
   expect((await first.locator('td').allTextContents()).join('|')).toMatch(
-    /^2\d\d%\|Burstable\|over request\|\d+\|…/,
+    /^2\d\d%\|Burstable\|over request\|\d+\|gke-/,
   );
   expect((await first.boundingBox())?.y).toBeLessThan(500);
-  expect(await page.locator('main').textContent()).not.toContain('pid.available');
+  expect(await page.locator('main').textContent()).not.toMatch(/pid\.available|critical now|at risk/);
 });
 
-test.each(['#/pods', '#/nodes'])(
-  '%s tells the nodes apart, and a shortened name opens its node',
-  async (hash) => {
-    const page = await demo.open(hash, 'order-ful', { viewport: { width: 1280, height: 3600 } });
-    const names = page.locator('tbody a[href^="#/nodes/"] .short-name');
-    await expect.poll(async () => new Set(await names.allTextContents()).size).toBe(cluster.nodes.length);
-    const cut = await page
-      .locator('tbody :is(th, td, strong):has(.short-name)')
-      .evaluateAll((all) =>
-        all.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.textContent),
-      );
-    expect(cut).toEqual([]);
-    const { name = '' } = cluster.nodes[4] ?? {};
-    await names
-      .filter({ hasText: name.slice(-13) })
-      .first()
-      .click();
-    await page.getByRole('heading', { level: 1, name }).waitFor();
-  },
-);
+test.each(['#/pods', '#/nodes'])('%s shows the whole name of each node, which opens it', async (hash) => {
+  const page = await demo.open(hash, 'order-ful', { viewport: { width: 1280, height: 3600 } });
+  const names = page.locator('tbody a[href^="#/nodes/"]');
+  await expect
+    .poll(async () => new Set(await names.allTextContents()))
+    .toEqual(new Set(cluster.nodes.map(({ name }) => name)));
+  const cut = await names.evaluateAll((links) =>
+    links
+      .filter((link) => {
+        const text = link.ownerDocument.createRange();
+        text.selectNodeContents(link);
+        return text.getBoundingClientRect().height > link.getBoundingClientRect().height + 1;
+      })
+      .map((link) => link.textContent),
+  );
+  expect(cut).toEqual([]);
+  const { name = '' } = cluster.nodes[4] ?? {};
+  await names.filter({ hasText: name }).first().click();
+  await page.getByRole('heading', { level: 1, name }).waitFor();
+});

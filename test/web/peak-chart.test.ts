@@ -16,23 +16,40 @@ function drawn(peaks: readonly (number | null)[], requestMi: number | null): str
 
 describe('the chart of hourly peaks', () => {
   it.each([
-    [
-      'counts known hours and those over the request',
-      [null, 100, 300, 200],
-      200,
-      '3 of 4 hours have data, 1 of them above the request of 200 MiB.',
-    ],
-    ['counts an hour at the request as within it', [200], 200, '0 of them above'],
-    ['says nothing about an unknown request', [200], null, '1 of 1 hours have data.'],
-    [
-      'names the highest hour',
-      [100, 300],
-      200,
-      'Peak with cache: 300 MiB in the hour from Thu Jan 1, 00:00 UTC.',
-    ],
-    ['has room for a request above all peaks', [100], 2000, '2.3 GiB'],
-    ['reports missing data', [null, null], 100, 'No hour of the window has data yet.'],
-  ])('%s', (_what, peaks, requestMi, text) => {
-    expect(drawn(peaks, requestMi)).toContain(text);
+    {
+      name: 'counts known hours and those over the request',
+      peaks: [null, 100, 300, 200],
+      requestMi: 200,
+      want: 'Above the request of 200 MiB in 1 of 3 hours. 3 of 4 hours have data.',
+    },
+    {
+      name: 'counts an hour at the request as within it',
+      peaks: [200],
+      requestMi: 200,
+      want: 'in 0 of 1 hour.',
+    },
+    {
+      name: 'names the highest hour',
+      peaks: [100, 300],
+      requestMi: 200,
+      want: 'Peak with cache: 300 MiB in the hour from Thu Jan 1, 00:00 UTC.',
+    },
+    { name: 'has room for a request above all peaks', peaks: [100], requestMi: 2000, want: '2.3 GiB' },
+    {
+      name: 'reports missing data',
+      peaks: [null, null],
+      requestMi: 100,
+      want: 'No hour of the window has data yet.',
+    },
+  ])('$name', ({ peaks, requestMi, want }) => {
+    expect(drawn(peaks, requestMi)).toContain(want);
+  });
+
+  it('says nothing about an unknown request', () => {
+    expect(drawn([200], null)).not.toContain('the request');
+  });
+
+  it('does not count the running hour as a gap', () => {
+    expect(drawn([100, 200, null], 200)).not.toContain('have data');
   });
 });

@@ -426,7 +426,7 @@ describe('a pod', () => {
     // If Prometheus is busy, the containers may be queried again at the next refresh.
     const page = await open('#/pods/ingress/ingress-nginx', 'oom_score_adj');
     const text = () => page.locator('main').textContent();
-    await expect.poll(text).toMatch(/(\d) of 3 hours have data, \1 of them above the request of 256 MiB/);
+    await expect.poll(text).toMatch(/Above the request of 256 MiB in (\d) of \1 hour/);
     expect(await text()).toContain('Rank 2 of 6');
     expect(await text()).toContain('logging/log-shipper is evicted before ingress/ingress-nginx');
     const protection = page.getByRole('link', { name: 'Protect this workload' });

@@ -11,9 +11,9 @@ import { links } from '../links.ts';
 import { counted, nodeFailures, states, yesIsBad } from '../look.ts';
 import { nextPods } from '../next-pods.ts';
 import { timeSeries, week } from '../panels.ts';
-import { headroomOf, inClusters, inNamespaces, nextPodOf, nodeValue, sortableStateOf } from '../queries.ts';
+import { headroomOf, inClusters, inNamespaces, nodeValue, sortableStateOf } from '../queries.ts';
 import { stat, textSizes } from '../stats.ts';
-import { minNodePixels, table } from '../table.ts';
+import { table } from '../table.ts';
 
 const headroom = headroomOf(inClusters);
 const diskShare = minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, inClusters));
@@ -54,14 +54,13 @@ const trend = timeSeries({
 const allNodes = table({
   title: 'Nodes',
   description:
-    'Memory and disk are what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Next pod is the first in line for the worst signal, or one of them if several are tied. Uncertain is about that order. Pods over counts those over their request. A node reports pressure for some minutes after a shortage has ended.',
+    'Memory and disk are what is left until the first eviction. Lowest and Days at 0 are about memory in the window, 7 days by default. Uncertain is about the eviction order. Pods over counts those over their request. A node reports pressure for some minutes after a shortage has ended.',
   width: 24,
   height: 10,
   sortBy: 'State',
-  labels: [nextPodOf(inClusters)],
   columns: {
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node, pixels: minNodePixels },
+    Node: { label: 'node', links: links.node },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     Lowest: { expr: nodeValue(metrics.nodeLowestHeadroom, inClusters), unit: 'bytes', level: 'headroom' },
     'Days at 0': {
@@ -69,8 +68,6 @@ const allNodes = table({
       level: 'anyIsWarning',
     },
     'Disk left': { expr: diskShare, pixels: 75, unit: 'percentunit', level: 'headroomShare' },
-    'Next pod': { label: 'pod', links: links.nextPod, leastPixels: 125 },
-    Namespace: { label: 'namespace', leastPixels: 125 },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',

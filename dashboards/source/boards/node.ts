@@ -144,7 +144,7 @@ const trendHeight = 9;
 
 const trends = [
   timeSeries({
-    width: 8,
+    width: 12,
     height: trendHeight,
     title: 'Headroom over time',
     isHeadroom: true,
@@ -159,7 +159,7 @@ const trends = [
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
   timeSeries({
-    width: 16,
+    width: 12,
     height: trendHeight,
     title: 'Memory by pod',
     description:

@@ -105,7 +105,7 @@ const memoryColumns: readonly Column<NodeRow>[] = [
   {
     label: 'At threshold',
     kind: 'number',
-    width: '115px',
+    width: '108px',
     value: ({ history }) => history?.daysAtThreshold ?? null,
     cell: ({ history }) =>
       history === null ? (
@@ -116,11 +116,11 @@ const memoryColumns: readonly Column<NodeRow>[] = [
         </span>
       ),
   },
-  bytesColumn('System services', outsidePodsBytes, { width: '135px' }),
+  bytesColumn('System services', outsidePodsBytes, { width: '92px' }),
   {
     label: 'Over request',
     kind: 'number',
-    width: '145px',
+    width: '125px',
     value: ({ complete, groups }) => (complete ? (groups.exceeds_request ?? 0) : null),
     cell: ({ complete, groups, pods }) => (
       <>
@@ -151,7 +151,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Node',
     kind: 'name',
-    width: '18%',
+    width: '16%',
     value: (row) => `${row.cluster ?? ''} ${row.node}`,
     cell: (row) => (
       <>
@@ -179,7 +179,7 @@ const columns: readonly Column<NodeRow>[] = [
   {
     label: 'Next eviction',
     kind: 'long',
-    width: '20%',
+    width: '21%',
     value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
     cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
       nextPod === null ? (

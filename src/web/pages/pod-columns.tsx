@@ -122,7 +122,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
   {
     label: 'Node',
     kind: 'long',
-    width: '14%',
+    width: '15%',
     order: 'node',
     cell: (row) => <NodeLink {...row} />,
   },

@@ -23,7 +23,7 @@ export function findCutOff() {
     return text.length > (minShownLengths[title] ?? Infinity);
   }
 
-  const minShownLengths = { Node: 30, Pod: 22, 'Next pod': 14 };
+  const minShownLengths = { Node: 30, Pod: 22 };
   const faults = new Set();
   for (const panel of document.querySelectorAll('[data-panel]')) {
     const table = panel.querySelector('[role="grid"]');

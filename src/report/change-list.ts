@@ -16,6 +16,7 @@ import { entryOf, planOf } from '../review/plan.ts';
 import { correctionNotes } from '../review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
+import { containerChangesText } from '../sizing/container-text.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { advisedChange, type PlanEntry, type PlanStatus, planStatuses } from '../sizing/plan-entry.ts';
 import { timeOverText } from '../sizing/time-over.ts';
@@ -50,6 +51,7 @@ const groupIds: readonly GroupId[] = [
 ];
 
 const maxPerDirection = 5;
+const maxRarePeaks = 3;
 /** Changes that are held back get rows only in a list that is shorter than this, because their reasons are long. */
 const shortListRows = 8;
 
@@ -66,7 +68,10 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
   const held = changes.filter(({ entry }) => !isApplicable(entry));
   // The most urgent raise without room always has a row, because its note says what makes room.
   const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
+  // Only its owner can judge a rare peak, so the list asks about it.
+  const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxRarePeaks);
   const shown = new Set([
+    ...rare,
     ...(isWhole ? changes : applicable),
     ...withoutRoom,
     ...held.slice(0, Math.max(0, shortListRows - applicable.length)),
@@ -157,9 +162,17 @@ export function inWindow({ windowSeconds }: Report): string {
 
 /** Says why the change is made or held back, and what else it takes. */
 export function reasonText(change: Change, report: Report): string {
+  const { containers, requestBytes } = advisedChange(change.entry);
+  const cause = causeText(change, report);
+  return containers && requestBytes
+    ? `${cause}; for that total, set ${containerChangesText(containers)}`
+    : cause;
+}
+
+function causeText(change: Change, report: Report): string {
   const { entry, review } = change;
   // If only some containers are killed, the plan's note names them and the flag.
-  if (entry.killFix && containerNeedText(review) === undefined)
+  if (entry.killFix && !review.rarePeak && containerNeedText(review) === undefined)
     return `${count(review.oomKills ?? 0, 'OOM kill')}; needs --raise-limits`;
   const cache = cacheNote(review)
     ?.replace(/^./, (letter) => letter.toLowerCase())

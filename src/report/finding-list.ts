@@ -6,7 +6,7 @@ import { entryOf } from '../review/plan.ts';
 import { nameOf } from '../review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
-import { statusName } from '../sizing/plan-entry.ts';
+import { ordinaryEntry, statusName } from '../sizing/plan-entry.ts';
 import { changeGroups, inWindow, reasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import type { Report } from './report.ts';
@@ -79,7 +79,8 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
 
 /** Returns its findings, and then the plan's note, unless a finding says the same. */
 function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
-  const entry = workload && entryOf(workload, report);
+  const planned = workload && entryOf(workload, report);
+  const entry = planned && ordinaryEntry(planned);
   const freedBytes = -((entry ?? workload?.effect)?.changeBytes ?? 0);
   const found = sortBy(findings, urgencyOf).map((finding) => {
     const saving = finding.id === 'over_requested' && freedBytes > 0 ? savingAside(freedBytes, report) : '';

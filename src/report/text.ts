@@ -15,7 +15,13 @@ import { nameOf } from '../review/review.ts';
 import { limitToRaiseOf } from '../review/workload-amounts.ts';
 import { urgencyOf } from '../review/workload-findings.ts';
 import { exceptionText, unusedExceptionText } from '../sizing/exceptions.ts';
-import { advisedChange, keepsRequest, planStatuses, statusName } from '../sizing/plan-entry.ts';
+import {
+  advisedChange,
+  heldRequestText,
+  keepsRequest,
+  planStatuses,
+  statusName,
+} from '../sizing/plan-entry.ts';
 import { requestSetters } from '../sizing/recommendation.ts';
 
 export interface Column<Row> {
@@ -128,7 +134,9 @@ function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
       return `${mebibytes(entry.killFix.requestBytes)}${isShort ? '' : ' and a higher limit'}`;
     if (requestBytes === undefined)
       return isShort && review.source !== 'snapshot' ? 'none' : recommendationText(workload);
-    if (entry && keepsRequest(entry)) return `keep ${mebibytes(workload.requestBytes)}`;
+    if (entry && keepsRequest(entry))
+      return heldRequestText(entry.status, workload.requestBytes ?? 0, requestBytes);
+    if (entry?.containers) return mebibytes(entry.requestBytes ?? workload.patchedRequestBytes);
     return isShort ? mebibytes(entry?.requestBytes ?? requestBytes) : recommendationText(workload);
   }
   return {

@@ -199,8 +199,8 @@ function requestText(
   effect?: WorkloadSubject['effect'],
   limitBytes?: number,
 ): string {
-  if (abstention === 'too_large_for_nodes' || abstention === 'impossible_peak')
-    return abstentions[abstention];
+  if (abstention === 'too_large_for_nodes') return `${abstentions[abstention]}: use larger nodes`;
+  if (abstention === 'impossible_peak') return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';
   const leaving = effect?.podsLeavingFirstGroup ?? 0;
   const gain = `; ${count(leaving, 'pod')} will then be within the request`;

@@ -1,5 +1,6 @@
 /** What the plan says about one workload. `review/plan.ts` decides it, and every view shows it. */
 import type { PlanEntry, PlanStatus } from '../cluster/workload-figures.ts';
+import { formatMebibytes } from '../foundation/byte-text.ts';
 
 export type { PlanEntry, PlanStatus };
 
@@ -48,6 +49,11 @@ export function keepsRequest({
   requestBytes,
 }: Pick<PlanEntry, 'requestBytes'> & { readonly status: PlanStatus | null }): boolean {
   return status === 'unsafe' || (status === 'fix_the_code' && requestBytes === undefined);
+}
+
+/** Returns what a table shows in place of a recommended request that the plan holds back. A need is never told to stay. */
+export function heldRequestText(status: PlanStatus | null, fromBytes: number, toBytes: number): string {
+  return status === 'unsafe' && toBytes > fromBytes ? 'needs room' : `keep ${formatMebibytes(fromBytes)}`;
 }
 
 /** Gives a note its subject, so that it can follow a word such as "because". */

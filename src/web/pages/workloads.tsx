@@ -5,7 +5,13 @@ import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatAmount, formatMebibytes } from '../../foundation/byte-text.ts';
 import { compareText } from '../../foundation/text.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
-import { keepsRequest, noteWithCommand, planStatusIds, statusName } from '../../sizing/plan-entry.ts';
+import {
+  heldRequestText,
+  keepsRequest,
+  noteWithCommand,
+  planStatusIds,
+  statusName,
+} from '../../sizing/plan-entry.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
@@ -222,7 +228,7 @@ function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly has
       </>
     );
   if (bytes === requestBytes || keepsRequest({ status, requestBytes: row.plannedRequestBytes ?? undefined }))
-    return <span class="minor">keep {formatMebibytes(requestBytes ?? bytes)}</span>;
+    return <span class="minor">{heldRequestText(status, requestBytes ?? bytes, bytes)}</span>;
   const patched = hasPlan ? row.plannedRequestBytes : bytes;
   const aboveLimit = limitToRaiseBytes === null ? '' : `> limit ${formatMebibytes(limitToRaiseBytes)}`;
   return (

@@ -50,7 +50,8 @@ export function withPrometheus<T>(
       const known = discoveries.get(config);
       // Trigger any login with a cheap API call first, because it may take longer than the timeout of a query.
       if (known !== undefined) await api('/api/v1/nodes?limit=1');
-      const found = known ?? (await discover(api, service, { config, socketPath, presentMs, atMs: clock() }));
+      const search = { config, socketPath, presentMs, atMs: clock(), isFallback: source.isFallback };
+      const found = known ?? (await discover(api, service, search));
       discoveries.set(config, found);
       const { candidate, matchers, nodes, notes } = found;
       for (const note of notes) context.note(note);

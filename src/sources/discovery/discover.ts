@@ -35,7 +35,10 @@ export interface Discovered {
   readonly notes: readonly string[];
 }
 
-export type SearchSettings = Omit<ProbeSettings, 'identity' | 'limitMs'>;
+export interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitMs'> {
+  /** The Prometheus replaces the kubelets, which the user must be told. */
+  readonly isFallback?: boolean | undefined;
+}
 
 const mostCandidates = 12;
 const longestSearchMs = 15_000;
@@ -72,7 +75,7 @@ export async function discover(
   const notes = sentences(
     // One of them may have the missing history.
     ...(historyRatio < 1 ? rejections : []),
-    (candidates.length > 1 || matchers.length > 0) &&
+    (candidates.length > 1 || matchers.length > 0 || settings.isFallback === true) &&
       `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
     strangers.length > 0 &&
       `it has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,

@@ -32,7 +32,7 @@ export function capacitySummary(
   windowSeconds: number,
   priceText?: PriceText,
 ): readonly string[] {
-  const { fullNodes = [], waitingPods = [], pools } = cluster;
+  const { fullNodes = [], waitingPods = [], pools, evictions } = cluster;
   const filledByPods = fullNodes.filter(({ isFilledBySystem }) => !isFilledBySystem);
   const short = pools.filter((pool) => needsMoreNodes(pool, filledByPods));
   const shortNodes = new Set(short.flatMap(({ nodeNames = [] }) => nodeNames));
@@ -43,7 +43,10 @@ export function capacitySummary(
   const otherNodes = fullNodes.filter(
     ({ name, isFilledBySystem }) => isFilledBySystem || !shortNodes.has(name),
   );
-  const problems = sentences(evictionText(cluster), ...otherProblems(cluster, otherNodes));
+  const problems = otherProblems(cluster, otherNodes);
+  const evicted = evictions
+    ? ` ${count(evictions, 'pod')} ${evictions > 1 ? 'were' : 'was'} evicted for memory.`
+    : '';
   const start =
     cluster.sinceMs === undefined || cluster.busiest === undefined
       ? ''
@@ -51,16 +54,10 @@ export function capacitySummary(
   const unexplained = waitingText(waitingPods, 'unknown');
   const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
   return sentences(
-    verdictText(cluster, short, joinClauses(signs)) + start + waiting,
+    verdictText(cluster, short, joinClauses(signs)) + evicted + start + waiting,
     ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
     problems.length > 0 && problems.join(' '),
   );
-}
-
-function evictionText({ evictions, pools }: ClusterCapacity): string | undefined {
-  if (!evictions) return undefined;
-  const only = pools.length > 1 && pools.find((pool) => pool.evictions === evictions);
-  return `The ${only ? `pool ${only.pool}` : 'cluster'} had ${count(evictions, 'eviction')} for memory.`;
 }
 
 /** Describes the problems that are no shortage of a whole pool. */

@@ -147,15 +147,9 @@ test.each<{ full: string[]; change?: Change; wantWords: RegExp }>([
     const pools = [{ ...general, ...change, nodeNames: ['n1', 'n2'] }];
     const [cluster] = capacityRows([{ ...general, evictions: 2, pools, fullNodes, waitingPods: [] }], 86_400);
     expect(cluster?.summary.join(' ')).toMatch(wantWords);
-    expect(cluster?.summary.join(' ')).toContain('The cluster had 2 evictions for memory.');
+    expect(cluster?.summary[0]).toContain('2 pods were evicted for memory.');
   },
 );
-
-test('names the pool that had all evictions', () => {
-  expect(answerFor({ evictions: 11 }, { pool: 'db' })[0]?.summary).toContain(
-    'The pool general had 11 evictions for memory.',
-  );
-});
 
 test('the price is that of the nodes', () => {
   const pools = [{ ...general, removal: { ...none, afterPlan: ['n1'], afterPlanBytes: 10 * gibibyte } }];

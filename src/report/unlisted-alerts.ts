@@ -1,4 +1,4 @@
-/** A user who follows an alert must find its workload in the review: as a row if it has a change, or else in a sentence. */
+/** Names the workloads that an alert may be about, but that have no row in the review's short list of changes. */
 
 import { enumerate } from '../advice/words/wording.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -13,45 +13,32 @@ import { shortNameOf } from './text.ts';
 const maxNames = 8;
 
 const facts = ['OOM-killed', 'over the request', 'far below the request'] as const;
-type AlertFact = (typeof facts)[number];
 
-/** Returns the workloads to which the fact applies, with the largest change first. */
-function withFact(fact: AlertFact, workloads: readonly WorkloadReview[], report: Report): WorkloadReview[] {
-  const sizeOf = ({ effect }: WorkloadReview): number => Math.abs(effect?.changeBytes ?? 0);
-  const found = workloads.filter((review) => factOf(review, report) === fact);
-  return sortBy(sortBy(found, shortNameOf), sizeOf, { isDescending: true });
-}
-
-/** Adds the rows of the hidden changes that an alert may be about. */
-export function withAlertRows(groups: readonly ChangeGroup[], report: Report): readonly ChangeGroup[] {
-  const candidates = groups.flatMap(({ hidden }) => hidden.map(({ review }) => review));
-  const added = new Set(facts.flatMap((fact) => withFact(fact, candidates, report).slice(0, maxNames)));
-  return groups.map((group) => ({
-    ...group,
-    shown: [...group.shown, ...group.hidden.filter(({ review }) => added.has(review))],
-    hidden: group.hidden.filter(({ review }) => !added.has(review)),
-  }));
-}
-
-/** Names the workloads that an alert may be about, but that are in no group of changes. */
 export function unlistedAlerts(
   groups: readonly ChangeGroup[],
   report: Report,
   isWhole: boolean,
 ): readonly string[] {
   if (report.source === 'snapshot') return [];
-  const listed = new Set(
-    groups.flatMap(({ shown, hidden }) => [...shown, ...hidden]).map(({ review }) => review),
+  // Leaks without a row are named in the sum of the hidden changes, if there is only one.
+  const named = new Set(
+    groups
+      .flatMap(({ id, shown, hidden }) =>
+        id === 'fix_the_code' && hidden.length === 1 ? [...shown, ...hidden] : shown,
+      )
+      .map(({ review }) => review),
   );
-  const others = report.workloads.filter((review) => !listed.has(review));
+  const unnamed = report.workloads.filter((review) => !named.has(review));
+  const sizeOf = ({ effect }: WorkloadReview): number => Math.abs(effect?.changeBytes ?? 0);
+  const others = sortBy(sortBy(unnamed, shortNameOf), sizeOf, { isDescending: true });
   return facts.flatMap((fact) => {
-    const names = withFact(fact, others, report).map(shortNameOf);
+    const names = others.filter((review) => factOf(review, report) === fact).map(shortNameOf);
     if (names.length === 0) return [];
-    return `Unchanged, but ${fact}: ${enumerate(names, isWhole ? Infinity : maxNames)}.`;
+    return `${named.size > 0 ? 'Also' : 'Unchanged, but'} ${fact}: ${enumerate(names, isWhole ? Infinity : maxNames)}.`;
   });
 }
 
-function factOf(review: WorkloadReview, report: Report): AlertFact | undefined {
+function factOf(review: WorkloadReview, report: Report): (typeof facts)[number] | undefined {
   const { oomKills, areKillsFixed, hourly, requestBytes, exception } = review;
   if (oomKills && !areKillsFixed) return 'OOM-killed';
   if (!requestBytes || hourly === undefined || exception?.isIgnored) return undefined;

@@ -9,7 +9,7 @@ import { changeGroups, reasonText, rolloutRemarks } from '../../src/report/chang
 import { findingList } from '../../src/report/finding-list.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import type { Report } from '../../src/report/report.ts';
-import { unlistedAlerts, withAlertRows } from '../../src/report/unlisted-alerts.ts';
+import { unlistedAlerts } from '../../src/report/unlisted-alerts.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
 import { noFacts } from '../../src/review/workload-sizing.ts';
@@ -72,10 +72,12 @@ const crowded = samplePlan({
   victim: { request: 1000, peak: 500, facts: { oomKills: 1 } },
 }).report;
 
-test('a workload with kills or a ratio alert has a row, or is named if it has no change', () => {
-  const groups = withAlertRows(changeGroups(crowded), crowded);
-  expect(groups.map(({ shown }) => shown.at(-1)?.review.workload.name)).toEqual(['low1', 'high1']);
-  expect(unlistedAlerts(groups, crowded, false)).toEqual(['Unchanged, but OOM-killed: shop/victim.']);
+test('names the workloads with kills or a ratio alert that have no row', () => {
+  expect(unlistedAlerts(changeGroups(crowded), crowded, false)).toEqual([
+    'Also OOM-killed: shop/victim.',
+    'Also over the request: shop/low1.',
+    'Also far below the request: shop/high1.',
+  ]);
 });
 
 test("the report starts with the top of the terminal's list", () => {

@@ -34,13 +34,13 @@ const crowded = reportOf({
 });
 
 describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
-  test('lists five raises, five reductions and the workloads with an alert, and sums up the rest', () => {
+  test('lists five raises and five reductions, and sums up the rest', () => {
     const screen = screenOf(crowded, columns);
-    expect(namesIn(screen).join(' ')).toBe(
-      'killed low6 low5 low4 low3 low2 low1 high6 high5 high4 high3 high2 pinned leaking',
-    );
+    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 high2');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
-    expect(screen.replaceAll('\n', ' ')).toContain('Not shown: 1 reduction.');
+    expect(screen.replaceAll('\n', ' ')).toContain(
+      'Not shown: 2 raises, 1 reduction, 1 change held back and a leak in shop/leaking. Also over the request: shop/low2 and shop/low1. Also far below the request: shop/pinned.',
+    );
   });
 
   test('keeps the request, the ratio and the new request with --verbose', () => {

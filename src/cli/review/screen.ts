@@ -20,7 +20,7 @@ import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
-import { unlistedAlerts, withAlertRows } from '../../report/unlisted-alerts.ts';
+import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
 import { entryOf, planOf } from '../../review/plan.ts';
 import { needsHigherLimit } from '../../review/plan-notes.ts';
 import { advisedChange } from '../../sizing/plan-entry.ts';
@@ -36,7 +36,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
   const { requestedBytes } = reviewTotals(report);
   const isWhole = listsAllChanges(report, layout);
-  const groups = withAlertRows(changeGroups(report, { isWhole }), report);
+  const groups = changeGroups(report, { isWhole });
   const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
   const pools = poolBlocks(report, layout);
   // The pools say what fills their nodes. Otherwise it matters only for a price.

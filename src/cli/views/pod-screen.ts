@@ -1,7 +1,7 @@
 /** One pod, or the pod of a workload that is in the nearest danger, on one screen. */
 
 import { plannedRaise } from '../../advice/planner/planned-raise.ts';
-import { kubectl, rollingKinds } from '../../advice/remedies/commands.ts';
+import { canReview, kubectl, rollingKinds } from '../../advice/remedies/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
 import { killSentence } from '../../advice/words/kill-wording.ts';
@@ -203,15 +203,19 @@ export function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const { whyNoRequest } = explained.explanation;
   const { recommendedRequestBytes: recommended, requestBytes = 0, leak } = workload.summary ?? {};
   const isSetInGit = recommended !== undefined && rollingKinds.has(owner.kind) && !hasRole(owner.name);
-  const inGit = (...flags: readonly string[]): string[] =>
-    commandField(
-      'in Git',
-      kubectl(
-        ['evictrank', 'review', '-n', namespace, ownerNameOf(owner.name), ...flags, '--write', 'FOLDER'],
-        snapshot,
-      ),
-      layout,
-    );
+  function inGit(...flags: readonly string[]): string[] {
+    const words = [
+      'evictrank',
+      'review',
+      '-n',
+      namespace,
+      ownerNameOf(owner.name),
+      ...flags,
+      '--write',
+      'FOLDER',
+    ];
+    return canReview(snapshot) ? commandField('in Git', kubectl(words, snapshot), layout) : [];
+  }
   const advice = workload.summary && requestAdviceOf(workload.summary, snapshot);
   const isRaise = (advice?.requestBytes ?? 0) > requestBytes;
   const reviewLines = (label: string): string[] =>

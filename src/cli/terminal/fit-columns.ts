@@ -45,7 +45,9 @@ function withNarrowNames<Column extends SizedColumn>(columns: readonly Column[],
 
 export function fitColumns<Column extends SizedColumn>(columns: readonly Column[], limit: number): Column[] {
   const required = columns.filter(({ dropOrder }) => dropOrder === undefined).map(withShortTitle);
-  const maxNameWidth = tableWidth(required) <= limit ? Infinity : usualNameWidth;
+  // With two names in a row, a lesser column after them would take a third line.
+  const hasSeveralNames = required.filter(({ isName }) => isName).length > 1;
+  const maxNameWidth = hasSeveralNames || tableWidth(required) <= limit ? Infinity : usualNameWidth;
   let shown = columns;
   for (const order of columns.flatMap(({ dropOrder }) => dropOrder ?? []).sort((a, b) => a - b)) {
     if (tableWidth(shown.map(withShortTitle), maxNameWidth) <= limit) break;

@@ -44,12 +44,16 @@ export function isWithinRequest({ ranked }: FoundPod): boolean {
   return ranked.now.group === 'within_request';
 }
 
+export function isAtRisk({ ranked }: FoundPod): boolean {
+  return ranked.now.group === 'exceeds_request' || ranked.now.group === 'no_stats';
+}
+
 /** Current usage chooses the rows of a long table, because peaks are read only for those rows. */
 export function shownRows(pods: readonly FoundPod[], { foldsReplicas, listsAll }: RowChoice): RowPods[] {
   const rows = foldsReplicas ? [...groupBy(pods, replicaKey).values()] : pods.map((found) => [found]);
   if (listsAll || rows.length <= maxRows) return rows;
   const sorted = highestRatioFirst(rows, 'now');
-  const atRisk = sorted.filter((row) => !row.every(isWithinRequest));
-  const within = sorted.filter((row) => row.every(isWithinRequest));
-  return [...atRisk, ...within].slice(0, Math.min(maxRows, Math.max(minRows, atRisk.length)));
+  const atRisk = sorted.filter((row) => row.some(isAtRisk));
+  const others = sorted.filter((row) => !row.some(isAtRisk));
+  return [...atRisk, ...others].slice(0, Math.min(maxRows, Math.max(minRows, atRisk.length)));
 }

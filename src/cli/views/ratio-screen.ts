@@ -12,7 +12,14 @@ import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { highestRatioFirst, isWithinRequest, type RowChoice, type RowPods, shownRows } from './pod-rows.ts';
+import {
+  highestRatioFirst,
+  isAtRisk,
+  isWithinRequest,
+  type RowChoice,
+  type RowPods,
+  shownRows,
+} from './pod-rows.ts';
 import { podRow } from './pods.ts';
 import { type RatioRow, type RatioTableOptions, ratioTable } from './ratio-table.ts';
 
@@ -27,14 +34,17 @@ export interface RatioScreenOptions extends RatioTableOptions, RowChoice {
 /** How many of the chosen pods are close to each kind of limit. */
 type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
 
+const worstGroupsFirst = ['exceeds_request', 'no_stats', undefined, 'within_request'];
+
 /** Each cell has the worst value of the row's pods. */
 function rowOf(pods: RowPods, { windowSeconds = 0, foldsReplicas }: RatioScreenOptions): RatioRow {
   const lowest = (amountOf: (ranked: RankedPod) => number): FoundPod =>
     pods.reduce((a, b) => (amountOf(b.ranked) < amountOf(a.ranked) ? b : a));
   const earliest = lowest(({ now }) => now.rank ?? Infinity);
-  // The replicas have the same request, so the highest usage has the highest ratio. An unknown one may be the highest.
-  const highestPeak = lowest(({ peak }) => -(peak.usageBytes ?? Infinity)).ranked;
-  const highestNow = lowest(({ now }) => -(now.usageBytes ?? Infinity)).ranked;
+  // The replicas have the same request, so the highest usage has the highest ratio.
+  // An unknown usage is worse than any within the request, but must not hide a known excess.
+  const highestPeak = lowest(({ peak, pod }) => -(peak.usageBytes ?? pod.requestBytes ?? 0)).ranked;
+  const highestNow = lowest(({ now, pod }) => -(now.usageBytes ?? pod.requestBytes ?? 0)).ranked;
   const row: RatioRow = {
     ...podRow(earliest.node, earliest.ranked),
     ...written<PodHistory>(podHistoryOf(highestPeak)),
@@ -44,13 +54,14 @@ function rowOf(pods: RowPods, { windowSeconds = 0, foldsReplicas }: RatioScreenO
   // The name of a Deployment's only pod adds nothing but hashes, which would often cost a second line.
   const hasHashes = workload.kind === 'Deployment' && /-\w+-\w{5}$/.test(name);
   if (!foldsReplicas || (pods.length === 1 && !hasHashes)) return row;
+  const worstGroup = lowest(({ now }) => worstGroupsFirst.indexOf(now.group)).ranked.now.group;
   const nodes = new Set(pods.map(({ node }) => node)).size;
   return {
     ...row,
     pod: `${workload.name} ×${pods.length}`,
     node: nodes === 1 ? row.node : count(nodes, 'node'),
     usageBytes: highestNow.now.usageBytes ?? null,
-    group: highestNow.now.group ?? null,
+    group: worstGroup ?? null,
   };
 }
 
@@ -78,8 +89,9 @@ function unlistedText(
   const hidden = pods.filter((found) => !listed.has(found));
   if (hidden.length === 0)
     return neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`;
-  const state = hidden.every(isWithinRequest) ? 'now within their request' : 'some of them at risk';
-  return `--sort-by ${windowSeconds === undefined ? 'name' : 'ratio'} adds ${count(hidden.length, 'pod')}, ${state}.`;
+  const text = `--sort-by ${windowSeconds === undefined ? 'name' : 'ratio'} adds ${count(hidden.length, 'pod')}`;
+  if (hidden.some(isAtRisk)) return `${text}, some of them at risk.`;
+  return hidden.every(isWithinRequest) ? `${text}, now within their request.` : `${text}.`;
 }
 
 function nearLimitLines(nearLimits: NearLimits, layout: Layout): string[] {
@@ -106,7 +118,7 @@ export function ratioScreen(
   const legend = sentences(
     isEvictionOff ? 'Ranks have no effect on these nodes.' : 'Rank 1 is evicted first on its node.',
     replicas !== undefined && `×${replicas} is the worst of ${replicas} replicas.`,
-    typeof hours === 'number' && `(${hoursText(hours)}) marks a young pod.`,
+    typeof hours === 'number' && `(${hoursText(hours)}) is a short history.`,
     unlistedText(pods, shown, options),
   );
   return [

@@ -16,7 +16,7 @@ import { entryOf, planOf } from '../review/plan.ts';
 import { correctionNotes } from '../review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
-import { containerChangesText } from '../sizing/container-text.ts';
+import { containerShareNote } from '../sizing/container-text.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { advisedChange, type PlanEntry, type PlanStatus, planStatuses } from '../sizing/plan-entry.ts';
 import { timeOverText } from '../sizing/time-over.ts';
@@ -164,8 +164,8 @@ export function inWindow({ windowSeconds }: Report): string {
 export function reasonText(change: Change, report: Report): string {
   const { containers, requestBytes } = advisedChange(change.entry);
   const cause = causeText(change, report);
-  return containers && requestBytes
-    ? `${cause}; for that total, set ${containerChangesText(containers)}`
+  return containers && requestBytes && !containerNeedText(change.review)
+    ? `${cause}; ${containerShareNote(containers)}`
     : cause;
 }
 

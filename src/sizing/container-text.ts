@@ -6,13 +6,20 @@ const isChanged = ({ fromBytes, toBytes }: ContainerRequest): boolean => fromByt
 
 /** Returns what follows the word "set": "gateway from 256Mi to 707Mi". */
 export function containerChangesText(containers: readonly ContainerRequest[]): string {
-  return containers
-    .filter(isChanged)
-    .map(({ name, fromBytes, toBytes }) => {
+  return new Intl.ListFormat('en').format(
+    containers.filter(isChanged).map(({ name, fromBytes, toBytes }) => {
       const from = fromBytes > 0 ? ` from ${formatMebibytes(fromBytes)}` : '';
       return `${name}${from} to ${formatMebibytes(toBytes)}`;
-    })
-    .join(', and ');
+    }),
+  );
+}
+
+/** Returns the note for a row of a table that shows the pod's new request. */
+export function containerShareNote(containers: readonly ContainerRequest[]): string {
+  const [only, ...others] = containers.filter(isChanged);
+  return only && others.length === 0
+    ? `${only.name} gets ${formatMebibytes(only.toBytes)} of the pod's total`
+    : `the amount is the total of ${containers.length} containers`;
 }
 
 /** Returns a sentence without its period. */

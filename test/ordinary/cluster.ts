@@ -24,6 +24,17 @@ interface Traits {
   readonly priorityClass?: string;
   /** How many hours ago the first pod was killed at its limit. */
   readonly killHours?: readonly number[];
+  /** Each pod also has this container, with steady usage. */
+  readonly sidecar?: { readonly name: string; readonly request: number; readonly usage: number };
+  /** The first pod grows for 40 minutes until each of these times. */
+  readonly runaway?: Runaway;
+}
+
+interface Runaway {
+  readonly peak: number;
+  readonly hoursAgo: readonly number[];
+  /** One more pod runs away instead, and is evicted at the first of the times. */
+  readonly isEvicted?: boolean;
 }
 
 /** Amounts are in MiB, and 0 means that one is not set. */
@@ -79,10 +90,20 @@ function buildNodes(style: NameStyle): readonly OrdinaryNode[] {
   });
 }
 
+function runawayBytes({ peak, hoursAgo }: Runaway, fromNowMs: number): number {
+  const minutesLeft = hoursAgo
+    .map((hours) => (-hours * hourMs - fromNowMs) / minuteMs)
+    .filter((minutes) => minutes > 0);
+  // It stays at its peak for the last four minutes, so that a sample has it.
+  return mi(Math.round(peak * Math.min(1, (40 - Math.min(40, ...minutesLeft)) / 36)));
+}
+
 function containerOf(row: WorkloadRow, key: string, index: number, nowMs: number): ContainerSpec {
-  const [, , request, limit, peak, { killHours = [] } = {}] = row;
+  const [, , request, limit, peak, { killHours = [], runaway } = {}] = row;
   const peakBytes = mi(peak) * (1 - 0.02 * index);
-  const usual = daily(0.8 * peakBytes, peakBytes, 18, key);
+  const calm = daily(0.8 * peakBytes, peakBytes, 18, key);
+  const usual = (fromNowMs: number): number =>
+    Math.max(calm(fromNowMs), runaway && index === 0 ? runawayBytes(runaway, fromNowMs) : 0);
   const killsMs = index === 0 ? killHours.map((hours) => nowMs - hours * hourMs) : [];
   const isBeforeKill = (timeMs: number): boolean =>
     killsMs.some((atMs) => atMs > timeMs && atMs - timeMs <= 10 * minuteMs);
@@ -110,7 +131,8 @@ export function buildOrdinaryCluster({
   const daemonNodes = nodes.map(({ name }) => name);
   const loads = nodes.map((node) => ({ node, requested: 0 }));
   const pods = workloads.flatMap((row): readonly DemoPod[] => {
-    const [path, replicas, request, , , { kind, pool = 'default', priorityClass } = {}] = row;
+    const [path, replicas, request, , , { kind, pool = 'default', priorityClass, sidecar, runaway } = {}] =
+      row;
     const [namespace = '', name = ''] = path.split('/');
     const emptiest = loads.filter(({ node }) => node.pool === pool).sort((a, b) => a.requested - b.requested);
     const place = (index: number): string | undefined => {
@@ -119,16 +141,24 @@ export function buildOrdinaryCluster({
       if (host) host.requested += request || 200;
       return host?.node.name;
     };
-    const containers = (key: string, index: number): ContainerSpec[] => [containerOf(row, key, index, nowMs)];
+    const containers = (key: string, index: number): ContainerSpec[] => [
+      containerOf(row, key, index, nowMs),
+      ...(sidecar ? [{ name: sidecar.name, request: mi(sidecar.request), usage: mi(sidecar.usage) }] : []),
+    ];
+    const evictedHours = runaway?.isEvicted ? runaway.hoursAgo[0] : undefined;
     const spec = {
       kind: kind ?? 'Deployment',
       namespace,
       name,
-      replicas,
+      replicas: evictedHours === undefined ? replicas : replicas + 1,
       priorityClass,
       containers,
     } as const;
-    return podsOf(spec, place, { nowMs, daemonNodes });
+    return podsOf(spec, place, { nowMs, daemonNodes }).map((pod, index) =>
+      index === 0 && evictedHours !== undefined
+        ? { ...pod, end: { atMs: nowMs - evictedHours * hourMs, phase: 'Failed', reason: 'Evicted' } }
+        : pod,
+    );
   });
   return { nowMs, nodes, pods, priorityClasses: { 'business-critical': 100_000 }, autoscalers: [] };
 }

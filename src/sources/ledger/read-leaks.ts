@@ -30,7 +30,8 @@ interface Growing {
   readonly rss: number[];
 }
 
-interface GrowingWorkload extends Omit<Growing, 'knownHours'> {
+interface GrowingWorkload extends Growing {
+  readonly rollouts: number;
   readonly key: string;
   /** These are the keys of its pods without their random characters. */
   readonly prefixKeys: readonly string[];
@@ -53,15 +54,13 @@ async function readPodLeaks(ledger: Ledger, question: HoursQuestion): Promise<Le
   const growing = await finishInBackground(findGrowing(ledger, hours));
   for (const series of await askRssPeaks(question, namesIn(growing.keys())))
     addPeaks(growing.get(podKey(series, scope.labels.cadvisor) ?? '')?.rss ?? [], series, hours);
-  const leaking = [...growing].filter(
-    ([, { knownHours, rss }]) => countKnown(rss) < knownHours * enoughRssRatio || findLeak(rss) !== undefined,
-  );
+  const leaking = [...growing].filter(([, pod]) => growsInHeldMemory(pod) ?? true);
   return new Map(leaking.map(([key, { leak }]) => [key, leak]));
 }
 
 /**
  * The successor of an evicted pod has another name, so such a leak shows only in the hours of its workload. Page cache that
- * refills after each rollout looks the same, so held memory must be known to grow too.
+ * refills after each rollout looks the same. So if held memory is unknown, its pods must also have ended between rollouts.
  */
 async function readWorkloadLeaks(ledger: Ledger, question: HoursQuestion): Promise<Leaks> {
   const { hours, scope } = question;
@@ -74,8 +73,15 @@ async function readWorkloadLeaks(ledger: Ledger, question: HoursQuestion): Promi
     addPeaks(byPrefix.get(key.slice(0, -randomCharacters))?.rss ?? [], series, hours);
   }
   return new Map(
-    growing.filter(({ rss }) => findLeak(rss) !== undefined).map(({ key, leak }) => [key, leak]),
+    growing
+      .filter((workload) => growsInHeldMemory(workload) ?? workload.leak.resets > workload.rollouts)
+      .map(({ key, leak }) => [key, leak]),
   );
+}
+
+/** Returns undefined if too little of the held memory is known. */
+function growsInHeldMemory({ knownHours, rss }: Growing): boolean | undefined {
+  return countKnown(rss) < knownHours * enoughRssRatio ? undefined : findLeak(rss) !== undefined;
 }
 
 function namesIn(podKeys: Iterable<string>): string[] {
@@ -118,7 +124,14 @@ function* findGrowingWorkloads(ledger: Ledger, range: HourRange): Steps<GrowingW
     const leak = hours.some((bytes) => bytes <= lowBytes) ? findLeak(hours) : undefined;
     // Growth that continues in new pods is that of their data or traffic.
     if (leak?.resets)
-      growing.push({ key, leak, prefixKeys: templates.map(prefixKeyOf), rss: listHours(undefined, range) });
+      growing.push({
+        key,
+        leak,
+        knownHours: countKnown(hours),
+        rollouts: templates.length - 1,
+        prefixKeys: templates.map(prefixKeyOf),
+        rss: listHours(undefined, range),
+      });
   }
   return growing;
 }

@@ -38,9 +38,9 @@ const nodeStates: Shown = {
 function urgencyColumns(rows: string): Columns {
   const ofItsNode = (vector: string): string => `0 * ${rows} + on (${nodeKey}) group_left () ${vector}`;
   return {
-    Rank: { expr: among(rows, minBy(podKey, rankNow)), pixels: 62 },
+    Rank: { expr: among(rows, minBy(podKey, rankNow)), pixels: 56 },
     Node: { label: 'node', links: links.node },
-    'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 110 },
+    'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 108 },
   };
 }
 
@@ -50,7 +50,7 @@ const urgencyMeaning =
 const size = { width: 24, height: 9 } as const;
 const pod = { label: 'pod', links: links.pod } as const;
 const labelColumns: Columns = {
-  Namespace: { label: 'namespace', pixels: 152 },
+  Namespace: { label: 'namespace' },
   'QoS class': { label: 'qos_class' },
   'Group now': { label: 'group', shown: groups },
 };

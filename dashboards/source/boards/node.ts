@@ -144,7 +144,7 @@ const trendHeight = 9;
 
 const trends = [
   timeSeries({
-    width: 12,
+    width: 13,
     height: trendHeight,
     title: 'Headroom over time',
     isHeadroom: true,
@@ -159,7 +159,7 @@ const trends = [
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
   timeSeries({
-    width: 12,
+    width: 11,
     height: trendHeight,
     title: 'Memory by pod',
     description:

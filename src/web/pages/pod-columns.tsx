@@ -108,7 +108,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
     order: 'time_over_request',
     cell: ({ timeOverRequestRatio }) => percentCell(timeOverRequestRatio, 0),
   },
-  { ...columns.qosClass, width: '94px' },
+  { ...columns.qosClass, width: '92px' },
   { ...columns.group, width: '122px' },
   { ...columns.priority, width: '78px' },
   { ...columns.rank, label: 'Memory rank', width: '66px' },
@@ -122,7 +122,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
   {
     label: 'Node',
     kind: 'long',
-    width: '15%',
+    width: '14.5%',
     order: 'node',
     cell: (row) => <NodeLink {...row} />,
   },

@@ -205,11 +205,11 @@ describe('the cause and the steps', () => {
     ]);
   });
 
-  test('are about the pod over its request, not the next one', () => {
+  test('name the pod over its request, and offer the cordon if it is not known to grow', () => {
     expect(firstOf(clusterWith(byPod))).toMatchObject({
       cause: { sentence: 'default/hog uses 3.6 GiB, but requests only 100 MiB.' },
       hitText: 'default/small',
-      step: { command: 'kubectl evictrank default/hog' },
+      step: { command: 'kubectl cordon n1' },
     });
   });
 

@@ -217,7 +217,7 @@ test.each(['', '0', '-1', '4,50', '$4EUR', '1e3', '4GiB', '4/GiB'])('the price "
 
 test("a team's report holds back a raise that needs another team's room", () => {
   expect(reviewMarkdown(reportOf({ namespace: ['payments'] }), 0)).toContain(
-    'Keep the request for now, because it needs 2300Mi, but pool worker-8Gi may have no room',
+    'It needs 2300Mi, but pool worker-8Gi may have no room',
   );
 });
 

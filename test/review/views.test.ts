@@ -163,9 +163,7 @@ test('no finding advises a raise that has no room', () => {
     requestBytes: undefined,
     changeBytes: 0,
   } as const;
-  expect(plannedFindings([finding], entry, mi(3584))[0]?.remedy).toBe(
-    'keep the request for now, because its pool is full',
-  );
+  expect(plannedFindings([finding], entry, mi(3584))[0]?.remedy).toBe('its pool is full');
 });
 
 test('spends no line on saying that a workload has no request', () => {

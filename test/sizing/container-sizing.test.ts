@@ -50,9 +50,11 @@ describe('the containers of a pod', () => {
         const request = quantityToNumber(podRequest(applySizing(spec, sizing), 'memory'));
         expect(request).toBeGreaterThanOrEqual(need.neededBytes);
         if (sizing.every(({ recommendedLimitBytes }) => recommendedLimitBytes === undefined)) {
-          // A container that is kept at the minimum gets more than its share.
+          // A container that is kept at the minimum, or whose request works, gets more than its share.
           const kept = sizing.filter(
-            (one) => one.recommendedRequestBytes === Math.min(one.requestBytes ?? 0, mi(16)),
+            ({ requestBytes = 0, recommendedRequestBytes }) =>
+              recommendedRequestBytes === Math.min(requestBytes, mi(16)) ||
+              recommendedRequestBytes === requestBytes,
           );
           const peakOf = (name: string) => Math.max(...(hours.get(name) ?? []));
           const allPeaks = [...hours.keys()].reduce((sum, name) => sum + peakOf(name), 0);
@@ -109,7 +111,7 @@ describe('the containers of a pod', () => {
   describe('of a database with a small sidecar', () => {
     const sized = (name: string, bytes: number) => ({ name, requests: memory(bytes), limits: memory(bytes) });
     const spec: PodSpec = {
-      containers: [sized('db', mi(70_000)), sized('proxy', mi(40))],
+      containers: [sized('db', mi(70_000)), sized('proxy', mi(400))],
       initContainers: [],
     };
     const hours = new Map([
@@ -127,6 +129,27 @@ describe('the containers of a pod', () => {
     test('get limits with the margin for their own size', () => {
       expect(sizeContainers(spec, hours, need)[1]?.recommendedLimitBytes).toBe(mi(46));
     });
+  });
+
+  test.each([
+    { name: 'is not trimmed', request: 192, wantApp: 1200, wantSidecar: 192 },
+    { name: 'is not raised while it covers its peak', request: 170, wantApp: 1210, wantSidecar: 170 },
+    { name: 'is raised if it is exceeded', request: 128, wantApp: 1200, wantSidecar: 180 },
+    { name: 'is lowered if much of it is unused', request: 512, wantApp: 1200, wantSidecar: 180 },
+  ])("leave alone what works: a sidecar's request $name", ({ request, wantApp, wantSidecar }) => {
+    const containers = [
+      { name: 'app', requests: memory(mi(512)) },
+      { name: 'sidecar', requests: memory(mi(request)) },
+    ];
+    const hours = new Map([
+      ['app', [mi(1000)]],
+      ['sidecar', [mi(150)]],
+    ]);
+    const need = { neededBytes: mi(1380), margin: 0.2, observedHours: 1, changesLimits: false };
+    expect(sizeContainers({ containers, initContainers: [] }, hours, need)).toMatchObject([
+      { recommendedRequestBytes: mi(wantApp) },
+      { recommendedRequestBytes: mi(wantSidecar) },
+    ]);
   });
 
   test('share the need by request if a peak is unknown', () => {

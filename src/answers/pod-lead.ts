@@ -33,7 +33,7 @@ interface LeadFacts {
   readonly snapshot: Snapshot;
 }
 
-/** Undefined for a past time. */
+/** Returns undefined for a past time. */
 export function podLeadOf(facts: LeadFacts): Unwritten<PodLead> | undefined {
   if (facts.snapshot.isPast) return undefined;
   const { state, word, level, reason, danger } = facts.verdict;
@@ -49,7 +49,7 @@ export function podLeadOf(facts: LeadFacts): Unwritten<PodLead> | undefined {
   };
 }
 
-/** Its place in the order that the verdict is about. A limit has none. */
+/** Describes the pod's place in the eviction order that the verdict is about. A verdict about a limit has no order. */
 export function orderSentence({
   explained,
   verdict: { danger, state },
@@ -62,25 +62,25 @@ export function orderSentence({
   return warnings.find(({ cause }) => cause === signal)?.sentence;
 }
 
-/** All steps for the pod, the one to take first. Its own limit comes before its place in the order. */
+/** Returns the pod's steps, the recommended step first. Steps for its own limit come before steps for its rank. */
 export function podSteps({ explained, verdict: { danger }, snapshot, found }: LeadFacts): readonly PodStep[] {
   const isOwnFault =
     runawayOf(danger) === found.ranked.pod ||
     danger?.kind === 'storage_limit' ||
     (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
-  const own = explained.explanation.actions.flatMap((one): Action[] =>
-    one.instead ? [one.instead, one] : [one],
+  const own = explained.explanation.actions.flatMap((action): Action[] =>
+    action.instead ? [action.instead, action] : [action],
   );
   const all: readonly PodStep[] = [
     ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
     ...explained.limitActions,
     ...(danger === undefined || danger.kind === 'memory'
-      ? own.filter((one) => one.kind !== 'delete_pod')
+      ? own.filter((action) => action.kind !== 'delete_pod')
       : []),
     ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
     ...own,
   ];
-  return all.filter(({ command }, i) => all.findIndex((one) => one.command === command) === i);
+  return all.filter(({ command }, i) => all.findIndex((step) => step.command === command) === i);
 }
 
 function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {

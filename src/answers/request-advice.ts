@@ -33,7 +33,7 @@ export type RequestAdvice = z.infer<typeof requestAdvice>;
 export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
 
 /**
- * Undefined if the workload can stay as it is, or nothing is known to help.
+ * Returns undefined if the workload can stay as it is, or nothing is known to help.
  * @param name is put into a step with an amount, for a view that has no title.
  */
 export function requestAdviceOf(
@@ -71,7 +71,7 @@ export function rareEventAt(summary: WorkloadSummary, { evaluatedAtMs }: Snapsho
   );
 }
 
-/** Returns the advice without that about a rare peak. */
+/** Returns the advice, leaving out the part about a rare peak. */
 export function changeAdviceOf(
   summary: WorkloadSummary,
   snapshot: Snapshot,

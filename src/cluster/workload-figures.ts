@@ -18,34 +18,34 @@ export interface HourlyPeaks {
   readonly spanHours: number;
   /** Share of the observed hours whose peak exceeded the request of that hour. */
   readonly timeOverRequestRatio: number | undefined;
-  /** The same without the hours that today's request would cover. Only if pods had other requests. */
+  /** `timeOverRequestRatio` without the hours that today's request would cover, set only if pods had other requests. */
   readonly uncoveredRatio?: number | undefined;
-  /** The real share of time above both that hour's request and today's. Only if the peak is above today's, and it was measured. */
+  /** The measured share of time above both that hour's request and today's, set only if the peak exceeds today's request. */
   readonly excessTimeRatio?: number | undefined;
-  /** The highest ratio of an hour's peak to its request. Only if pods had other requests, and never none. */
+  /** The highest ratio of an hour's peak to its request, set only if pods had other requests and never lacked a request. */
   readonly peakRequestRatio?: number | undefined;
 }
 
 /** A share over the request that counts only while the excess continues. See sizing/lasting-excess.ts. */
 export interface LastingShare {
   readonly ratio: number;
-  /** Its highest value in the last day, for which an alert may still be held. */
+  /** The ratio's highest value in the last day, for which an alert may still be held. */
   readonly heldRatio: number;
-  /** It is true if `ratio` is that of the last hours, because their excess is large. */
+  /** True if `ratio` covers only the last hours, because their excess is large. */
   readonly isLarge?: true;
 }
 
 /** How long a workload has been over its request. */
 export interface Excess {
-  /** Counts each hour with a peak over the request as a whole. */
+  /** The share that counts a whole hour for each hourly peak over the request. */
   readonly byHours: LastingShare;
-  /** Undefined until the time within those hours is measured. */
+  /** The share of time, which is undefined until the time within those hours is measured. */
   readonly byTime?: LastingShare | undefined;
-  /** It is true if the samples within those hours are known to be unavailable. Only then may `byHours` replace `byTime`. */
+  /** True if the samples within those hours are known to be unavailable. Only then may `byHours` replace `byTime`. */
   readonly lacksSamples?: boolean | undefined;
-  /** It is true if active page cache is known to be more than half of the excess at the peak. */
+  /** True if active page cache is known to be more than half of the excess at the peak. */
   readonly isMostlyCache?: boolean | undefined;
-  /** Hours since the last one with such a peak. */
+  /** Hours since the last peak over the request. */
   readonly quietHours: number;
 }
 
@@ -61,9 +61,9 @@ export interface RarePeak {
   readonly peakHours: readonly number[];
   /** The request that one pod would need for it. */
   readonly coveringRequestBytes: number;
-  /** It is true if the peak ended in an OOM kill that may have been at a limit. */
+  /** True if the peak ended in an OOM kill that may have been at a limit. */
   readonly hitLimit: boolean;
-  /** It is true if the largest container is known to have no memory limit today. */
+  /** True if the largest container is known to have no memory limit today. */
   readonly isUnlimited: boolean;
 }
 
@@ -89,17 +89,17 @@ export interface GateFacts {
   readonly killedAtLimitBytes?: number | undefined;
   /** True if each of these limits has been raised or removed since. */
   readonly isLimitRaised?: boolean | undefined;
-  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. They still keep the request from being lowered. */
+  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. The kills still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
   /** Set if all kills that are not fixed yet were at a limit that no patch changes. */
   readonly killedByHand?: ByHand | undefined;
   /** Set if only some containers were killed at their limits: what the other containers need, plus the pod's overhead. */
   readonly sparedBytes?: number | undefined;
-  /** Memory of the largest node that its cluster had in the window. */
+  /** Memory of the largest node that the workload's cluster had in the window. */
   readonly largestNodeBytes?: number | undefined;
-  /** The largest request with which its pods fit on the nodes that they must run on. */
+  /** The largest request with which the workload's pods fit on the nodes that they must run on. */
   readonly nodeRoomBytes?: number | undefined;
-  /** True if its peak is above the limit that the pod had at that time. */
+  /** True if the workload's peak is above the limit that the pod had at that time. */
   readonly isPeakAboveLimit?: boolean | undefined;
   /** Set if nothing may be lowered, although no kill is known. */
   readonly missingEvidence?: MissingEvidence | undefined;
@@ -107,11 +107,11 @@ export interface GateFacts {
 
 /** A container with OOM kills in the window that nothing has fixed. */
 export interface KilledContainer {
-  /** Today's name, if it was renamed. */
+  /** The container's current name, which may differ from its name at the kill. */
   readonly name: string;
   /** The evidence for the cause of its OOM kills. */
   readonly proof: KillProof;
-  /** The highest limit at which it was killed. Undefined if it had none, or the node caused the kills. */
+  /** The highest limit at which the container was killed, or undefined if it had no limit or the node caused the kills. */
   readonly limitBytes: number | undefined;
   /** True if the limit in its spec is higher today, or gone. */
   readonly isLimitRaised: boolean;
@@ -122,7 +122,7 @@ export interface KilledContainer {
 }
 
 export interface SizingFacts extends GateFacts {
-  /** Its pods are static: they are sized in manifests on their nodes. */
+  /** True for static pods, which are sized in manifests on their nodes. */
   readonly isStatic: boolean;
   readonly replicas: number;
   /** Replicas whose usage and request are known now. */
@@ -130,7 +130,7 @@ export interface SizingFacts extends GateFacts {
   readonly hourly: HourlyPeaks | undefined;
   readonly margin: Margin;
   // The remaining fields are optional: an unknown value has no effect on the recommendation.
-  /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
+  /** Memory limit of one pod; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
   /** The peak of the ordinary days is set only if the highest peak was rare. */
   readonly usualPeakBytes?: number | undefined;
@@ -138,7 +138,7 @@ export interface SizingFacts extends GateFacts {
   readonly rarePeak?: RarePeak | undefined;
   /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
   readonly initNeedBytes?: number | undefined;
-  /** True if the audit of the inputs found a contradiction about one of its pods. */
+  /** True if the audit of the inputs found a contradiction about one of the workload's pods. */
   readonly isDoubted?: boolean | undefined;
   readonly isLeaking?: boolean | undefined;
   readonly hasMemoryAutoscaler?: boolean | undefined;
@@ -174,7 +174,7 @@ export interface ContainerRequest {
 export interface KillFix {
   /** The request of one pod. */
   readonly requestBytes: number;
-  /** What it adds for all its pods. */
+  /** The memory that the fix adds for all pods. */
   readonly changeBytes: number;
   readonly patchJson: string;
   readonly containers?: readonly ContainerRequest[] | undefined;
@@ -186,21 +186,21 @@ export interface PlanEntry {
   readonly note: string | undefined;
   /** After a rare peak, these are the status and note of the change for the ordinary days. */
   readonly ordinary?: Pick<PlanEntry, 'status' | 'note'>;
-  /** The request of one pod with the patch. Undefined without a patch. */
+  /** The request of one pod with the patch, or undefined without a patch. */
   readonly requestBytes: number | undefined;
-  /** What the patch adds for all its pods; negative = freed, 0 without a patch. */
+  /** What the patch adds for all pods; negative = freed, 0 without a patch. */
   readonly changeBytes: number;
   /** The containers are listed only if the pod has several, and the change is made, with the patch or by hand. */
   readonly containers?: readonly ContainerRequest[] | undefined;
-  /** It is set if no node could hold a pod with the request that it needs. */
+  /** True if no node could hold a pod with the request that it needs. */
   readonly needsLargerNodes?: true;
   /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
   readonly isRefused?: true;
   /** The pool whose lack of room holds the change back. */
   readonly lacksRoomIn?: string;
-  /** Says why there is no room for its raise, or for the one that would end its OOM kills. */
+  /** The reason why there is no room for the workload's raise, or for the raise that would end its OOM kills. */
   readonly heldRaiseNote?: string;
-  /** Each note says what its rollout needs, so that the new pods start. */
+  /** Each note says what the rollout needs, so that the new pods start. */
   readonly rolloutNotes?: readonly string[];
   /** Each note names something that could undo the patch. Only a snapshot's plan has them. */
   readonly reachNotes?: readonly string[];
@@ -208,12 +208,12 @@ export interface PlanEntry {
   readonly raiseByHandBytes?: number;
   /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */
   readonly furtherCut?: { readonly requestBytes: number; readonly flag?: string };
-  /** Its cut is safe only together with the raise of another workload, so no alert asks its team for it. */
+  /** The workload's cut is safe only together with the raise of another workload, so no alert asks its team for it. */
   readonly needsOtherRaise?: true;
   /** The workload gets an amount only with this flag of the review. */
   readonly sizingFlag?: string;
-  /** Views for people show this instead of the patch, which would keep the limit that kills the pods. */
+  /** Views for people show this fix instead of the patch, which would keep the limit that kills the pods. */
   readonly killFix?: KillFix;
-  /** Only in a snapshot's plan. As text, a patch takes a fraction of the memory. */
+  /** Only a snapshot's plan has the patch. As text, it takes a fraction of the memory. */
   readonly patchJson?: string;
 }

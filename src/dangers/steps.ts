@@ -17,7 +17,7 @@ import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import type { Danger, HitPod } from './danger.ts';
 import { growthCause } from './node-causes.ts';
 
-/** The safest command that helps. Undefined if none is needed or known. */
+/** Returns the safest command that helps, or undefined if none is needed or known. */
 export function stepFor(danger: Danger, snapshot: Snapshot): Action | undefined {
   const { when, place } = danger;
   if (snapshot.isPast || when === 'steady') return undefined;
@@ -29,7 +29,7 @@ export function stepFor(danger: Danger, snapshot: Snapshot): Action | undefined 
     : undefined;
 }
 
-/** What remains if the step is not enough. What cannot be undone comes last. Deletions are simulated, which is slow. */
+/** Returns the steps to try if the first is not enough, irreversible steps last. Deletions are simulated, which is slow. */
 export function furtherSteps(danger: Danger, snapshot: Snapshot): readonly Action[] {
   const { place } = danger;
   const first = stepFor(danger, snapshot);
@@ -67,7 +67,7 @@ function stopRunaway(pod: Pod | undefined, snapshot: Snapshot): readonly Action[
   return deletePod(pod, effect, snapshot);
 }
 
-/** Returns no step if the planner's own first one applies, such as the cordon. */
+/** Returns no step if the planner's own first step applies, such as the cordon. */
 function againstCause(danger: Danger, snapshot: Snapshot): readonly Action[] {
   const { kind, cause, place } = danger;
   const [first] = danger.hit;

@@ -48,12 +48,12 @@ export interface PastRemedies {
 /** The pod whose growth used up the memory. */
 export interface Culprit {
   readonly ranked: RankedPod;
-  /** Its usage before it grew. */
+  /** The pod's usage before it grew. */
   readonly fromBytes: number;
 }
 
 interface Circumstances {
-  /** At the start of the incident. */
+  /** The snapshot at the start of the incident. */
   readonly snapshot: Snapshot;
   readonly eviction: ScrapedEviction;
   readonly incident: Incident;
@@ -61,7 +61,7 @@ interface Circumstances {
   readonly wasGrowing: boolean;
   /** The evicted pod's highest usage shortly before the eviction. */
   readonly seenBytes?: number | undefined;
-  /** Undefined if the cause is not a pod. */
+  /** The pod that caused the shortage, or undefined if the cause is not a pod. */
   readonly culprit?: Culprit | undefined;
 }
 
@@ -156,7 +156,7 @@ export function planPastRemedies(
 
 const batchKinds: ReadonlySet<string> = new Set(['Job', 'CronJob']);
 
-/** Why a change that prevents the eviction is still not advisable; undefined if it is. */
+/** Returns the objection to a change that prevents the eviction, or undefined if the change is advisable. */
 function objectionTo(
   { priority }: Change,
   { evictedInstead }: Trial,
@@ -168,22 +168,22 @@ function objectionTo(
   if (sacrificed.length > 0)
     return `A higher request or priority would have had more important pods evicted instead: ${podNames(sacrificed)}.`;
   const isTop =
-    priority !== undefined && otherPriorities(ranked, snapshot).every((one) => one.priority <= priority);
+    priority !== undefined && otherPriorities(ranked, snapshot).every((other) => other.priority <= priority);
   return isTop && batchKinds.has(pod.workload.kind)
     ? 'Only the highest priority class on the node would have helped, which is too high for a batch job.'
     : undefined;
 }
 
-/** The remedy "stop the culprit's growth". Undefined if the pod would have been evicted without that growth, too. */
+/** Returns the remedy "stop the culprit's growth", or undefined if the pod would have been evicted anyway. */
 function withoutGrowth(
   { ranked, node }: FoundPod,
   { ranked: grower, fromBytes }: Culprit,
   shortages: readonly Shortage[],
 ): string | undefined {
   const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
-  const flat = shortages.map((one) => ({
-    ...one,
-    usage: new Map([...(one.usage ?? []), [grower, Math.min(fromBytes, usageIn(one))]]),
+  const flat = shortages.map((shortage) => ({
+    ...shortage,
+    usage: new Map([...(shortage.usage ?? []), [grower, Math.min(fromBytes, usageIn(shortage))]]),
   }));
   if (evictedBy(node, flat).has(ranked)) return undefined;
   const [before, after] = [fromBytes, Math.max(...shortages.map(usageIn))].map((bytes) =>
@@ -234,7 +234,8 @@ function lessSystemUsage(found: FoundPod, shortages: readonly Shortage[]): Syste
   const reservedBytes = subtract(subtract(node.capacityBytes, node.allocatableBytes), thresholdBytes);
   const outsideBytes = subtract(node.workingSetBytes, node.podsWorkingSetBytes);
   if (reservedBytes === undefined || outsideBytes === undefined) return undefined;
-  const mostBytes = outsideBytes + Math.max(...shortages.map((one) => one.extraNodeUsageBytes ?? 0));
+  const mostBytes =
+    outsideBytes + Math.max(...shortages.map((shortage) => shortage.extraNodeUsageBytes ?? 0));
   if (mostBytes - reservedBytes < notableBytes || mostBytes > (node.capacityBytes ?? 0)) return undefined;
   const bytes = leastRelief(found, shortages, 'extraNodeUsageBytes', mostBytes - Math.max(0, reservedBytes));
   if (bytes === undefined) return undefined;
@@ -251,7 +252,7 @@ function moreMemoryText(bytes: number | undefined): string | undefined {
   return bytes === undefined ? undefined : `${requestText(bytes)} more memory for pods on the node.`;
 }
 
-/** @param missingBytes rounded up to whole MiB. */
+/** @param missingBytes is rounded up to whole MiB. */
 function assumedShortageText(missingBytes = 0): string {
   const leastBytes = missingBytes - mebibyte;
   const amount =
@@ -270,7 +271,8 @@ function leastRelief(
 ): number | undefined {
   const isKept = (mebibytes: number): boolean =>
     shortages.every(
-      (one) => !evictedBy(node, [{ ...one, [part]: (one[part] ?? 0) - mebibytes * mebibyte }]).has(ranked),
+      (shortage) =>
+        !evictedBy(node, [{ ...shortage, [part]: (shortage[part] ?? 0) - mebibytes * mebibyte }]).has(ranked),
     );
   let [tooLow, enough] = [0, Math.floor(mostBytes / mebibyte)];
   if (!isKept(enough)) return undefined;

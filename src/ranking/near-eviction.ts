@@ -35,9 +35,9 @@ export type Grown = readonly (number | undefined)[];
 
 export interface GrowingContainer {
   readonly grownBytes: Grown;
-  /** The memory that it took during startup, which doesn't count as growth. */
+  /** The memory that the container took during startup, which doesn't count as growth. */
   readonly startedBytes: Grown;
-  /** Left until its own memory limit. */
+  /** The memory left until the container's own limit. */
   readonly roomBytes: number;
 }
 
@@ -68,7 +68,7 @@ export function isNewContainer(usedAgo: UsageAgo): boolean {
   return spanMinutes.some((minutes) => usedAgo(minutes) === undefined);
 }
 
-/** In bytes per minute; undefined if the container is too new. */
+/** Returns the growth in bytes per minute, or undefined if the container is too new. */
 function recentRate(usedAgo: UsageAgo): number | undefined {
   const [now, last, first] = [0, ...recentMinutes].map(usedAgo);
   if (now === undefined || last === undefined || first === undefined) return undefined;
@@ -111,7 +111,7 @@ export function projectGrowth(
   });
   if (projections.length === 0) return undefined;
   const least = (field: 'hourly' | 'expected' | 'ending'): number =>
-    Math.min(...projections.map((one) => one[field]));
+    Math.min(...projections.map((projection) => projection[field]));
   return { hourly: least('hourly'), expected: least('expected'), ending: least('ending') };
 }
 
@@ -120,12 +120,12 @@ export function isWithinReach({ headroom, capacity }: Trend): boolean {
   return headroom < nearShare * capacity;
 }
 
-/** Growth uses up the headroom within an hour, or within `hours`. */
+/** Returns whether growth uses up the headroom within an hour, or within `hours`. */
 export function isRunningOut(trend: Trend, hours = 1): boolean {
   return isWithinReach(trend) && trend.headroom < hours * Math.max(0, trend.growth?.expected ?? 0);
 }
 
-/** Growth would use up the headroom within an hour, but containers reach their own limits first. */
+/** Returns whether growth would use up the headroom within an hour, but containers reach their own limits first. */
 export function isStoppedByKill(trend: Trend): boolean {
   const { hourly = 0, ending = 0 } = trend.growth ?? {};
   return ending > 0 && trend.headroom >= 0 && trend.headroom < hourly && !isRunningOut(trend);
@@ -148,7 +148,7 @@ export function dependsOnContainers(trend: Trend): boolean {
   return trend.headroom >= 0 && (trend.growth?.hourly ?? 0) > 0 && isNearEviction(trend);
 }
 
-/** Undefined if the headroom is unknown. */
+/** Returns undefined if the headroom is unknown. */
 export function trendOf({
   signal,
   headroom,
@@ -161,13 +161,13 @@ export function trendOf({
   return first === undefined ? undefined : { headroom: first, capacity: size, growth, isCollected };
 }
 
-/** Undefined if the headroom is unknown. */
+/** Returns undefined if the headroom is unknown. */
 export function isSignalNearEviction(row: SignalAmounts): boolean | undefined {
   const trend = trendOf(row);
   return trend && isNearEviction(trend);
 }
 
-/** Growth could bring the signal near an eviction, but is unknown. */
+/** Returns whether growth could bring the signal near an eviction, but is unknown. */
 export function lacksGrowth(row: SignalAmounts): boolean {
   const trend = trendOf(row);
   return trend !== undefined && trend.growth === undefined && isWithinReach(trend);

@@ -13,26 +13,26 @@ export type NodeState = (typeof nodeStates)[number];
 /** A pod in the order of a signal. Amounts are in the unit of the signal. */
 export interface PodInOrder {
   readonly pod: Pod;
-  /** Without a group if the pod's rank is unknown. */
+  /** The standing has no group if the pod's rank is unknown. */
   readonly now: Omit<Standing, 'group'> & { readonly group: Standing['group'] | undefined };
   readonly usage: number | undefined;
-  /** For inodes, bytes of ephemeral storage. 0 for processes, which cannot be requested. */
+  /** For inodes, the request is in bytes of ephemeral storage. It is 0 for processes, which cannot be requested. */
   readonly request: number | undefined;
-  /** What its eviction frees, at least. */
+  /** The minimum that evicting the pod frees. */
   readonly freed: number;
-  /** How much more can be used, at least, before a hard threshold evicts it. */
+  /** How much more can be used, at least, before a hard threshold evicts the pod. */
   readonly distance: number | undefined;
 }
 
 /** How much more a node uses in an hour, if the recent growth continues. */
 export interface Growth {
-  /** Without regard to limits. */
+  /** The growth if limits are ignored. */
   readonly hourly: number;
-  /** With every container stopping at its own limit. */
+  /** The growth if every container stops at its own limit. */
   readonly expected: number;
   /** The part of `hourly` from containers that reach their own limit within the hour. */
   readonly ending: number;
-  /** This is the key of the pod that accounts for most of the growth of memory, if one does. It is never stored. */
+  /** The key of the pod that accounts for most of the memory growth, if any. The key is never stored. */
   readonly podKey?: string | undefined;
 }
 
@@ -41,19 +41,19 @@ export interface SignalAmounts {
   readonly signal: RowSignal;
   readonly available: number | undefined;
   readonly capacity: number | undefined;
-  /** What shares of the capacity refer to. Without a memory capacity, that is the allocatable memory. */
+  /** The total that shares refer to: the capacity, or the allocatable memory if the memory capacity is unknown. */
   readonly size: number | undefined;
-  /** The hard one; 0 = none. */
+  /** The hard threshold; 0 = none. */
   readonly threshold: number | undefined;
   /** `default` means that the threshold is assumed. */
   readonly thresholdSource: ThresholdSource | undefined;
-  /** Left until the hard threshold; negative = met. */
+  /** The amount left until the hard threshold; negative = met. */
   readonly headroom: number | undefined;
   /** Data is missing, so the headroom may be smaller. */
   readonly isUpperBound: boolean;
-  /** Left until a soft threshold; undefined unless that is met first. */
+  /** The amount left until a soft threshold; undefined unless that threshold is met first. */
   readonly softHeadroom: number | undefined;
-  /** Undefined without history, or with too much headroom for growth to matter. */
+  /** Growth is undefined without history, or with too much headroom for growth to matter. */
   readonly growth: Growth | undefined;
 }
 
@@ -61,14 +61,14 @@ export interface SignalRow extends SignalAmounts {
   /** The kubelet has no threshold, and evicts nothing for this signal. */
   readonly isOff: boolean;
   /**
-   * Where distances and simulations start: the smallest headroom of the hard thresholds that evict in this order. Undefined
-   * if it is unknown, or there is none.
+   * Where distances and simulations start: the smallest headroom of the hard thresholds that evict in this order. The value
+   * is undefined if that headroom is unknown, or there is no such threshold.
    */
   readonly untilEviction: number | undefined;
   /** Once that threshold is met, evictions continue until this much headroom is back. */
   readonly minimumReclaim: number;
   readonly state: NodeState;
-  /** Evictable pods in order, then those of unknown rank, then protected ones; undefined = unknown. Built on each read. */
+  /** Each read builds this list: evictable pods in order, then pods of unknown rank, then protected pods; undefined = unknown. */
   readonly order: readonly PodInOrder[] | undefined;
 }
 
@@ -106,16 +106,16 @@ export function unknownPods(order: readonly PodInOrder[]): readonly Pod[] {
   return order.filter(({ now }) => now.group === undefined).map(({ pod }) => pod);
 }
 
-/** Undefined if it is unknown, or if the kubelet evicts nothing for the signal. */
+/** Returns undefined if the next pod is unknown, or if the kubelet evicts nothing for the signal. */
 export function nextPodOf(row: SignalRow): Pod | undefined {
   return row.isOff ? undefined : row.order?.find(({ now }) => now.rank === 1)?.pod;
 }
 
-/** Undefined if no pod uses anything, and for process IDs: each thread takes one, but the kubelet's stats count only processes. */
+/** Returns undefined if no pod uses anything, and for process IDs: each thread takes one, but the kubelet's stats count only processes. */
 export function largestUser(order: readonly PodInOrder[], signal: RowSignal): PodInOrder | undefined {
   if (signal === 'pid.available') return undefined;
   return order.reduce<PodInOrder | undefined>(
-    (largest, one) => ((one.usage ?? 0) > (largest?.usage ?? 0) ? one : largest),
+    (largest, candidate) => ((candidate.usage ?? 0) > (largest?.usage ?? 0) ? candidate : largest),
     undefined,
   );
 }

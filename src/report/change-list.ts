@@ -155,7 +155,7 @@ function sizeOf({ review, entry }: Change): number {
   return Math.abs(advisedChange(entry).changeBytes || (review.effect?.changeBytes ?? 0));
 }
 
-/** The period that a review counts kills and evictions in, such as ` in 7 days`. Empty if unknown. */
+/** Returns the period that a review counts kills and evictions in, such as ` in 7 days`, or '' if it is unknown. */
 export function inWindow({ windowSeconds }: Report): string {
   return windowSeconds === undefined ? '' : ` in ${spanText(1000 * windowSeconds)}`;
 }

@@ -32,7 +32,7 @@ export const firstChangesTitle = 'Change first';
 export const otherFindingsTitle = 'Other findings';
 export const noChangeText = 'No finding calls for a change.';
 
-/** `--top` shortens only the list of the others. */
+/** `--top` shortens only the list of the other subjects. */
 export function findingList(report: Report): FindingList {
   const all = subjectsOf(report, report.matching);
   const first = leadingChanges(report).flatMap(({ subject: name, evictions, reason }) => {
@@ -77,7 +77,7 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
   }));
 }
 
-/** Returns its findings, and then the plan's note, unless a finding says the same. */
+/** Returns the subject's findings, and then the plan's note, unless a finding says the same. */
 function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
   const planned = workload && entryOf(workload, report);
   const entry = planned && ordinaryEntry(planned);

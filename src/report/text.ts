@@ -26,10 +26,10 @@ import { requestSetters } from '../sizing/recommendation.ts';
 
 export interface Column<Row> {
   readonly title: string;
-  /** Replaces a released title for people. */
+  /** The title that people see instead of the released title. */
   readonly plainTitle?: string;
   readonly text: (row: Row) => string;
-  /** Replaces `text` on a narrow terminal. */
+  /** The cell's text on a narrow terminal. */
   readonly shortText?: (row: Row) => string;
   readonly isName?: boolean;
   readonly align?: 'right';
@@ -96,7 +96,7 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
 ];
 
-/** Without its kind. */
+/** Returns the workload's name without its kind. */
 export function shortNameOf({ workload: { cluster, namespace, name } }: WorkloadReview): string {
   return fullName({ cluster, name: `${namespace}/${name}` });
 }
@@ -105,7 +105,7 @@ function peakRatioText({ hourly, requestBytes }: WorkloadReview): string {
   return requestRatioText(workloadRatio({ peakBytes: hourly?.peakBytes, requestBytes }));
 }
 
-/** For a row that also shows the request. */
+/** Returns the ratio for a row that also shows the request. */
 export function shortRatioText(review: WorkloadReview): string {
   return review.requestBytes === 0 ? '-' : peakRatioText(review);
 }
@@ -168,7 +168,7 @@ function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readon
   }
 }
 
-/** With the status last. A pipe keeps the released columns, and the status "Ready". */
+/** The status is the last column. A pipe keeps the released columns, and the status "Ready". */
 export function columnsOf(review: ScopedReview, isPiped = false): readonly Column<WorkloadReview>[] {
   const columns = isPiped ? workloadColumns : workloadColumns.flatMap((column) => forPeople(column, review));
   if (review.source === 'snapshot') return columns;
@@ -232,7 +232,9 @@ export function exceptionNotes(
   { unusedExceptions }: Pick<ScopedReview, 'unusedExceptions'>,
 ): readonly string[] {
   return sentences(
-    ...workloads.map((one) => one.exception && `Exception for ${nameOf(one)}: ${exceptionText(one)}`),
+    ...workloads.map(
+      (workload) => workload.exception && `Exception for ${nameOf(workload)}: ${exceptionText(workload)}`,
+    ),
     ...unusedExceptions.map(unusedExceptionText),
   );
 }

@@ -7,7 +7,7 @@ import { findRefused } from './raises.ts';
 import type { Review, WorkloadReview } from './review.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
-/** Undefined if the flag would not end the kills, or Kubernetes would refuse its change. */
+/** Returns undefined if the flag would not end the kills, or Kubernetes would refuse its change. */
 export function planKillFix(workload: WorkloadReview, review: Review): ReviewPatch | undefined {
   const { withRaisedLimits: raised } = workload;
   if (raised === undefined) return undefined;

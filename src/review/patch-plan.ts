@@ -43,7 +43,8 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
     return undefined;
   if (after < requestBytes && !coversDay(review.hourly)) return undefined;
   const containers = sizedParts(review).filter(
-    (one) => one.requestBytes !== one.recommendedRequestBytes || limitChangeOf(one) !== 0,
+    (container) =>
+      container.requestBytes !== container.recommendedRequestBytes || limitChangeOf(container) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
   const own = containers.filter(({ name }) => !reach.injected.includes(name));
@@ -51,7 +52,9 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   const change = podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf));
   // An autoscaler overwrites requests, but doesn't fix kills at a limit that is too low, so that limit still gets a patch.
   const isOnlyForLimit =
-    reach.setter?.kind === 'autoscaler' && wasKilled(review) && own.some((one) => limitChangeOf(one) > 0);
+    reach.setter?.kind === 'autoscaler' &&
+    wasKilled(review) &&
+    own.some((container) => limitChangeOf(container) > 0);
   const patch = reach.setter === undefined || isOnlyForLimit ? workloadPatch(workload, change) : undefined;
   const ownBytes =
     spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
@@ -116,7 +119,9 @@ export function isSmall(review: WorkloadReview, fromBytes: number, toBytes: numb
 function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {
   const { effect, containers, replicas } = review;
   if (containers.length === 0) return effect?.changeBytes ?? 0;
-  const changes = changed.map((one) => (one.recommendedRequestBytes ?? 0) - (one.requestBytes ?? 0));
+  const changes = changed.map(
+    (container) => (container.recommendedRequestBytes ?? 0) - (container.requestBytes ?? 0),
+  );
   return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
 }
 

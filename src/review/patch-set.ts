@@ -17,7 +17,7 @@ import type { Obstacle } from './plan-verdict.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 export interface PatchChoice {
-  /** Also changes that are not worth a restart. */
+  /** If true, changes that are not worth a restart are included. */
   readonly includesSmall?: boolean;
 }
 
@@ -27,7 +27,7 @@ export interface PatchSet {
   readonly risky: readonly ReviewPatch[];
   /** Workloads whose limits keep a request from changing. */
   readonly held: readonly WorkloadReview[];
-  /** The flags that would lower the requests of some of them. */
+  /** The flags that would lower the requests of some held workloads. */
   readonly offers: readonly Offer[];
   /** Raises for leaks that save no pod, or have others evicted instead. */
   readonly leaks: readonly ReviewPatch[];
@@ -58,18 +58,21 @@ export interface PatchSet {
 export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}): PatchSet {
   const { workloads } = review;
   const whole = planOf(includesSmall && !review.includesSmall ? { ...review, includesSmall } : review);
-  const decisions = workloads.flatMap((one) => whole.get(one) ?? []);
+  const decisions = workloads.flatMap((workload) => whole.get(workload) ?? []);
   const obstacles = decisions.flatMap(({ obstacle }) => obstacle ?? []);
   const stoppedBy = (kind: Obstacle['kind'] | undefined): ReviewPatch[] =>
     decisions.flatMap(({ change, obstacle }) => (change && obstacle?.kind === kind ? change : []));
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation }) => recommendation.abstention === reason);
   // A limit holds nothing back if the request can stay anyway.
-  const due = workloads.filter((one) => includesSmall || review.includesSmall || whole.get(one)?.entry);
-  const limited = due.filter((one) =>
-    sizedParts(one).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
+  const due = workloads.filter(
+    (workload) => includesSmall || review.includesSmall || whole.get(workload)?.entry,
   );
-  const isHeldByGate = (one: WorkloadReview): boolean => !mayLowerLimits(one) && !needsHigherLimit(one);
+  const limited = due.filter((workload) =>
+    sizedParts(workload).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
+  );
+  const isHeldByGate = (workload: WorkloadReview): boolean =>
+    !mayLowerLimits(workload) && !needsHigherLimit(workload);
   const needs = new Map(
     decisions.flatMap((made) => (made.change && made.needs ? [[made.change, made.needs] as const] : [])),
   );
@@ -79,19 +82,21 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
   return {
     accepted,
     risky: accepted.filter(
-      ({ own, patch }) => patch !== undefined && own.some((one) => limitChangeOf(one) < 0),
+      ({ own, patch }) => patch !== undefined && own.some((container) => limitChangeOf(container) < 0),
     ),
-    held: limited.filter((one) => !isHeldByGate(one)),
+    held: limited.filter((workload) => !isHeldByGate(workload)),
     offers: decisions.flatMap(({ offer }) => offer ?? []),
     leaks: stoppedBy('leak'),
     killsUnknown: limited.filter(isHeldByGate),
     doubted: withheld('doubtful_inputs'),
     impossible: withheld('impossible_peak'),
-    tooLarge: [...withheld('too_large_for_nodes'), ...stoppedBy('too_large').map((one) => one.review)],
+    tooLarge: [...withheld('too_large_for_nodes'), ...stoppedBy('too_large').map((change) => change.review)],
     crowdedOut: stoppedBy('crowded_out'),
     crowding: stoppedBy('crowding'),
-    displaced: [...new Set(obstacles.flatMap((one) => (one.kind === 'crowding' ? one.displaced : [])))],
-    refusals: obstacles.flatMap((one) => (one.kind === 'refused' ? one.reason : [])),
+    displaced: [
+      ...new Set(obstacles.flatMap((obstacle) => (obstacle.kind === 'crowding' ? obstacle.displaced : []))),
+    ],
+    refusals: obstacles.flatMap((obstacle) => (obstacle.kind === 'refused' ? obstacle.reason : [])),
     missingRoom: decisions.flatMap(({ change, obstacle }) =>
       change && obstacle?.kind === 'no_room' ? `${nameOf(change.review)} ${obstacle.reason}.` : [],
     ),

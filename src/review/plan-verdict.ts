@@ -87,7 +87,7 @@ function verdictOnChange(
 
 export const autoscaledFlag = '--include-memory-autoscaled';
 
-/** More pods have not kept such a workload within its request, so its owner must decide. */
+/** More pods have not kept the workload within its request, so its owner must decide. */
 export function outgrowsAutoscaler(review: WorkloadReview): boolean {
   const { recommendation, usualPeakBytes, requestBytes = 0 } = review;
   if (recommendation.abstention !== 'memory_autoscaler') return false;
@@ -101,7 +101,7 @@ function autoscalerNote(review: WorkloadReview): string | undefined {
   return `it scales on memory, so a higher request may give it fewer pods; to size it anyway: add ${autoscaledFlag}`;
 }
 
-/** No patch shows the amount, so the note does. If only an injected container changes, it is that container's. */
+/** No patch shows the amount, so the note does. If only an injected container changes, the note has that container's amount. */
 function elsewhereNote(place: string, made: ReviewPatch | undefined): string {
   const [injected] = made?.own.length === 0 ? made.injected : [];
   const bytes = injected?.recommendedRequestBytes ?? made?.newRequestBytes;

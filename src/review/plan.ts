@@ -82,29 +82,31 @@ export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
 export function* planInSteps(review: Review): Steps<Plan> {
   const { workloads, all = workloads, rankedNodes, includesSmall, includesLeaks } = review;
   const changes = new Map(
-    yield* mapInSteps(all, reviewedAtOnce, (one) => [one, planReviewPatch(one)] as const),
+    yield* mapInSteps(all, reviewedAtOnce, (workload) => [workload, planReviewPatch(workload)] as const),
   );
   const obstacles = new Map<ReviewPatch, Obstacle>();
   // Each check sees only the changes that passed the earlier ones.
   const open = (): ReviewPatch[] =>
-    [...changes.values()].flatMap((one) => (one === undefined || obstacles.has(one) ? [] : one));
-  for (const one of open()) {
-    if (!fitsNodes(one.review, highestBytes(one))) obstacles.set(one, { kind: 'too_large' });
-    else if (one.isSmall && !includesSmall) obstacles.set(one, { kind: 'small' });
+    [...changes.values()].flatMap((change) => (change === undefined || obstacles.has(change) ? [] : change));
+  for (const change of open()) {
+    if (!fitsNodes(change.review, highestBytes(change))) obstacles.set(change, { kind: 'too_large' });
+    else if (change.isSmall && !includesSmall) obstacles.set(change, { kind: 'small' });
   }
-  for (const one of open()) {
-    if (includesLeaks || one.review.leak === undefined || one.newRequestBytes <= one.requestBytes) continue;
+  for (const change of open()) {
+    if (includesLeaks || change.review.leak === undefined || change.newRequestBytes <= change.requestBytes)
+      continue;
     yield;
-    if (isFutile(one, rankedNodes)) obstacles.set(one, { kind: 'leak' });
+    if (isFutile(change, rankedNodes)) obstacles.set(change, { kind: 'leak' });
   }
   yield;
-  for (const [one, reason] of findRefused(open(), review)) obstacles.set(one, { kind: 'refused', reason });
+  for (const [change, reason] of findRefused(open(), review))
+    obstacles.set(change, { kind: 'refused', reason });
   yield;
-  for (const one of findCrowdedOut(open(), rankedNodes)) obstacles.set(one, { kind: 'crowded_out' });
+  for (const change of findCrowdedOut(open(), rankedNodes)) obstacles.set(change, { kind: 'crowded_out' });
   yield;
   const rest = open();
   const chosen = new Set(workloads);
-  /** Returns whether it refused any cut. The cuts of a filtered review must also be safe without the raises outside it. */
+  /** Returns whether any cut was refused. The cuts of a filtered review must also be safe without the raises outside it. */
   function refuseCrowding(): boolean {
     const before = obstacles.size;
     refuseAmong(open());

@@ -17,7 +17,7 @@ import { limitToRaiseOf } from './workload-amounts.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
 interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
-  /** Pods of a lower QoS class on its nodes that are within their request and yet evicted later. */
+  /** Pods of a lower QoS class on the workload's nodes that are within their request and yet evicted later. */
   readonly outlivedBy: number;
   readonly nodeSizes: ReturnType<typeof needsByNodeSize>;
 }
@@ -127,7 +127,7 @@ export const workloadFindings = {
         0,
       );
       const peaks = nodeSizes.map(
-        (one) => `${readableBytes(one.peakBytes)} on nodes of ${readableBytes(one.capacityBytes)}`,
+        (size) => `${readableBytes(size.peakBytes)} on nodes of ${readableBytes(size.capacityBytes)}`,
       );
       return (
         spareBytes >= worthwhileBytes && {
@@ -211,7 +211,7 @@ function requestText(
 
 type FindingId = keyof typeof workloadFindings | keyof typeof nodeFindings | keyof typeof clusterFindings;
 
-/** The most urgent first: what kills or evicts pods, then what wastes memory, then what is good to know. */
+/** The most urgent findings come first: what kills or evicts pods, then what wastes memory, then what is good to know. */
 const mostUrgentFirst = {
   eviction_problem: 'danger',
   oom_killed: 'danger',

@@ -59,7 +59,7 @@ export interface SizingSettings extends SizingRule {
 
 /** What a recommendation changes for the current pods. */
 interface SizingEffect {
-  /** Negative = freed, positive = added. */
+  /** The change is negative if it frees memory. */
   readonly changeBytes: number;
   readonly podsLeavingFirstGroup: number;
   readonly qosBefore: QosClass | undefined;
@@ -70,7 +70,7 @@ export interface SizedWorkload extends SummarizedWorkload {
   readonly pods: readonly RankedPod[];
   readonly spec: PodSpec | undefined;
   readonly containers: readonly ContainerSizing[];
-  /** Set for pod-level resources, which change instead of the containers. */
+  /** The sizing of pod-level resources, which change instead of the containers. */
   readonly podLevel: ContainerSizing | undefined;
   /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
   readonly patchedRequestBytes: number | undefined;
@@ -176,14 +176,14 @@ export interface Alternative {
   readonly sized: SizedWorkload;
 }
 
-/** Empty unless a limit holds a request up. `--limits` can be tried only if high-water marks were read. */
+/** Returns no alternatives unless a limit holds a request up. `--limits` can be tried only if high-water marks were read. */
 export function alternativesOf(
   sized: SizedWorkload,
   facts: ReviewFacts,
   settings: SizingSettings,
 ): readonly Alternative[] {
   const { podLevel, containers, pods } = sized;
-  if (![podLevel, ...containers].some((one) => one?.isLimitHeld && !one.isRaiseHeld)) return [];
+  if (![podLevel, ...containers].some((part) => part?.isLimitHeld && !part.isRaiseHeld)) return [];
   const tried = (flag: Alternative['flag']): Alternative => {
     const changesLimits = flag === '--limits';
     return {
@@ -202,7 +202,7 @@ export function alternativesOf(
   ];
 }
 
-/** What a workload would get with `--raise-limits`. Undefined unless it was killed, and a limit holds its request down. */
+/** Returns the sizing with `--raise-limits`, or undefined unless the workload was killed and a limit holds its request down. */
 export function withRaisedLimits(
   sized: SizedWorkload,
   facts: ReviewFacts,

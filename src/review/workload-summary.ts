@@ -36,7 +36,7 @@ interface Tally {
   seenReplicas: number;
   requestBytes: number | undefined;
   readonly podPeaks: number[];
-  /** The capacity of the smallest node that runs one of its pods; Infinity = unknown. */
+  /** The capacity of the smallest node that runs one of the workload's pods; Infinity = unknown. */
   nodeBytes: number;
 }
 
@@ -48,27 +48,27 @@ export interface SizingRule {
 export interface SizingParts {
   readonly history: History;
   readonly initNeedBytes: Cluster['initNeedBytes'];
-  /** Used and updated, so that a workload's week is only computed when it has changed. */
+  /** This cache is read and updated, so that a workload's week is only computed when it has changed. */
   readonly weeks?: KnownWeeks | undefined;
 }
 
 /** What follows from the hours of a workload. */
 interface Week
   extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'rarePeak' | 'requestBytes' | 'excess'> {
-  /** Hours since the last one with usage. */
+  /** Hours since the workload last had usage. */
   readonly idleHours: number;
   readonly lastNode: string | undefined;
   readonly version: string | undefined;
   readonly facts: PastFacts;
 }
 
-/** By `workloadText`. */
+/** Weeks are keyed by `workloadText`. */
 export type KnownWeeks = Map<string, Week>;
 
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 1_000;
 
-/** Both are sorted by cluster, namespace, kind and name. */
+/** Both lists are sorted by cluster, namespace, kind and name. */
 export interface Summaries {
   readonly workloads: WorkloadSummary[];
   readonly scaledToZero: ScaledToZeroWorkload[];

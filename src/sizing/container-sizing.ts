@@ -27,7 +27,7 @@ export interface ContainerSizing {
   readonly p99Bytes: number | undefined;
   readonly p95Bytes: number | undefined;
   readonly recommendedRequestBytes: number | undefined;
-  /** Set if the limit has to change with the request. */
+  /** The new limit, if it has to change with the request. */
   readonly recommendedLimitBytes: number | undefined;
   /** True if the request is tied to a limit that stays, because limits may not change or too little is known to lower it. */
   readonly isLimitHeld: boolean;
@@ -35,7 +35,7 @@ export interface ContainerSizing {
   readonly isRaiseHeld?: boolean;
   /** Why the limit is not lowered, if the lower one might be too low. */
   readonly limitDoubt?: string;
-  /** That lower limit. */
+  /** The lower limit that `limitDoubt` is about. */
   readonly doubtedLimitBytes?: number;
   /** The LimitRange bound that raised the request above the need, if any. */
   readonly floorSource?: string;
@@ -52,11 +52,11 @@ interface PodNeed {
   readonly onlyRaisesLimits?: boolean | undefined;
   /** True if a request may fall below a limit that it equals. */
   readonly keepsLimits?: boolean | undefined;
-  /** Set if no request may be lowered, as after an OOM kill. Lists the killed containers whose limit at the kill is known. */
+  /** The killed containers whose limit at the kill is known. If the list is set, even to [], no request is lowered. */
   readonly killed?: readonly KilledContainer[] | undefined;
-  /** These are the indexes of the hours with a rare peak, whose episodes size no container. */
+  /** The indexes of the hours with a rare peak, whose episodes size no container. */
   readonly rareEpisodes?: readonly number[] | undefined;
-  /** It is true if every container keeps its request. */
+  /** True if every container keeps its request. */
   readonly keepsRequests?: boolean | undefined;
   /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
@@ -68,7 +68,7 @@ interface PodNeed {
 
 interface SizedSpec {
   readonly containers: readonly ContainerSizing[];
-  /** Set for pod-level resources, which change instead of the containers. */
+  /** The sizing of pod-level resources, which change instead of the containers. */
   readonly podLevel?: ContainerSizing | undefined;
   readonly patched?: PodSpec;
 }
@@ -129,9 +129,9 @@ interface RunningContainer {
   readonly container: ContainerSpec;
   readonly isSidecar: boolean;
   readonly measured: HourlyPeaks | undefined;
-  /** These peaks size the container. They leave out a rare one. */
+  /** The peaks that size the container, without a rare peak. */
   readonly peaks: HourlyPeaks | undefined;
-  /** True if its peaks cover about as much time as those of the pod. */
+  /** True if the container's peaks cover about as much time as those of the pod. */
   readonly isKnown: boolean;
   /** The limit at which the container was OOM-killed. It needs more than that, whatever its peaks show. */
   readonly killedAtBytes: number | undefined;
@@ -171,7 +171,7 @@ export function sizeContainers(
   const shares = need && !need.keepsRequests ? newShares(totalBytes, running, need) : undefined;
   // With a single container, the pod's margin already applies to it, so it gets no second one.
   const ownNeed = need && running.length === 1 ? { ...need, containerMargin: 0 } : need;
-  return running.map((one, index) => sizeContainer(one, shares?.[index], ownNeed));
+  return running.map((container, index) => sizeContainer(container, shares?.[index], ownNeed));
 }
 
 /**

@@ -23,7 +23,7 @@ export function exceptionLookup(all: readonly WorkloadException[] = []): Excepti
   return (workload) => {
     const name = workload.name.toLowerCase();
     return [name, ownerNameOf(name)]
-      .flatMap((one) => byName.get(one) ?? [])
+      .flatMap((key) => byName.get(key) ?? [])
       .sort((a, b) => a.place - b.place)
       .find(
         ({ exception: { cluster = workload.cluster }, matches }) =>
@@ -64,7 +64,7 @@ export function recommendWithException(
   return { ...wanted, requestBytes, neededBytes, setBy };
 }
 
-/** `floor of 2048Mi: needed at the end of the month` */
+/** Returns a text such as `floor of 2048Mi: needed at the end of the month`. */
 export function exceptionText(facts: ExceptedFacts): string | undefined {
   if (facts.exception === undefined) return undefined;
   const { isIgnored, floorBytes, capBytes, reason } = facts.exception;

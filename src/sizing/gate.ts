@@ -52,7 +52,7 @@ export interface ExceptedFacts extends GateFacts {
   readonly initNeedBytes?: number | undefined;
 }
 
-/** The cap in force. Samples don't show the need of a killed pod, so it has none. */
+/** The cap in force. Samples don't show the need of a killed pod, so such a pod has no cap. */
 export function capOf(facts: ExceptedFacts): number | undefined {
   return wasKilled(facts) ? undefined : facts.exception?.capBytes;
 }

@@ -14,17 +14,17 @@ export type { KilledContainer };
 
 /** What a recommended request depends on in addition to peaks. Undefined is unknown. */
 export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNodeBytes' | 'nodeRoomBytes'> {
-  /** Memory limit of one of its pods; undefined = unknown, or a container has none. */
+  /** Memory limit of one pod; undefined = unknown, or a container has none. */
   readonly limitBytes?: number | undefined;
-  /** The evidence for the cause of its OOM kills. */
+  /** The evidence for the cause of the workload's OOM kills. */
   readonly killProof?: KillProof | undefined;
   /** Containers that were killed at a limit come first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
-  /** Set if the workload's request changed in the window. */
+  /** The changes of the workload's request in the window, if any. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
-  /** Whether a HorizontalPodAutoscaler scales it by memory. */
+  /** Whether a HorizontalPodAutoscaler scales the workload by memory. */
   readonly hasMemoryAutoscaler?: boolean | undefined;
-  /** The worst leak among its pods; undefined = none found. */
+  /** The worst leak among the workload's pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }
 
@@ -57,7 +57,7 @@ export interface WorkloadHistory {
   readonly facts: PastFacts;
   /** The hour of each array's first entry. */
   readonly firstHour?: number | undefined;
-  /** The kills are set only if it had some. */
+  /** The workload's OOM kills, if it had any. */
   readonly kills?: KillHours | undefined;
   /** Returns whether the container with the highest peak has no memory limit today. */
   readonly isUnlimited?: (() => boolean) | undefined;
@@ -70,7 +70,7 @@ export interface WorkloadHistory {
   readonly hours?: readonly number[] | undefined;
   /** The adjusted hourly peaks of each container, by its current name. */
   readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;
-  /** The highest peak / request among its pods. Undefined if they all had today's containers and request. */
+  /** The highest peak / request among the pods, or undefined if they all had today's containers and request. */
   readonly requestRatios?: readonly number[] | undefined;
   /** True if one of its pods started in an hour that is used for sizing, so the peaks include a start. */
   readonly isStartSeen?: boolean | undefined;
@@ -79,22 +79,22 @@ export interface WorkloadHistory {
   /** The request of the workload's most recent pod. */
   readonly lastRequestBytes?: number | undefined;
   readonly lastNode?: string | undefined;
-  /** Undefined if no earlier revision matters. */
+  /** Notes on earlier revisions, or undefined if none matters. */
   readonly revisions?: RevisionNotes | undefined;
 }
 
-/** Looks up the past of pods and workloads without sending queries. Valid until the ledger changes. */
+/** Looks up the past of pods and workloads without sending queries. A history is valid until the ledger changes. */
 export interface History extends PodHistory {
   /**
    * The history of all the workload's pods, including deleted ones.
    * @param running the pods that it has now.
    */
   ofWorkload(workload: WorkloadKey, running: readonly Pod[]): WorkloadHistory;
-  /** A text that is the same for as long as `ofWorkload` is, apart from the current usage. Undefined = it may have changed. */
+  /** Returns a text that changes whenever `ofWorkload` does, apart from current usage, or undefined if it may have changed. */
   versionOf?(workload: WorkloadKey, running: readonly Pod[]): string | undefined;
   /** The top controllers of all pods in the window. */
   owners(): readonly WorkloadKey[];
-  /** Those of them that are known to still exist, and would get pods again from the same template. */
+  /** Returns the owners that are known to still exist, and would get pods again from the same template. */
   lastingOwners?(): readonly WorkloadKey[];
   /** Lists the families of runs with generated names. `ofWorkload` takes them like a workload without pods. */
   families?(): readonly WorkloadKey[];
@@ -104,7 +104,7 @@ export interface History extends PodHistory {
 
 export const noWorkloadHistory: WorkloadHistory = { facts: {} };
 
-/** For sources without a history, and commands that don't need one. */
+/** An empty history for sources without a history, and commands that don't need one. */
 export const noHistory: History = {
   coverageRatio: 0,
   problems: [],

@@ -49,8 +49,10 @@ export function judgeKills(
   today: Today,
   evidenceOf: (kill: KillStep) => KillEvidence | undefined,
 ): KillFacts {
-  const judged = killed.flatMap((one) =>
-    lastKills(one.kills).flatMap((kill) => judgeKill(kill, one, evidenceOf(kill) ?? {}, today) ?? []),
+  const judged = killed.flatMap((template) =>
+    lastKills(template.kills).flatMap(
+      (kill) => judgeKill(kill, template, evidenceOf(kill) ?? {}, today) ?? [],
+    ),
   );
   const containers = [...groupBy(judged, ({ name }) => name).values()]
     .map(highestKill)
@@ -58,7 +60,7 @@ export function judgeKills(
     .filter(({ byHand, isLimitRaised }) => byHand === undefined || !isLimitRaised)
     .sort((a, b) => Number(a.isLimitRaised) - Number(b.isLimitRaised) || byProof(a, b));
   const sized = containers.filter(({ limitBytes, byHand }) => limitBytes !== undefined && !byHand);
-  const isLimitRaised = sized.length > 0 ? sized.every((one) => one.isLimitRaised) : undefined;
+  const isLimitRaised = sized.length > 0 ? sized.every((container) => container.isLimitRaised) : undefined;
   return {
     killedContainers: containers,
     killedAtLimitBytes: sized.reduce((sum, { limitBytes = 0 }) => sum + limitBytes, 0) || undefined,
@@ -113,7 +115,7 @@ function highestKill(kills: readonly KilledContainer[]): KilledContainer {
 function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: Today): number | undefined {
   const sums = current.map(({ spec }) => {
     const spared = spec.containers.filter(
-      ({ name, kind }) => kind !== 'init' && !killed.some((one) => one.name === name),
+      ({ name, kind }) => kind !== 'init' && !killed.some((container) => container.name === name),
     );
     const needs = spared.map(({ name, requestBytes = 0 }) => Math.max(requestBytes, roundUp(peakOf(name))));
     return spared.length === 0 ? 0 : needs.reduce((a, b) => a + b, spec.overheadBytes ?? 0);
@@ -121,20 +123,22 @@ function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: To
   return Math.max(0, ...sums) || undefined;
 }
 
-/** Judges the last kill of a container. Undefined if the container has been removed since. */
+/** Judges the last kill of a container. Returns undefined if the container has been removed since. */
 function judgeKill(
   last: KillStep,
   { template, changes, kills }: KilledTemplate,
   evidence: KillEvidence,
   { current }: Today,
 ): KilledContainer | undefined {
-  const spec = template.spec.containers.find((one) => one.name === last.container);
+  const spec = template.spec.containers.find((container) => container.name === last.container);
   const name = changes.todaysName(last.container);
-  const own = current.flatMap((one) => one.spec.containers).filter((one) => one.name === name);
+  const own = current
+    .flatMap((currentTemplate) => currentTemplate.spec.containers)
+    .filter((container) => container.name === name);
   const isInit = spec?.kind === 'init';
   if (name === undefined || (isInit && own.length === 0)) return undefined;
   // A node's OOM report explains only the last kill, so it is ignored if the container was also killed earlier.
-  const isOnlyKill = kills.every((one) => one.container !== last.container || one.atMs === last.atMs);
+  const isOnlyKill = kills.every((kill) => kill.container !== last.container || kill.atMs === last.atMs);
   const known = { ...evidence, isNodeOomReported: isOnlyKill && evidence.isNodeOomReported };
   // Prefer the limit in the evidence, which is from the minute of the kill. The template only has the highest of that hour.
   const knownBytes = known.limitBytes ?? spec?.limitBytes;
@@ -149,7 +153,7 @@ function judgeKill(
   const isLimitRaised =
     !isPodLimit &&
     own.length > 0 &&
-    own.every((one) => (one.limitBytes ?? Infinity) > (limitBytes ?? Infinity));
+    own.every((container) => (container.limitBytes ?? Infinity) > (limitBytes ?? Infinity));
   const atPodLimit = isPodLimit && isNeed ? 'pod_limit' : undefined;
   const byHand = atPodLimit ?? (isInit ? 'init' : undefined);
   return { name, proof: killProof(known), limitBytes, isLimitRaised, wantedLimitBytes, byHand };

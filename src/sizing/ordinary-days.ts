@@ -8,7 +8,7 @@ import { findRareEpisodes, type PeakFacts, withoutEpisodes } from './rare-peak.t
 import { limitAfterKill } from './recommendation.ts';
 
 export interface OrdinaryDays {
-  /** These still count all OOM kills, but derive no amount from those of the rare peak. */
+  /** These facts still count all OOM kills, but derive no amount from those of the rare peak. */
   readonly facts: PastFacts;
   readonly usualPeakBytes: number;
   readonly rarePeak: RarePeak;

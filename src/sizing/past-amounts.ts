@@ -13,7 +13,7 @@ import { peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';
 import type { WorkloadTemplates } from '../ledger/workloads.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
-/** Returns Infinity if a container has no limit, or they are not all known. */
+/** Returns Infinity if a container has no limit, or not all containers are known. */
 function sumOfLimits(containers: readonly TemplateContainer[]): number {
   if (containers.every(({ image }) => image === undefined)) return Infinity;
   return containers.reduce((sum, { limitBytes = Infinity }) => sum + limitBytes, 0);
@@ -39,7 +39,8 @@ export function isPeakAboveLimit(
 ): boolean {
   const maxPeakOf = ({ spec }: Template): number =>
     (sumOfLimits(spec.containers) + (spec.overheadBytes ?? 0)) * toleratedRatio;
-  if (current.every((one) => highest(listHours(one.podPeaks, window)) <= maxPeakOf(one))) return false;
+  if (current.every((template) => highest(listHours(template.podPeaks, window)) <= maxPeakOf(template)))
+    return false;
   return running.some((pod, i) => {
     const limits = lives[i]?.specs.map(({ template }) => maxPeakOf(template)) ?? [];
     return limits.length > 0 && (peakOfPod(ledger, pod, window)?.peakBytes ?? 0) > Math.max(...limits);
@@ -53,7 +54,7 @@ export function requestRatios(
   running: readonly Pod[],
   window: HourRange,
 ): number[] | undefined {
-  const requests = new Map(all.map((one) => [one, requestOfSpec(one.spec)]));
+  const requests = new Map(all.map((template) => [template, requestOfSpec(template.spec)]));
   const hasOtherRequests = new Set([...requests.values()].filter((bytes) => bytes !== undefined)).size > 1;
   if (!hasOtherRequests && counted.every(({ changes }) => !changes.hasRemoved && changes.added.length === 0))
     return undefined;
@@ -71,7 +72,7 @@ export function requestRatios(
     .reduce(higherHours, listHours(undefined, window));
 }
 
-/** Returns whether the container with the highest peak has no limit today. A sidecar's limit doesn't stop it. */
+/** Returns whether the container with the highest peak has no limit today. A sidecar's limit doesn't stop that container. */
 export function isLargestUnlimited(
   current: readonly Template[],
   containerHours: ReadonlyMap<string, readonly number[]>,

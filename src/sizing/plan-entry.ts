@@ -15,13 +15,13 @@ export const planStatuses = {
 
 export const planStatusIds = Object.keys(planStatuses) as [PlanStatus, ...PlanStatus[]];
 
-/** For people. A change that is ready is named by its direction: in Kubernetes, "Ready" means healthy. */
+/** Returns the display name. A change that is ready is named by its direction: in Kubernetes, "Ready" means healthy. */
 export function statusName({ status, changeBytes }: Pick<PlanEntry, 'status' | 'changeBytes'>): string {
   if (status !== 'ready') return planStatuses[status];
   return changeBytes < 0 ? 'Lower' : 'Raise';
 }
 
-/** Matches a note that ends with a flag of `evictrank review`. The groups are the reason and the flag. Also valid in PromQL. */
+/** Matches a note that ends with a flag of `evictrank review`. The groups are the reason and the flag. It is also valid in PromQL. */
 export const flagNotePattern = '(.*)(?:: add|, with) (--[a-z-]+)';
 
 /** Replaces `flagNotePattern` on the page and in Grafana, where a flag alone doesn't say which command takes it. */
@@ -51,7 +51,7 @@ export function keepsRequest({
   return status === 'unsafe' || (status === 'fix_the_code' && requestBytes === undefined);
 }
 
-/** Returns what a table shows in place of a recommended request that the plan holds back. A need is never told to stay. */
+/** Returns what a table shows in place of a recommended request that the plan holds back. An unsafe raise is shown as "needs room". */
 export function heldRequestText(status: PlanStatus | null, fromBytes: number, toBytes: number): string {
   return status === 'unsafe' && toBytes > fromBytes ? 'needs room' : `keep ${formatMebibytes(fromBytes)}`;
 }

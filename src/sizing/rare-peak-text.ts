@@ -55,7 +55,7 @@ export function rarePeakStep(facts: RareFacts): string {
   return choicesOf(facts).map(noteSentence).join(' ');
 }
 
-/** Returns all of it for a view that has only one paragraph, or undefined without a rare peak. */
+/** Returns the whole advice for a view that has only one paragraph, or undefined without a rare peak. */
 export function rarePeakAdvice(facts: RareFacts): string | undefined {
   return facts.rarePeak && `It ${rareEventText(facts)}. ${ordinaryDaysText(facts)} ${rarePeakStep(facts)}`;
 }

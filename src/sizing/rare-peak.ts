@@ -27,7 +27,7 @@ export interface PeakFacts {
   readonly requestBytes: number;
   /** Each hour's peak / request, if pods had other requests than today's. */
   readonly requestRatios?: readonly number[] | undefined;
-  /** The capacity of a node that its pods run on. */
+  /** The capacity of a node that the workload's pods run on. */
   readonly nodeBytes?: number | undefined;
   /** The peak of each running pod. */
   readonly podPeaks?: readonly number[] | undefined;

@@ -66,7 +66,7 @@ export type Recommendation =
       readonly requestBytes: number;
       /** The request before `init_container` and `oom_kill` raise it. */
       readonly neededBytes: number;
-      /** As a share of the peak, 0.15 = 15%. */
+      /** The margin as a share of the peak, 0.15 = 15%. */
       readonly margin: number;
       /** What determined the request; undefined if it is peak + margin. */
       readonly setBy: keyof typeof requestSetters | undefined;
@@ -223,8 +223,8 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
 const WEEK_HOURS = 168;
 
 /**
- * High if at least six of seven days have data and the peaks are stable. Missing replicas count like missing hours.
- * A workload that runs only occasionally has hours without data; if it was seen over that many days, it is medium.
+ * Confidence is high if at least six of seven days have data and the peaks are stable. Missing replicas count like missing hours.
+ * A workload that runs only occasionally has hours without data; if it was seen over that many days, confidence is medium.
  */
 function confidenceOf(facts: SizingFacts, hourly: HourlyPeaks): Confidence {
   const { replicas, seenReplicas, margin } = facts;

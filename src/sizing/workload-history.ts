@@ -47,7 +47,7 @@ export interface Circumstances {
   readonly hasUsageOfNow: boolean;
   /** Leaks are keyed by their pod, or by their workload if they show only over several pods. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
-  /** Undefined = not read. */
+  /** The lookup is undefined if the existence of workloads was not read. */
   readonly stillExists?: ExistenceLookup | undefined;
   hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
 }
@@ -99,11 +99,11 @@ function versionOf(
   reading: IndexedLedger,
 ): string | undefined {
   const { all, current, lives } = reading.index.templatesOf(workload, running);
-  // The evidence for a kill changes without a write to its template. Few workloads have one.
+  // The evidence for a kill changes without a write to its template. Few workloads have kills.
   if (all.some((template) => reading.kills.has(template))) return undefined;
   return [
     reading.window.last,
-    all.map((one) => (current.includes(one) ? one.writes : -one.writes)),
+    all.map((template) => (current.includes(template) ? template.writes : -template.writes)),
     lives.map((life) => life && firstHourOf(life)).sort(),
     running.reduce((sum, { requestBytes = 0 }) => sum + requestBytes, 0),
     reading.areKillsKnown,
@@ -124,7 +124,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     .map((template): CountedTemplate => ({ template, changes: compareContainers(template, current) }));
   const limitBytes = lowestLimitOf(current);
   const measured = measure(all, window);
-  const kept = counted.map((one) => hoursWithoutRemoved(one, window));
+  const kept = counted.map((template) => hoursWithoutRemoved(template, window));
   const fix = findFix(kept.reduce(higherHours, measured.summary), running, limitBytes, reading);
   const sinceFix = (hours: readonly number[]): number[] => hours.slice().fill(Number.NaN, 0, fix.at);
   let containers: ReadonlyMap<string, readonly number[]> | undefined;
@@ -134,8 +134,8 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     );
     return containers;
   };
-  const needs = counted.map((one, i) => {
-    const added = addedBytes(one, containerHours);
+  const needs = counted.map((template, i) => {
+    const added = addedBytes(template, containerHours);
     const own = kept[i] ?? [];
     return added === 0 ? own : own.map((bytes) => bytes + added);
   });
@@ -202,7 +202,7 @@ function podTemplates(
 }
 
 /**
- * Whether a running pod started in an hour with data. One that exists in the first of them may have started long before, unless
+ * Whether a running pod started in an hour with data. A pod in the first such hour may have started long before, unless
  * the store has the hour before, for other pods of the cluster.
  */
 function isStartSeen(

@@ -21,7 +21,7 @@ const minChangeBytes = 64 * mebibyte;
 export interface RestartFacts extends ExceptedFacts {
   readonly replicas: number;
   readonly hourly?: Pick<HourlyPeaks, 'peakBytes'> | undefined;
-  /** This is the capacity of the smallest node that runs one of its pods. */
+  /** The capacity of the smallest node that runs one of the workload's pods. */
   readonly smallestNodeBytes?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface RequestChange {
   readonly fromBytes: number;
   readonly toBytes: number;
   readonly raisesLimit?: boolean;
-  /** It is true for critical pods, which the kubelet doesn't evict for being over their request. */
+  /** True for critical pods, which the kubelet doesn't evict for being over their request. */
   readonly isCritical?: boolean;
 }
 

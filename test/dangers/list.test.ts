@@ -87,13 +87,13 @@ describe('the list', () => {
   });
 
   test.each([
-    [600, 'in ~15 min'],
-    [0, 'steady'],
-  ])('dates a tight node that grows by %d Mi an hour: %s', (hourly, when) => {
+    { hourly: 600, wantWhen: 'in ~15 min' },
+    { hourly: 0, wantWhen: 'steady' },
+  ])('dates a tight node that grows by $hourly Mi an hour: $wantWhen', ({ hourly, wantWhen }) => {
     const snapshot = clusterWith({ name: 'n1', system: 3650, pods: [{ name: 'web' }] });
     const growth = { hourly: hourly * Mi, expected: hourly * Mi, ending: 0 };
     const nodes = snapshot.nodes.map((node) => withSignalRows({ ...node, growth }));
-    expect(linesOf({ ...snapshot, nodes })).toEqual([`${when}: n1 150 MiB of memory left`]);
+    expect(linesOf({ ...snapshot, nodes })).toEqual([`${wantWhen}: n1 150 MiB of memory left`]);
   });
 
   test('believes a node that reports disk pressure', () => {
@@ -191,12 +191,12 @@ describe('evictions and kills', () => {
 
 describe('the cause and the steps', () => {
   test.each([
-    ['other nodes', calmNodes, 'typical: 200 MiB'],
-    ['its reservation, if it is read alone', [], 'reserved: 100 MiB'],
-  ])('are about system services that use far more than %s', (_what, others, basis) => {
+    { name: 'other nodes', others: calmNodes, wantBasis: 'typical: 200 MiB' },
+    { name: 'its reservation, if it is read alone', others: [], wantBasis: 'reserved: 100 MiB' },
+  ])('are about system services that use far more than $name', ({ others, wantBasis }) => {
     const snapshot = clusterWith(bySystem, ...others);
     expect(firstOf(snapshot)).toMatchObject({
-      cause: { sentence: `System services use 3.6 GiB (${basis}).` },
+      cause: { sentence: `System services use 3.6 GiB (${wantBasis}).` },
       hitText: 'default/small',
     });
     expect(commandsOf(snapshot)).toEqual([
@@ -224,11 +224,17 @@ describe('the cause and the steps', () => {
   });
 
   test.each([
-    [[], 'kubectl debug node/n1 -it --image=busybox -- chroot /host du -xh --max-depth=2 /var'],
-    [['DiskPressure'], 'ssh n1 sudo du -xh --max-depth=2 /var'],
-  ] as const)('use a debug pod only if the kubelet admits it: %j', (conditions, command) => {
+    {
+      conditions: [],
+      wantCommand: 'kubectl debug node/n1 -it --image=busybox -- chroot /host du -xh --max-depth=2 /var',
+    },
+    { conditions: ['DiskPressure'], wantCommand: 'ssh n1 sudo du -xh --max-depth=2 /var' },
+  ] as const)('use a debug pod only if the kubelet admits it: $conditions', ({ conditions, wantCommand }) => {
     const snapshot = clusterWith({ name: 'n1', disk: 550, conditions, pods: [{ name: 'web' }] });
-    expect(firstOf(snapshot)).toMatchObject({ cause: { type: 'outside_pods' }, step: { command } });
+    expect(firstOf(snapshot)).toMatchObject({
+      cause: { type: 'outside_pods' },
+      step: { command: wantCommand },
+    });
   });
 
   test('never start with a deletion, and have none for the past', () => {

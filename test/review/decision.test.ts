@@ -84,13 +84,16 @@ describe('what went wrong', () => {
     expect(linesOf({ workload: ['api'] })[0]).toBe('Evictions: none.');
   });
 
-  test.each<[Report['evictions'], string]>([
-    [undefined, 'Evictions: unknown.'],
-    [{ ...none, gaps: ['reason'] }, 'Evictions: none found, but some can be missed.'],
-    [{ ...evictions, gaps: ['counter'] }, 'Evictions: at least 3,'],
-    [{ ...none, unattributed: [counted] }, 'missed. Kubelets also counted 4 that no pod matches.'],
-  ])('does not call unknown evictions none: %#', (history, text) => {
-    expect(linesOf({}, { evictions: history })[0]).toContain(text);
+  test.each<{ history: Report['evictions']; wantText: string }>([
+    { history: undefined, wantText: 'Evictions: unknown.' },
+    { history: { ...none, gaps: ['reason'] }, wantText: 'Evictions: none found, but some can be missed.' },
+    { history: { ...evictions, gaps: ['counter'] }, wantText: 'Evictions: at least 3,' },
+    {
+      history: { ...none, unattributed: [counted] },
+      wantText: 'missed. Kubelets also counted 4 that no pod matches.',
+    },
+  ])('does not call unknown evictions none: %#', ({ history, wantText }) => {
+    expect(linesOf({}, { evictions: history })[0]).toContain(wantText);
   });
 
   test('does not call unknown kills or days none', () => {
@@ -169,46 +172,65 @@ describe('totals', () => {
 
   // Four pods request 7246 of 8000 MiB, and 1 CPU each.
   test.each([
-    [40, '10% of the CPU: memory fills the nodes.', 7.51],
-    [5, '80% of the CPU: memory fills the nodes until 846 MiB is freed, then CPU does.', 3.3],
-    [4, '100% of the CPU: CPU fills the nodes, so freed memory saves none.', 0],
-  ])('promise money only for memory that fills nodes with %i CPUs', (cores, binding, saved) => {
-    const specOf = ({ requestBytes = 0 }: Pod) => ({
-      containers: [
-        { name: 'app', requests: { memory: quantityOfBytes(requestBytes), cpu: quantityOfBytes(1) } },
-      ],
-      initContainers: [],
-    });
-    const facts = { ...noFacts, source: 'prometheus' as const, gaps: [], specOf, nodeCpuCores: () => cores };
-    const chosen = chooseWorkloads(
-      reviewCapacity(snapshot, facts, settings),
-      choiceOf({ sort: 'name', workload: ['cart'] }),
-    );
-    const report = { ...chosen, price: parsePrice('$4') };
-    const { gain, state } = reviewHead(report);
-    expect(state).toContain(`Pods request 91% of the memory and ${binding}`);
-    expect(reviewDocument(report, 0).costs?.saved).toBe(saved);
-    for (const text of [
-      gain,
-      findingList(report)
-        .first.flatMap(({ statements }) => statements[0]?.text)
-        .join(),
-    ])
-      expect(/\$([\d.]+) a month/.exec(text ?? '')?.[1]).toBe(saved === 0 ? undefined : saved.toFixed(2));
-    // Cuts that the plan leaves out take no share of the saving.
-    const withHeldCuts = { ...report, cluster: { ...report.cluster, freedBytes: 2 ** 40 } };
-    expect(reviewHead(withHeldCuts)).toMatchObject({ gain, state });
-    expect(reviewDocument(withHeldCuts, 0).plan?.costs?.saved).toBe(saved);
-  });
+    { cores: 40, wantBinding: '10% of the CPU: memory fills the nodes.', wantSaved: 7.51 },
+    {
+      cores: 5,
+      wantBinding: '80% of the CPU: memory fills the nodes until 846 MiB is freed, then CPU does.',
+      wantSaved: 3.3,
+    },
+    {
+      cores: 4,
+      wantBinding: '100% of the CPU: CPU fills the nodes, so freed memory saves none.',
+      wantSaved: 0,
+    },
+  ])(
+    'promise money only for memory that fills nodes with $cores CPUs',
+    ({ cores, wantBinding, wantSaved }) => {
+      const specOf = ({ requestBytes = 0 }: Pod) => ({
+        containers: [
+          { name: 'app', requests: { memory: quantityOfBytes(requestBytes), cpu: quantityOfBytes(1) } },
+        ],
+        initContainers: [],
+      });
+      const facts = {
+        ...noFacts,
+        source: 'prometheus' as const,
+        gaps: [],
+        specOf,
+        nodeCpuCores: () => cores,
+      };
+      const chosen = chooseWorkloads(
+        reviewCapacity(snapshot, facts, settings),
+        choiceOf({ sort: 'name', workload: ['cart'] }),
+      );
+      const report = { ...chosen, price: parsePrice('$4') };
+      const { gain, state } = reviewHead(report);
+      expect(state).toContain(`Pods request 91% of the memory and ${wantBinding}`);
+      expect(reviewDocument(report, 0).costs?.saved).toBe(wantSaved);
+      for (const text of [
+        gain,
+        findingList(report)
+          .first.flatMap(({ statements }) => statements[0]?.text)
+          .join(),
+      ])
+        expect(/\$([\d.]+) a month/.exec(text ?? '')?.[1]).toBe(
+          wantSaved === 0 ? undefined : wantSaved.toFixed(2),
+        );
+      // Cuts that the plan leaves out take no share of the saving.
+      const withHeldCuts = { ...report, cluster: { ...report.cluster, freedBytes: 2 ** 40 } };
+      expect(reviewHead(withHeldCuts)).toMatchObject({ gain, state });
+      expect(reviewDocument(withHeldCuts, 0).plan?.costs?.saved).toBe(wantSaved);
+    },
+  );
 });
 
 test.each([
-  ['4.5', '1,234'],
-  ['€4.50', '€1,234'],
-  ['4.50 eur', '1,234 EUR'],
-  ['CHF .5', '1,234 CHF'],
-])('the price %s is accepted', (text, money) => {
-  expect(moneyText(1234, parsePrice(text))).toBe(money);
+  { price: '4.5', wantMoney: '1,234' },
+  { price: '€4.50', wantMoney: '€1,234' },
+  { price: '4.50 eur', wantMoney: '1,234 EUR' },
+  { price: 'CHF .5', wantMoney: '1,234 CHF' },
+])('the price $price is accepted', ({ price, wantMoney }) => {
+  expect(moneyText(1234, parsePrice(price))).toBe(wantMoney);
 });
 
 test.each(['', '0', '-1', '4,50', '$4EUR', '1e3', '4GiB', '4/GiB'])('the price "%s" is refused', (text) => {

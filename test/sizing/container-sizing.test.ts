@@ -215,16 +215,16 @@ describe('the containers of a pod', () => {
 });
 
 test.each([
-  [mi(1024), [1013, 11]],
-  [1e9, [943, 10]],
-])('the shares of containers stay within a cap of %i bytes', (neededBytes, sharesMi) => {
+  { neededBytes: mi(1024), wantSharesMi: [1013, 11] },
+  { neededBytes: 1e9, wantSharesMi: [943, 10] },
+])('the shares of containers stay within a cap of $neededBytes bytes', ({ neededBytes, wantSharesMi }) => {
   const spec = { containers: [{ name: 'app' }, { name: 'log' }], initContainers: [] };
   const hours = new Map([
     ['app', [mi(3000)]],
     ['log', [mi(30)]],
   ]);
   const need = { neededBytes, margin: 0, observedHours: 1, changesLimits: false, setBy: 'cap' };
-  expect(sizeContainers(spec, hours, need).map((one) => one.recommendedRequestBytes)).toEqual(
-    sharesMi.map(mi),
+  expect(sizeContainers(spec, hours, need).map((container) => container.recommendedRequestBytes)).toEqual(
+    wantSharesMi.map(mi),
   );
 });

@@ -32,7 +32,7 @@ const named = (ranked: RankedPod, reason: string): UnprotectedPod => ({ ...place
 
 type Summaries = ReadonlyMap<string, WorkloadSummary>;
 
-/** Chosen pods that have run for less than a day, and replaced others, may still reach the peak of those. */
+/** Chosen pods that have run for less than a day, and replaced others, may still reach the peak of their predecessors. */
 function withPastPeaks(node: RankedNode, isChosen: (pod: Pod) => boolean, summaries: Summaries): RankedNode {
   const pods = node.pods.map((ranked) => {
     if (!isChosen(ranked.pod)) return ranked;

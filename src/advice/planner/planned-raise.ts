@@ -14,7 +14,7 @@ export interface PlannedRaise {
   readonly entry: PlanEntry | undefined;
   /** The higher request of one pod, with the patch or by hand. */
   readonly requestBytes: number | undefined;
-  /** Says why no patch raises the request. It is undefined if one does. */
+  /** The reason why no patch raises the request, or undefined if a patch does. */
   readonly refusal: string | undefined;
 }
 
@@ -24,7 +24,7 @@ const withoutHistory: readonly WorkloadSummary['abstention'][] = [
   'short_history',
 ];
 
-/** Undefined if the plan has not judged the pod's workload, so that the pod's own planner must. */
+/** Returns undefined if the plan has not judged the pod's workload. The pod's own planner then decides. */
 export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedRaise | undefined {
   const summary = snapshot.plan && summaryOfPod(ranked, snapshot);
   if (summary === undefined || withoutHistory.includes(summary.abstention)) return undefined;

@@ -18,9 +18,9 @@ import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
   readonly requestBytes: number;
-  /** Undefined if the request only reserves the memory, and the pod is evicted no later. */
+  /** The pod's new rank, or undefined if the request only reserves the memory and the pod is evicted no later. */
   readonly place: RankOnNode | undefined;
-  /** By the smallest shortage that evicts the pod today; empty if only the order of its node is known. */
+  /** The pods evicted instead by the smallest shortage that evicts this pod today; empty if only the node's order is known. */
   readonly evictedInstead: readonly RankedPod[];
 }
 
@@ -43,7 +43,7 @@ export function needsRequest({ now, peak }: RankedPod): boolean {
 }
 
 /**
- * Undefined unless the pod exceeds its request, now or at its peak.
+ * Returns undefined unless the pod exceeds its request, now or at its peak.
  * @param mostBytes the highest request that the limits of its containers allow.
  */
 export function planRequest(
@@ -71,7 +71,7 @@ export function planRequest(
   if (place.rank !== ranked.now.rank && (trial?.saved.includes(ranked) ?? true)) {
     return { requestBytes, place, evictedInstead: trial?.evictedInstead ?? [] };
   }
-  // For a pod that is within its request now, it may still help at the peak.
+  // For a pod that is within its request now, a higher request may still help at the peak.
   if (ranked.now.group !== 'exceeds_request') return undefined;
   // Some pod is always first. On a node with room, it is enough that the scheduler reserves the memory.
   return isDanger(node.signals['memory.available'].state)

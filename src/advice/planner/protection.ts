@@ -41,11 +41,11 @@ import {
 export interface WorkloadChange extends WorkloadKey {
   readonly replicas: number;
   readonly requestBytes: number | undefined;
-  /** Undefined = unchanged. */
+  /** The new request, or undefined if it doesn't change. */
   readonly newRequestBytes: number | undefined;
-  /** Undefined = unchanged. */
+  /** The new priority class, or undefined if it doesn't change. */
   readonly newPriorityClass: string | undefined;
-  /** For all replicas together. */
+  /** The memory added for all replicas together. */
   readonly addedBytes: number;
 }
 
@@ -73,7 +73,7 @@ export function planProtection(...given: Parameters<typeof planInSteps>): Protec
 }
 
 /**
- * A large cluster takes seconds.
+ * Planning takes seconds on a large cluster.
  * @param lossBytes memory that each node loses, one at a time.
  * @throws NotFoundError if no pod is chosen, UsageError if no node is as large as the loss
  */
@@ -136,7 +136,10 @@ export function* planInSteps(
     evictedInstead: instead.map(placeOf),
     unprotected: [
       ...unprotected,
-      ...afterMoving.map((one) => ({ ...placeOf(one), reason: 'it is still evicted in the simulation' })),
+      ...afterMoving.map((ranked) => ({
+        ...placeOf(ranked),
+        reason: 'it is still evicted in the simulation',
+      })),
     ],
     changes: rows,
     addedBytes,
@@ -217,7 +220,7 @@ function withheldRequests(
   if (exceeding.length === 0) return [];
   const podsOf = groupPods(nodes);
   const withheld = new Map<FailedCheck, string[]>();
-  for (const [key, ranked] of new Map(exceeding.map((one) => [ownerText(one.pod), one]))) {
+  for (const [key, ranked] of new Map(exceeding.map((candidate) => [ownerText(candidate.pod), candidate]))) {
     const workload = { summary: summaries.get(key), replicas: podsOf.get(key) ?? [] };
     const failed = failedCheck(
       workload.summary,

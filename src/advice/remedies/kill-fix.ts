@@ -16,7 +16,7 @@ export interface KilledOne {
   readonly shortage?: ShortageCause | undefined;
 }
 
-/** What the history says about the killed pod's workload. Empty if only pod objects and events were read. */
+/** What the history says about the killed pod's workload. The fields are unset if only pod objects and events were read. */
 export interface KillSizing {
   readonly summary?: WorkloadSummary | undefined;
   readonly margin?: Margin | undefined;
@@ -31,13 +31,13 @@ export function limitToSet(
   { summary, margin = 'auto' }: KillSizing,
 ): number {
   const { killedContainers = [], recommendedRequestBytes = 0, sparedBytes = 0 } = summary ?? {};
-  const sized = killedContainers.filter((one) => one.limitBytes !== undefined && !one.byHand);
+  const sized = killedContainers.filter((killed) => killed.limitBytes !== undefined && !killed.byHand);
   const reviewedBytes = recommendedRequestBytes - sparedBytes;
   const isReviewed = sized.length === 1 && sized[0]?.name === container && reviewedBytes > limitBytes;
   return isReviewed ? reviewedBytes : limitAfterKill(limitBytes, margin);
 }
 
-/** One or two sentences, with the amount to set. */
+/** Describes the fix in one or two sentences, with the amount to set. */
 export function killFix(
   { container, node, kill = {}, shortage }: KilledOne,
   sizing: KillSizing = {},

@@ -16,12 +16,12 @@ type KnownClasses = Pick<Snapshot, 'priorities' | 'problems'>;
 
 interface Need {
   readonly summary: WorkloadSummary | undefined;
-  /** Undefined if the current request covers the usage. */
+  /** The new request, or undefined if the current request covers the usage. */
   readonly requestBytes: number | undefined;
 }
 
 /**
- * The cheapest first. A request is raised to cover the usage or not at all, because less would soon be exceeded again. A
+ * The cheapest change is first. A request is raised to cover the usage or not at all, because less would soon be exceeded again. A
  * higher class comes with that request, because pods over their request are evicted first. A leak gets no higher class:
  * it would displace healthy pods and keep growing.
  */
@@ -39,7 +39,7 @@ export function proposeChanges(
   ];
 }
 
-/** Such a workload outgrows any request. */
+/** A workload that leaks and has no limit outgrows any request. */
 export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean {
   return summary?.leak !== undefined && summary.limitBytes === undefined;
 }
@@ -75,7 +75,7 @@ export function otherPriorities(
   return priorities.filter(
     ({ priority, priorityClass }) =>
       priority !== pod.priority &&
-      // The higher ones are for pods that the cluster itself needs.
+      // Higher priorities are for pods that the cluster itself needs.
       priority < SYSTEM_CRITICAL_PRIORITY &&
       !unmapped.some(({ subject }) => subject === priorityClass),
   );

@@ -14,7 +14,7 @@ export const howToTell =
 export const nodeKillRemedy =
   'Request what each pod on the node uses, so that the scheduler puts fewer there. A higher limit does not help.';
 
-/** The same for a kill and for an eviction. */
+/** The remedy is the same for a kill and for an eviction. */
 export function systemRemedy(node: string): string {
   return `Find and limit the system service on ${node} that uses the memory.`;
 }

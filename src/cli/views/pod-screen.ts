@@ -33,11 +33,11 @@ export interface PodFacts {
   readonly workload: KnownWorkload;
   readonly verdict: PodVerdict;
   readonly snapshot: Snapshot;
-  /** The hourly peaks of its workload, or of the pod itself if it leaks; undefined without history. */
+  /** The hourly peaks of the pod's workload, or of the pod itself if it leaks; undefined without history. */
   readonly hours: readonly number[] | undefined;
-  /** Of each container whose last end was an OOM kill, or else the last one of its workload. */
+  /** The kill of each container that last ended in an OOM kill, or else the workload's last kill. */
   readonly kills: readonly PodEnd[];
-  /** Of its workload in the window, newest first; undefined = not read. */
+  /** The workload's evictions in the window, newest first; undefined = not read. */
   readonly evictions: readonly PodEnd[] | undefined;
 }
 

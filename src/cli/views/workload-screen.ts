@@ -47,7 +47,7 @@ export interface WorkloadFacts<Summary = WorkloadSummary> {
   readonly evictions?: PodFacts['evictions'];
 }
 
-/** The facts are those of its pod in the nearest danger, which the details are about. */
+/** The pod facts and the details are about the workload's pod in the nearest danger. */
 export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): string {
   const { summary, snapshot, verdict, workload } = facts;
   // The peak of a pod that is running away says nothing about the request, so the screen is about stopping it.
@@ -101,7 +101,7 @@ export function scaledToZeroText(facts: WorkloadFacts<ScaledToZeroWorkload>, lay
   );
 }
 
-/** A danger of its node that hits other pods first gets only a line. */
+/** A danger on the pod's node that hits other pods first gets only a line. */
 function isBeingEnded({ level, danger }: PodVerdict): boolean {
   return level === 'bad' || (level === 'watch' && danger?.workload !== undefined);
 }

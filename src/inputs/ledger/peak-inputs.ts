@@ -19,7 +19,7 @@ import {
   usageKeys,
 } from '../queries/usage-sources.ts';
 
-/** An upper bound, because containers peak at different times. For hours that have only downsampled data of containers. */
+/** Hours with only downsampled container data use this sum, an upper bound because containers peak at different times. */
 const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
   isPlain: true,
   peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
@@ -66,13 +66,13 @@ export interface Slice extends PodName {
   readonly untilMs: number;
 }
 
-/** Keeps a query below the 16 KiB of VictoriaMetrics, even with the longest names. */
+/** This batch size keeps a query below the 16 KiB of VictoriaMetrics, even with the longest names. */
 const slicesPerQuery = 6;
 
 export interface PeaksOfSlice {
-  /** Of the pod and its containers, in the whole slice. */
+  /** The samples of the pod and its containers in the whole slice. */
   readonly samples: readonly Sample[];
-  /** Of the pod. In downsampled data, without the periods that the slice only cuts. NaN = no samples. */
+  /** The pod's peak; NaN = no samples. Downsampled periods that are only partly in the slice are left out. */
   readonly podBytes: number;
 }
 

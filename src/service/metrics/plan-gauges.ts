@@ -14,9 +14,9 @@ import { leastUnusedMib } from './workload-gauges.ts';
 
 export interface PlannedWorkload {
   readonly summary: WorkloadSummary;
-  /** Undefined if the snapshot has no plan for it. */
+  /** The workload's entry, or undefined if the snapshot has no plan for it. */
   readonly entry: PlanEntry | undefined;
-  /** It changed after the plan was made. */
+  /** True if the workload changed after the plan was made. */
   readonly isPending: boolean;
 }
 
@@ -41,7 +41,7 @@ export function plannedWorkloads({
   );
 }
 
-/** The request that alerts advise. Undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
+/** Returns the request that alerts advise, or undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
   if (entry?.needsOtherRaise) return undefined;
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
@@ -54,7 +54,7 @@ function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined
   return isOpen ? (advisedChange(entry).requestBytes ?? summary.recommendedRequestBytes) : undefined;
 }
 
-/** Its amounts change a few times a week, so they can be in a label. */
+/** The note's amounts change only a few times a week, so they can be in a label. */
 function cutNote(planned: PlannedWorkload): string | undefined {
   const { peakBytes, requestBytes = 0, replicas, confidence } = planned.summary;
   const advisedBytes = advisedRequest(planned) ?? requestBytes;
@@ -112,9 +112,9 @@ export const planGauges = {
   workloadAdvisedRequest: workload({
     name: 'evictrank_workload_advised_request_bytes',
     help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
-    samples(one, add) {
-      const bytes = advisedRequest(one);
-      if (bytes !== one.summary.requestBytes) add(bytes);
+    samples(planned, add) {
+      const bytes = advisedRequest(planned);
+      if (bytes !== planned.summary.requestBytes) add(bytes);
     },
   }),
 } as const;

@@ -36,11 +36,11 @@ type Caches = ReadonlyMap<string, CacheAtPeak>;
 interface Suspect extends PeakHour {
   readonly key: string;
   readonly prefixes: PodPrefixes;
-  /** It changes with the peak, which must then be read again. */
+  /** This text changes with the peak, which must then be read again. */
   readonly peakText: string;
 }
 
-/** Each costs two queries. The largest excesses come first. */
+/** Each suspect costs two queries. The largest excesses come first. */
 const mostSuspects = 100;
 
 const excessBytesOf = ({ peakBytes = 0, requestBytes = 0 }: WorkloadSummary): number =>
@@ -119,7 +119,7 @@ async function findSuspects(
   });
 }
 
-/** This can take minutes, so it gets nothing that holds a snapshot. */
+/** Reading can take minutes, so this function gets nothing that holds a snapshot. */
 async function readCaches(
   suspects: Promise<Suspect[]>,
   question: Question,

@@ -25,7 +25,7 @@ import { todaysRequests } from './todays-requests.ts';
 
 /** A plan, and what it was made from. */
 export interface MadePlan {
-  /** Both by `workloadText`. */
+  /** Both maps are keyed by `workloadText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
   readonly premises: ReadonlyMap<string, string>;
   readonly policies: Policies | undefined;
@@ -40,7 +40,7 @@ export const plan: SnapshotExtra<MadePlan> = {
   needs: [sizing, policies, cpu, growth, poolNames, poolWeek, todaysRequests, volumes],
   // Headroom changes all the time, and decides whether a cut is safe.
   interval: every(5, 'The plan', 'a workload, a policy or the state of a node changes'),
-  // On a large cluster something changes at every refresh. Up to 3,300 pods, this is less than a minute.
+  // On a large cluster something changes at every refresh. Up to 3,300 pods, the cooldown is less than a minute.
   cooldownMsPerPod: 18,
   isHeavy: true,
   isReady: ({ snapshot, runner }) => isHistoryKnown(snapshot) && runner.resultOf(policies) !== undefined,
@@ -53,8 +53,8 @@ export const plan: SnapshotExtra<MadePlan> = {
 };
 
 /**
- * Only a plan that has read the week of all workloads and pools can judge their room. These two have the same amounts, and leave
- * that to the review. The preview's plan still checks that nodes have the memory for lower requests, because an alert depends on it.
+ * Only a plan that has read the week of all workloads and pools can judge their room. These two plans have the same amounts, and leave
+ * the room to the review. The preview's plan still checks that nodes have the memory for lower requests, because an alert depends on it.
  */
 export const previewPlan = withoutRoom((review) => review);
 export const workloadPlan = withoutRoom((review) => ({ ...review, rankedNodes: [] }));

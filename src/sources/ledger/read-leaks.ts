@@ -20,20 +20,20 @@ const enoughRssRatio = 0.9;
 const podsAtOnce = 2_000;
 /** Many programs grow a little from one rollout to the next, and a request can cover that. */
 const minWorkloadGrowthBytes = 1024 * mebibyte;
-/** A controller ends the name of a pod with this many. */
+/** A controller ends the name of a pod with this many random characters. */
 const randomCharacters = 5;
 
 interface Growing {
   readonly leak: LeakTrend;
   readonly knownHours: number;
-  /** These are the hourly peaks of its held memory. */
+  /** The hourly peaks of held memory. */
   readonly rss: number[];
 }
 
 interface GrowingWorkload extends Growing {
   readonly rollouts: number;
   readonly key: string;
-  /** These are the keys of its pods without their random characters. */
+  /** The keys of the workload's pods without their random characters. */
   readonly prefixKeys: readonly string[];
 }
 

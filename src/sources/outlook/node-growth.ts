@@ -33,7 +33,7 @@ import type { Growth } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
-/** By `podKey`. */
+/** Containers are grouped by `podKey`. */
 type PodsGrowth = ReadonlyMap<string | undefined, readonly GrowingContainer[]>;
 
 /** Omits nodes with too much headroom for growth to matter. @throws PrometheusError */
@@ -92,7 +92,7 @@ function minutesAgo<Asked extends Question>(question: Asked, minutes: number): A
 export function fallSince(ranked: RankedNode, usage: NodeUsage): number | undefined {
   const { headroom } = ranked;
   const then = headroomWith(ranked, usage);
-  // Without the cgroup of all pods, they are assumed to have grown as much as the node.
+  // Without the cgroup of all pods, the pods are assumed to have grown as much as the node.
   const podsBytes = then.podsBytes ?? add(headroom.podsBytes, subtract(then.nodeBytes, headroom.nodeBytes));
   return subtract(nearestThreshold({ ...then, podsBytes })?.bytes, nearestThreshold(headroom)?.bytes);
 }

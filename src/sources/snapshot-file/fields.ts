@@ -1,5 +1,5 @@
 /**
- * Copies the named fields, so that no other reaches a file, and a renamed one is a compile error. Absent fields stay absent.
+ * Copies the named fields, so that no other field reaches a file, and a rename is a compile error. Absent fields stay absent.
  */
 export function pick<From extends object, const Field extends keyof From>(
   from: From,

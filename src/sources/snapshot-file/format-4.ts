@@ -1,6 +1,6 @@
 /**
  * Format 4 of the snapshot file. Released programs read these fields, so none is renamed, removed or given another meaning.
- * Optional fields and values of lists may be added. It imports nothing, so that no other change can alter it.
+ * Optional fields and values of lists may be added. This file imports nothing, so that no other change can alter the format.
  * `undefined` is null in the file.
  */
 
@@ -128,7 +128,7 @@ export interface StoredRankedNode {
   readonly requestsBytes: Amount;
   readonly peakBytes: Amount;
   readonly podCounts: StoredPodCounts;
-  /** In the order of memory evictions. */
+  /** Pods are in the order of memory evictions. */
   readonly pods: readonly StoredRankedPod[];
 }
 
@@ -302,7 +302,7 @@ export interface StoredScheduling {
   readonly allocatable: Amounts | undefined;
   readonly listsAllResources?: boolean;
   readonly labels?: Labels | undefined;
-  /** In the order of the ranked pods. */
+  /** Entries are in the order of the ranked pods. */
   readonly pods: readonly StoredPodScheduling[];
 }
 
@@ -391,7 +391,7 @@ export interface StoredHourlyPeaks {
   readonly medianBytes: number;
   readonly p95Bytes: number;
   readonly p99Bytes: number;
-  /** Missing in the first files of this format. */
+  /** The first files of this format lack this field. */
   readonly typicalPeakBytes?: number;
   readonly observedHours: number;
   readonly spanHours: number;

@@ -22,9 +22,9 @@ export function fromStored(stored: StoredSnapshot): Snapshot {
     requestMargin: stored.hasAutoMargin ? 'auto' : stored.requestMargin,
     nodes: stored.nodes.map(readRankedNode),
     workloads: stored.workloads.map(readWorkload),
-    priorities: stored.priorities.map((one) => pick(one, sameFields.priority)),
-    inputs: stored.inputs.map((one) => pick(one, sameFields.input)),
-    problems: stored.problems.map((one) => pick(one, sameFields.problem)),
+    priorities: stored.priorities.map((priority) => pick(priority, sameFields.priority)),
+    inputs: stored.inputs.map((input) => pick(input, sameFields.input)),
+    problems: stored.problems.map((problem) => pick(problem, sameFields.problem)),
   });
 }
 
@@ -65,7 +65,7 @@ function readNode(node: StoredNode): RankedNode['node'] {
   });
 }
 
-/** What exists once per pod is built by literals, which are faster and smaller than picked fields. */
+/** Per-pod objects are built by literals, which are faster and smaller than picked fields. */
 function readRankedPod(ranked: StoredRankedPod): RankedPod {
   return {
     pod: readPod(ranked.pod),

@@ -18,7 +18,7 @@ import type {
 const autoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
 
 export function storedJson(snapshot: Snapshot): string {
-  // One node at a time, so that no copy of all pods is held.
+  // Nodes are converted one at a time, so that no copy of all pods is held.
   const nodes = snapshot.nodes.map((node) => ({ toJSON: (): StoredRankedNode => storedRankedNode(node) }));
   return JSON.stringify({ ...storedWithoutNodes(snapshot), nodes }, nullForUnknown);
 }
@@ -29,9 +29,9 @@ function storedWithoutNodes(snapshot: Snapshot): Omit<StoredSnapshot, 'nodes'> {
     ...pick(snapshot, sameFields.snapshot),
     ...(requestMargin === 'auto' ? autoMargin : { requestMargin }),
     workloads: snapshot.workloads.map(storedWorkload),
-    priorities: snapshot.priorities.map((one) => pick(one, sameFields.priority)),
-    inputs: snapshot.inputs.map((one) => pick(one, sameFields.input)),
-    problems: snapshot.problems.map((one) => pick(one, sameFields.problem)),
+    priorities: snapshot.priorities.map((priority) => pick(priority, sameFields.priority)),
+    inputs: snapshot.inputs.map((input) => pick(input, sameFields.input)),
+    problems: snapshot.problems.map((problem) => pick(problem, sameFields.problem)),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Follows the flags and commands that messages advise, on a cluster whose PriorityClass values are unknown. */
+// cspell:ignore unstub
 
 import { chmodSync } from 'node:fs';
 import { dirname } from 'node:path';

@@ -1,3 +1,4 @@
+// cspell:ignore thumbnailer
 import { afterAll, expect, test } from 'vitest';
 import { percentText } from '../../src/foundation/percent-text.ts';
 import { clusterFiles, seedFiles, using } from './kubectl-output.ts';

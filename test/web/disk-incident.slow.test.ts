@@ -299,9 +299,9 @@ describe('the nearest danger', () => {
       expect(folded).not.toMatch(/Eviction for memory|: memory,/);
       expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
     }
-    expect((await run(['pods'], terminal)).stdout).toMatch(
-      /sooner for disk, starting with\sbatch\/report-scratch/,
-    );
+    const { stdout, stderr } = await run(['pods'], terminal);
+    expect(stdout).toMatch(/^ip-\S+ .*in danger\. Eviction order:/);
+    expect(stderr.replaceAll(/\s+/g, ' ')).toContain(`${diskNode}: add --signal imagefs.available`);
     expect((await run(['nodes'], terminal)).stdout).toMatch(/report-scratch +(disk|imagefs)/);
   });
 });

@@ -67,7 +67,7 @@ function Statements({ statements }: { readonly statements: readonly Statement[] 
   ));
 }
 
-/** Nothing unless the plan changes the request. */
+/** Renders nothing unless the plan changes the request. */
 function RequestChange({
   workload,
   report,
@@ -82,7 +82,7 @@ function RequestChange({
   if (from === undefined || to === undefined || from === to) return null;
   return (
     <p class="amount">
-      <span class="minor">request</span> {from === 0 ? 'none' : formatMebibytes(from)} →{' '}
+      <span class="minor">pod request</span> {from === 0 ? 'none' : formatMebibytes(from)} →{' '}
       <strong>{formatMebibytes(to)}</strong>
     </p>
   );

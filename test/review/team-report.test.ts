@@ -69,7 +69,7 @@ describe("a team's report", () => {
     const [top = ''] = reviewHtml(reportOf(), 0).split('<body>')[1]?.split('In total') ?? [];
     const text = top.replaceAll(/<[^>]+>/g, ' ').replaceAll(/\s+/g, ' ');
     expect(text).toContain('465 MiB requested 300 MiB requested too much 65 MiB requested too little');
-    expect(text).toMatch(/Change first .*payments\/\S+ request 50Mi → 115Mi/);
+    expect(text).toMatch(/Change first .*payments\/\S+ pod request 50Mi → 115Mi/);
   });
 
   test('has the totals of the API, however many workloads it shows', () => {

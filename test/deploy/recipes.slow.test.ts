@@ -16,7 +16,6 @@ const recipes = readFileSync('docs/reference/backends.md', 'utf8')
   .flatMap((text) =>
     [...text.matchAll(/```yaml\n(# values\.yaml[^`]*)```/g)].map(([, values = '']) => ({
       title: text.split('\n')[0],
-      text,
       values: parse(values),
     })),
   );
@@ -32,14 +31,21 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
     );
   const objectsFor = (title: string) => render(recipes.find((one) => one.title === title)?.values);
 
-  it.each(recipes)('give valid settings and say how they were checked: $title', ({ text, values }) => {
-    expect(text).toMatch(/\*\*(Tested on (a mock|the real thing)|Only read)/);
-    const objects = render(values);
-    const config = loadConfig({ flags: {}, environment: {}, fileText: settingsOf(objects) });
-    expect(config.prometheusUrl?.toLowerCase()).toBe(values.prometheus.url.toLowerCase());
-    expect(only(objects, 'ServiceAccount').metadata.annotations).toEqual(values.serviceAccount?.annotations);
-    expect(only(objects, 'Pod').metadata.labels).toMatchObject(values.podLabels ?? {});
-  });
+  it.each(recipes)(
+    'give valid settings, and the evidence says how they were checked: $title',
+    ({ title = '', values }) => {
+      expect(readFileSync('docs/evidence.md', 'utf8')).toContain(
+        `backends.md#${title.toLowerCase().replaceAll(' ', '-')})`,
+      );
+      const objects = render(values);
+      const config = loadConfig({ flags: {}, environment: {}, fileText: settingsOf(objects) });
+      expect(config.prometheusUrl?.toLowerCase()).toBe(values.prometheus.url.toLowerCase());
+      expect(only(objects, 'ServiceAccount').metadata.annotations).toEqual(
+        values.serviceAccount?.annotations,
+      );
+      expect(only(objects, 'Pod').metadata.labels).toMatchObject(values.podLabels ?? {});
+    },
+  );
 
   it('let the service account query the monitoring of OpenShift', () => {
     const objects = objectsFor('OpenShift');

@@ -134,7 +134,7 @@ describe('the queue', () => {
 
 it('leads the page of a pod that grows into its limit with its curve and step, and offers a restart', async () => {
   const { pods } = await demo.service.json<PodList>('/api/v1/pods?workload=indexer&node=ip-10-0-3-52');
-  const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'Peak with cache');
+  const page = await demo.open(`#/pods/search/${pods[0]?.pod}`, 'in the hour from');
   const lead = await page.locator('main section').first().textContent();
   expect(lead).toMatch(
     /^OOM KILL IN ~\d+ MIN It is growing into its memory limit.*request 2 GiB.*limit 4.5 GiB/,

@@ -83,6 +83,10 @@ function againstCause(danger: Danger, snapshot: Snapshot): readonly Action[] {
     const { node } = place;
     const ranked = growthCause(node) && node.pods.find(({ pod }) => pod === cause.pod);
     if (ranked !== undefined) return againstKill({ node, ranked }, snapshot);
+    const trend = trendOf(node.signals['memory.available']);
+    // If the node is known not to be filling up, the usage is no accident, and a request fixes the cause.
+    if (trend?.growth !== undefined && !isRunningOut(trend))
+      return askAbout(cause.pod, 'shows the request that covers its usage, and how to set it', snapshot);
     return stopRunaway(runawayOf(danger), snapshot);
   }
   if (cause.type === 'pod' && cause.pod !== undefined) return openShell(cause.pod, snapshot);

@@ -4,8 +4,11 @@ import { higherHours, highest } from '../ledger/hour-rows.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { PastFacts, WorkloadHistory } from './history.ts';
 import { type Margin, withMargin } from './margin.ts';
-import { findRareEpisodes, type PeakFacts, withoutEpisodes } from './rare-peak.ts';
+import { findRareEpisodes, type PeakFacts, usualPeakOf } from './rare-peak.ts';
 import { limitAfterKill } from './recommendation.ts';
+
+/** Kills in several of the last this many hours are a crash loop that continues, and no past accident. */
+const recentHours = 3;
 
 export interface OrdinaryDays {
   /** These facts still count all OOM kills, but derive no amount from those of the rare peak. */
@@ -22,12 +25,15 @@ export function findOrdinaryDays(
 ): OrdinaryDays | undefined {
   if (facts.leak !== undefined || facts.isPeakAboveLimit) return undefined;
   const limitHours = kills?.limitHours ?? [];
+  const isStillKilled = limitHours.slice(-recentHours).filter((bytes) => bytes > 0).length > 1;
   // A limit cuts off a peak, often between two samples. So a kill counts as the amount that would be advised for it.
   const killNeeds = limitHours.map((bytes) => bytes && limitAfterKill(bytes, margin));
   const needs = kills ? higherHours(hours, killNeeds) : hours;
   const places = findRareEpisodes({ ...today, hours: needs, requestRatios, ...(kills && { podPeaks: [] }) });
   if (places === undefined) return undefined;
-  const usualPeakBytes = highest(withoutEpisodes(hours, places));
+  const usualPeakBytes = usualPeakOf(hours, places);
+  const hitLimit = highest(limitHours) > usualPeakOf(needs, places);
+  if (hitLimit && isStillKilled) return undefined;
   // If ordinary days come near the limit too, the limit is too low.
   if (usualPeakBytes > Math.max(highest(hours), highest(limitHours)) * NEAR_LIMIT_RATIO) return undefined;
   return {
@@ -40,8 +46,11 @@ export function findOrdinaryDays(
     usualPeakBytes,
     rarePeak: {
       peakHours: places.map((place) => firstHour + place),
-      coveringRequestBytes: Math.max(withMargin(highest(hours), margin), highest(killNeeds)),
-      hitLimit: highest(limitHours) > highest(withoutEpisodes(needs, places)),
+      coveringRequestBytes: Math.max(
+        withMargin(highest(hours), margin),
+        hitLimit ? highest(killNeeds) + (facts.sparedBytes ?? 0) : 0,
+      ),
+      hitLimit,
       isUnlimited: isUnlimited?.() === true,
     },
   };

@@ -4,10 +4,7 @@ import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import { noteSentence } from './plan-entry.ts';
 
-export type RareFacts = Pick<
-  SizingFacts,
-  'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes' | 'limitBytes'
->;
+export type RareFacts = Pick<SizingFacts, 'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes'>;
 
 /** Says what happened, without a subject: "grew to 20.8Gi once". */
 export function rareEventText({ rarePeak, hourly, usualPeakBytes = 0 }: RareFacts, when?: string): string {
@@ -34,16 +31,14 @@ export function ordinaryDaysText({ usualPeakBytes = 0, requestBytes = 0 }: RareF
 }
 
 /** Returns the owner's choices, each in lowercase and without a period. */
-function choicesOf({ rarePeak, limitBytes }: RareFacts): readonly string[] {
+function choicesOf({ rarePeak }: RareFacts): readonly string[] {
   const findCause = 'find out why it grew';
   if (rarePeak === undefined) return [findCause];
-  const { isUnlimited, coveringRequestBytes, hitLimit } = rarePeak;
-  const needsLimit =
-    !isUnlimited && (limitBytes === undefined ? hitLimit : coveringRequestBytes > limitBytes);
+  const { isUnlimited, coveringRequestBytes } = rarePeak;
   return [
     findCause,
     ...(isUnlimited ? ['a memory limit would stop it before it fills a node'] : []),
-    `if it really needs that much, request ${formatMebibytes(coveringRequestBytes)} per pod${needsLimit ? ', and raise its limit' : ''}`,
+    `if it really needs that much, request ${formatMebibytes(coveringRequestBytes)} per pod${isUnlimited ? '' : ', with a limit that allows it'}`,
   ];
 }
 

@@ -71,10 +71,14 @@ function isCostly(place: number, { hours, requestBytes, requestRatios, podPeaks 
   return podPeaks.length >= minPodsForAnyExcess && highPods.length === 1;
 }
 
-function areRare(places: readonly number[], hours: readonly number[]): boolean {
-  const usualPeakBytes = highest(withoutEpisodes(hours, places));
+/** Returns the highest usage outside the episodes, or the level of the last hours if that is higher. */
+export function usualPeakOf(hours: readonly number[], places: readonly number[]): number {
   // The last hour is still running, so one more is needed.
   const levelBytes = Math.min(...hours.filter(hasData).slice(-newLevelHours - 1));
-  const ordinaryBytes = Math.max(usualPeakBytes, levelBytes);
-  return usualPeakBytes >= mebibyte && places.every((place) => isFarAbove(hours[place] ?? 0, ordinaryBytes));
+  return Math.max(highest(withoutEpisodes(hours, places)), levelBytes);
+}
+
+function areRare(places: readonly number[], hours: readonly number[]): boolean {
+  const usualBytes = usualPeakOf(hours, places);
+  return usualBytes >= mebibyte && places.every((place) => isFarAbove(hours[place] ?? 0, usualBytes));
 }

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { dangerListOf } from '../../src/answers/dangers.ts';
+import { joinKey } from '../../src/cluster/keys.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
 import { furtherSteps, stepFor } from '../../src/dangers/steps.ts';
@@ -211,6 +212,32 @@ describe('the cause and the steps', () => {
       hitText: 'default/small',
       step: { command: 'kubectl cordon n1' },
     });
+  });
+
+  test.each([
+    { usage: 'is steady', hourly: 0, kind: 'Deployment', wantCommand: 'kubectl evictrank default/hog' },
+    {
+      usage: 'grows in that pod',
+      hourly: 900,
+      grower: 'hog',
+      kind: 'Deployment',
+      wantCommand: 'kubectl delete pod -n default hog',
+    },
+    { usage: 'grows in a Job', hourly: 900, grower: 'hog', kind: 'Job', wantCommand: 'kubectl cordon n1' },
+    {
+      usage: 'grows in another pod',
+      hourly: 900,
+      grower: 'small',
+      kind: 'Deployment',
+      wantCommand: 'kubectl cordon n1',
+    },
+  ])('follow the growth: if usage $usage, $wantCommand', ({ hourly, grower, kind, wantCommand }) => {
+    const hog = { name: 'hog', memory: 3500, priority: 1000, workload: { kind, name: 'hog' } };
+    const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'small', request: 0 }, hog] });
+    const podKey = grower && joinKey(undefined, 'default', grower);
+    const growth = { hourly: hourly * Mi, expected: hourly * Mi, ending: 0, podKey };
+    const nodes = snapshot.nodes.map((node) => withSignalRows({ ...node, growth }));
+    expect(firstOf({ ...snapshot, nodes })?.step?.command).toBe(wantCommand);
   });
 
   test('put a deletion that cannot be undone last, behind the safe way', () => {

@@ -132,21 +132,34 @@ const stories = [
     wantStatus: 'fix_the_code',
   },
   {
-    name: 'leak-between-rollouts',
-    pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: true }),
-    wantStatus: 'fix_the_code',
-  },
-  {
-    name: 'cache-or-leak',
+    name: 'heap-fills-after-rollouts',
     pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: true }),
     wantStatus: 'ready',
     wantPatched: 3584,
   },
   {
     name: 'refilling-cache',
-    pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: true }),
+    pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: false }),
     wantStatus: 'ready',
     wantPatched: 3584,
+  },
+  {
+    name: 'crash-loop',
+    pods: onePod(
+      app({ request: 512, limit: 1024, peak: 1020, peakHours: [3.2, 2.2, 1.2, 0.2], isKilled: true }),
+    ),
+    wantStatus: 'needs_decision',
+    wantPatched: 1024,
+    wantKillFix: 1792,
+  },
+  {
+    name: 'new-level-after-a-spike',
+    pods: [
+      { release: 0, containers: [app({})], deletedMs: ago(10) },
+      { release: 1, containers: [app({ usual: 1800, peak: 6000, peakHours: [9] })], createdMs: ago(10) },
+    ],
+    wantStatus: 'needs_decision',
+    wantPatched: 2240,
   },
   {
     name: 'need-every-night',
@@ -206,7 +219,7 @@ function* storySeries() {
     yield series;
     if (metric !== 'container_memory_working_set_bytes') continue;
     const labels = { ...series.labels, __name__: 'container_memory_rss' };
-    if (pod.startsWith('leak-between-rollouts')) yield { ...series, labels };
+    if (pod.startsWith('evicted-leak')) yield { ...series, labels };
     if (pod.startsWith('refilling-cache'))
       yield { ...series, labels, values: series.values.map((bytes) => bytes && mi(400)) };
   }

@@ -40,10 +40,6 @@ function replicaKey({ node, ranked: { pod } }: FoundPod): string {
   return `${workload} ${pod.qosClass} ${pod.requestBytes}`;
 }
 
-export function isWithinRequest({ ranked }: FoundPod): boolean {
-  return ranked.now.group === 'within_request';
-}
-
 export function isAtRisk({ ranked }: FoundPod): boolean {
   return ranked.now.group === 'exceeds_request' || ranked.now.group === 'no_stats';
 }

@@ -12,14 +12,7 @@ import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import {
-  highestRatioFirst,
-  isAtRisk,
-  isWithinRequest,
-  type RowChoice,
-  type RowPods,
-  shownRows,
-} from './pod-rows.ts';
+import { highestRatioFirst, isAtRisk, type RowChoice, type RowPods, shownRows } from './pod-rows.ts';
 import { podRow } from './pods.ts';
 import { type RatioRow, type RatioTableOptions, ratioTable } from './ratio-table.ts';
 
@@ -91,7 +84,7 @@ function unlistedText(
     return neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`;
   const text = `--sort-by ${windowSeconds === undefined ? 'name' : 'ratio'} adds ${count(hidden.length, 'pod')}`;
   if (hidden.some(isAtRisk)) return `${text}, some of them at risk.`;
-  return hidden.every(isWithinRequest) ? `${text}, now within their request.` : `${text}.`;
+  return windowSeconds === undefined ? `${text}.` : `${text}, whose peaks may be higher.`;
 }
 
 function nearLimitLines(nearLimits: NearLimits, layout: Layout): string[] {

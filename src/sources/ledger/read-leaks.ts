@@ -31,7 +31,6 @@ interface Growing {
 }
 
 interface GrowingWorkload extends Growing {
-  readonly rollouts: number;
   readonly key: string;
   /** The keys of the workload's pods without their random characters. */
   readonly prefixKeys: readonly string[];
@@ -54,13 +53,13 @@ async function readPodLeaks(ledger: Ledger, question: HoursQuestion): Promise<Le
   const growing = await finishInBackground(findGrowing(ledger, hours));
   for (const series of await askRssPeaks(question, namesIn(growing.keys())))
     addPeaks(growing.get(podKey(series, scope.labels.cadvisor) ?? '')?.rss ?? [], series, hours);
-  const leaking = [...growing].filter(([, pod]) => growsInHeldMemory(pod) ?? true);
+  const leaking = [...growing].filter(([, pod]) => mayGrowInHeldMemory(pod));
   return new Map(leaking.map(([key, { leak }]) => [key, leak]));
 }
 
 /**
- * The successor of an evicted pod has another name, so such a leak shows only in the hours of its workload. Page cache that
- * refills after each rollout looks the same. So if held memory is unknown, its pods must also have ended between rollouts.
+ * The successor of an evicted pod has another name, so such a leak shows only in the hours of its workload. A heap or
+ * cache that fills after each planned start looks the same, so usage must have dropped more often than those starts explain.
  */
 async function readWorkloadLeaks(ledger: Ledger, question: HoursQuestion): Promise<Leaks> {
   const { hours, scope } = question;
@@ -72,16 +71,11 @@ async function readWorkloadLeaks(ledger: Ledger, question: HoursQuestion): Promi
     const key = podKey(series, scope.labels.cadvisor) ?? '';
     addPeaks(byPrefix.get(key.slice(0, -randomCharacters))?.rss ?? [], series, hours);
   }
-  return new Map(
-    growing
-      .filter((workload) => growsInHeldMemory(workload) ?? workload.leak.resets > workload.rollouts)
-      .map(({ key, leak }) => [key, leak]),
-  );
+  return new Map(growing.filter(mayGrowInHeldMemory).map(({ key, leak }) => [key, leak]));
 }
 
-/** Returns undefined if too little of the held memory is known. */
-function growsInHeldMemory({ knownHours, rss }: Growing): boolean | undefined {
-  return countKnown(rss) < knownHours * enoughRssRatio ? undefined : findLeak(rss) !== undefined;
+function mayGrowInHeldMemory({ knownHours, rss }: Growing): boolean {
+  return countKnown(rss) < knownHours * enoughRssRatio || findLeak(rss) !== undefined;
 }
 
 function namesIn(podKeys: Iterable<string>): string[] {
@@ -119,21 +113,27 @@ function* findGrowingWorkloads(ledger: Ledger, range: HourRange): Steps<GrowingW
     workloadText(ownerOfTemplate(ledger, template)),
   )) {
     if (count++ % podsAtOnce === 0) yield;
-    const hours = templates.map(({ podPeaks }) => listHours(podPeaks, range)).reduce(higherHours);
+    const hoursOfTemplates = templates.map(({ podPeaks }) => listHours(podPeaks, range));
+    const hours = hoursOfTemplates.reduce(higherHours);
     const lowBytes = highest(hours) - minWorkloadGrowthBytes;
     const leak = hours.some((bytes) => bytes <= lowBytes) ? findLeak(hours) : undefined;
-    // Growth that continues in new pods is that of their data or traffic.
-    if (leak?.resets)
+    if (leak !== undefined && leak.resets >= countStarts(hoursOfTemplates))
       growing.push({
         key,
         leak,
         knownHours: countKnown(hours),
-        rollouts: templates.length - 1,
         prefixKeys: templates.map(prefixKeyOf),
         rss: listHours(undefined, range),
       });
   }
   return growing;
+}
+
+/** Counts the first hour with data, each rollout, and each return from zero replicas. */
+function countStarts(hoursOfTemplates: readonly (readonly number[])[]): number {
+  return hoursOfTemplates.flatMap((hours) =>
+    hours.filter((bytes, i) => bytes >= 0 && Number.isNaN(hours[i - 1] ?? Number.NaN)),
+  ).length;
 }
 
 function prefixKeyOf({ spec: { cluster, namespace, creator } }: Template): string {

@@ -24,7 +24,7 @@ const ofNode = ({ name }: MetricFamily): string => maxBy('cluster, node', select
 const removalMeaning =
   'After these nodes are removed, the pool still survives the failure of a node at its busiest time. `evictrank review --kubernetes.pod-specs` names the nodes to drain, or says why there are none.';
 const afterMeaning =
-  'All nodes that can be removed once the requests are changed as `evictrank review` advises, including those that can be removed now.';
+  'Up to this many nodes can be removed once the requests are changed as `evictrank review` advises, including those that can be removed now.';
 const failureMeaning =
   'The fullest nodes are assumed to fail, at the busiest time of the window, 7 days by default. A pool can often give up more nodes than that, because you choose which.';
 const wasteMeaning =

@@ -14,7 +14,7 @@ export const historyDays = 7;
 const historyHours = 24 * historyDays;
 
 const podsPerNode = 20;
-const leastNodes = 16;
+const minNodes = 16;
 /** The demo's 21 ordinary workloads then have seven pods on average. */
 const podsPerCopy = 150;
 /** One of this many. */
@@ -22,7 +22,7 @@ const every = { rolledOutWorkload: 3, killedPod: 100 } as const;
 
 /** The demo's cluster with its evictions and kills, and as many copies of its ordinary workloads as the size needs. */
 export function makeSystemCluster(pods: number): DemoCluster {
-  const size = { nodes: Math.max(leastNodes, Math.ceil(pods / podsPerNode)), pods: 1 };
+  const size = { nodes: Math.max(minNodes, Math.ceil(pods / podsPerNode)), pods: 1 };
   const demo = withDiskIncident(buildDemoCluster({ nowMs: endMs, ...size }));
   const special = new Set<string>(Object.values(caseNodes).flat());
   const workers = demo.nodes.filter(({ name }) => !special.has(name));

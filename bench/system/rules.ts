@@ -14,7 +14,7 @@ interface RuleFile {
 
 /** That of kube-prometheus-stack. */
 const defaultInterval = '30s';
-const mostEvaluations = 5;
+const maxEvaluations = 5;
 
 /** The CPU seconds of Prometheus for an hour of a file in `alerts/`: each group's expressions, at its interval. */
 export async function measureRules(url: string, file: string): Promise<number> {
@@ -27,7 +27,7 @@ export async function measureRules(url: string, file: string): Promise<number> {
     const evaluate = async (): Promise<void> => {
       for (const { expr } of rules) await ask(url, { query: expr, times: { time: endMs / 1000 } });
     };
-    seconds += perHour * (await cpuSecondsFor(url, evaluate, Math.min(perHour, mostEvaluations)));
+    seconds += perHour * (await cpuSecondsFor(url, evaluate, Math.min(perHour, maxEvaluations)));
   }
   return seconds;
 }

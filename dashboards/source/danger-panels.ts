@@ -2,7 +2,7 @@ import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { nodeKey, podKey } from '../../src/alerts/promql.ts';
 import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { mostHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
+import { maxHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { causes, counted, headlines, states, urgencies } from './look.ts';
 import { refIdAt } from './panels.ts';
@@ -74,12 +74,12 @@ const refreshed = `0 * ${maxBy(replicaKey, select(metrics.clusterUp.name, inClus
 const newestHeadlines = `${select(metrics.dangerHeadline.name, inClusters)} unless on (${replicaKey}) (${refreshed} unless topk by (cluster) (1, ${refreshed}))`;
 
 export const firstDangers = tileList({
-  title: `First ${mostHeadlines} dangers`,
+  title: `First ${maxHeadlines} dangers`,
   description:
     'By time to impact. The row "All dangers" has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.',
   width: 14,
   height: 7,
-  expr: `sort(bottomk(${mostHeadlines}, ${minBy('cluster, text, workload_kind', newestHeadlines)}))`,
+  expr: `sort(bottomk(${maxHeadlines}, ${minBy('cluster, text, workload_kind', newestHeadlines)}))`,
   legend: '{{cluster}} {{text}}',
   shown: headlines,
 });
@@ -133,7 +133,7 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
         'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes', pixels: 85 },
       }),
       'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm', pixels: 70 },
-      Step: { label: 'step', leastPixels: 250 },
+      Step: { label: 'step', minPixels: 250 },
     },
   });
 }

@@ -3,12 +3,12 @@ import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { podKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { mostEnds } from '../../src/service/metrics/overview-gauges.ts';
+import { maxEnds } from '../../src/service/metrics/overview-gauges.ts';
 import { countedEvictions, killsWithoutRestart, killsWithRestart, lastKill } from './ending-queries.ts';
 import { narrowingList } from './hidden-lists.ts';
 import { links } from './links.ts';
 import { colors, killColor } from './look.ts';
-import { hoursOfWeek, leastStep, legendLine, timeSeries, week } from './panels.ts';
+import { hoursOfWeek, legendLine, minStep, timeSeries, week } from './panels.ts';
 import { podsIn } from './pod-names.ts';
 import { inClusters } from './queries.ts';
 import { type Columns, table } from './table.ts';
@@ -25,7 +25,7 @@ function lastTime({ name }: { readonly name: string }, key: string, matchers: st
 
 export function endTables(matchers: string): readonly PanelBuilder[] {
   const shared = { width: 24, height: 6, sortBy: 'When', descending: true, noValue: 'None recorded' };
-  const limits = `evictrank records the last ${mostEnds} of the last hour at each refresh. The history in its web UI has all.`;
+  const limits = `evictrank records the last ${maxEnds} of the last hour at each refresh. The history in its web UI has all.`;
   return [
     table({
       ...shared,
@@ -81,7 +81,7 @@ export const timeLine = timeSeries({
 })
   .timeFrom(week)
   .maxDataPoints(hoursOfWeek)
-  .interval(leastStep)
+  .interval(minStep)
   .legend(legendLine('sum'));
 
 const killKey = 'cluster, namespace, workload, container, cause';

@@ -11,7 +11,7 @@ import { tightRatio } from '../../src/ranking/signal-state.ts';
 import {
   type HeadlineLevel,
   headlineValue,
-  mostHeadlines,
+  maxHeadlines,
   stateNumbers,
 } from '../../src/service/metrics/overview-gauges.ts';
 import { type PlanStatus, planStatuses } from '../../src/sizing/plan-entry.ts';
@@ -118,7 +118,7 @@ export const urgencies: Shown = Object.fromEntries(
 
 export const headlines: Shown = Object.fromEntries(
   Object.entries(times).flatMap(([level, look]) =>
-    Array.from({ length: mostHeadlines }, (_, i) => [headlineValue(level as HeadlineLevel, i + 1), look]),
+    Array.from({ length: maxHeadlines }, (_, i) => [headlineValue(level as HeadlineLevel, i + 1), look]),
   ),
 );
 

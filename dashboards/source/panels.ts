@@ -35,7 +35,7 @@ export const week = '7d';
 /** Points for a week. Grafana would ask for one per pixel. */
 export const hoursOfWeek = 7 * 24;
 /** A shorter step may have no scrape. */
-export const leastStep = '2m';
+export const minStep = '2m';
 
 /** Fields of every panel. */
 export interface PanelSpec {

@@ -40,14 +40,14 @@ export const podNames = (matchers: string, range?: string): string =>
   `label_replace(${maxBy(`${workloadKey}, pod`, everyPod(matchers, range))}, "pods", "$1", "pod", "(.+)")`;
 
 /** So many names of 63 characters fit three times into the 16 KiB that VictoriaMetrics allows for a query. */
-export const mostNames = 75;
+export const maxNames = 75;
 
 /** Those that the variable `patterns` misses. */
 export const otherNames = (matchers: string, range?: string): string =>
   podNames(`${matchers},pod!~"\${${'patterns:pipe'}}"`, range);
 
 /** Names that differ only in their random end count as one. Those with the highest values are kept. */
-export const fewNames = (names: string, most = mostNames): string =>
+export const fewNames = (names: string, most = maxNames): string =>
   `topk(${most}, ${maxBy('pods', `label_replace(${names}, "pods", "$1.....", "pods", "(.+-|.{58})${random}{5}")`)})`;
 
 /** Matches the pods in a variable of such names. */

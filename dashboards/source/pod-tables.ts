@@ -10,8 +10,8 @@ import { podsWithoutRank, podsWithoutRequest, podsWithRequest, rankNow } from '.
 import { groupOf, inClusters, inNamespaces } from './queries.ts';
 import { type Columns, ratioColumns, table } from './table.ts';
 
-const mostPods = 1000;
-const cutOff = `the first ${mostPods.toLocaleString('en-US')}`;
+const maxPods = 1000;
+const cutOff = `the first ${maxPods.toLocaleString('en-US')}`;
 
 const among = (rows: string, vector: string): string => `${vector} and on (${podNameKey}) ${rows}`;
 
@@ -55,8 +55,8 @@ const labelColumns: Columns = {
   'Group now': { label: 'group', shown: groups },
 };
 
-const highest = `topk(${mostPods}, ${ofPickedPods(podsWithRequest)})`;
-const unrequested = `bottomk(${mostPods}, ${ofPickedPods(podsWithoutRequest)})`;
+const highest = `topk(${maxPods}, ${ofPickedPods(podsWithRequest)})`;
+const unrequested = `bottomk(${maxPods}, ${ofPickedPods(podsWithoutRequest)})`;
 const listed = `(${highest} or ${unrequested})`;
 
 /** This value stands for the ratio of a pod without a request, and sorts it after all real ratios. */
@@ -84,7 +84,7 @@ export const podTable = table({
   },
 });
 
-const unranked = `topk(${mostPods}, ${among(describedPods, podsWithoutRank)})`;
+const unranked = `topk(${maxPods}, ${among(describedPods, podsWithoutRank)})`;
 
 export const unrankedTableTitle = `Pods without a rank (${cutOff}, whichever group is chosen)`;
 

@@ -1,5 +1,5 @@
 import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
-import { mostDetailed } from '../../src/dangers/list.ts';
+import { maxDetailedDangers } from '../../src/dangers/list.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
@@ -49,7 +49,7 @@ export const stateOf = (matchers: string): string =>
 /** With a fraction that sorts nodes of one state as the list of dangers does, and those without an entry last. */
 export function sortableStateOf(matchers: string): string {
   const position = `min by (${nodeKey}) (${select(metrics.dangerPosition.name, matchers)})`;
-  return `${stateOf(matchers)} + ${position} / ${2 * mostDetailed} or ${stateOf(matchers)} + 0.9`;
+  return `${stateOf(matchers)} + ${position} / ${2 * maxDetailedDangers} or ${stateOf(matchers)} + 0.9`;
 }
 
 /** Only a node without a memory threshold has ranks of the kernel. */

@@ -6,7 +6,7 @@ import {
 import { FieldColorBuilder, FieldColorModeId } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/statushistory';
 import type { DataLink } from './links.ts';
-import { common, hoursOfWeek, leastStep, legendLine, type PanelSpec, query, refIdAt } from './panels.ts';
+import { common, hoursOfWeek, legendLine, minStep, type PanelSpec, query, refIdAt } from './panels.ts';
 
 interface StatusHistory extends PanelSpec {
   readonly queries: readonly { readonly legend: string; readonly expr: string }[];
@@ -18,7 +18,7 @@ export function statusHistory({ queries, links, ...spec }: StatusHistory): Panel
   const panel = common(new PanelBuilder(), spec)
     // Grafana draws nothing if a cell would be narrower than two pixels.
     .maxDataPoints(hoursOfWeek)
-    .interval(leastStep)
+    .interval(minStep)
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Thresholds))
     .showValue(VisibilityMode.Never)
     .rowHeight(0.8)

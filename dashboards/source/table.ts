@@ -18,7 +18,7 @@ interface ColumnLook {
   readonly hasFractions?: true;
   readonly pixels?: number;
   /** The least width of a column without `pixels`. */
-  readonly leastPixels?: number;
+  readonly minPixels?: number;
 }
 
 /** A label of the rows. */
@@ -79,16 +79,16 @@ const labelPixels: Readonly<Record<string, number>> = {
 /** A node's name of 30 characters fits in this width. */
 const minNodePixels = 260;
 /** Two columns of this width fit on a phone. */
-const leastPixels = 175;
+const minPixels = 175;
 /** In a narrower column, a long text would make its row too high. */
-const leastWrappedPixels = 130;
+const minWrappedPixels = 130;
 
 const labelsRefId = (index: number): string => `Labels${index + 1}`;
 
 /** A column without a width gets a share of what is left. */
 function pixelsOf(title: string, column: LabelColumn | ValueColumn): number | undefined {
   if (column.pixels !== undefined) return column.pixels;
-  if (!isValue(column)) return column.leastPixels === undefined ? labelPixels[column.label] : undefined;
+  if (!isValue(column)) return column.minPixels === undefined ? labelPixels[column.label] : undefined;
   return column.fullBar === undefined
     ? Math.max(column.unit === undefined && !column.shown ? 70 : 90, 22 + 7 * title.length)
     : undefined;
@@ -178,7 +178,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
         ]
       : [
           { id: 'custom.filterable', value: true },
-          { id: 'custom.wrapText', value: !isOneLine && (pixels ?? leastPixels) >= leastWrappedPixels },
+          { id: 'custom.wrapText', value: !isOneLine && (pixels ?? minPixels) >= minWrappedPixels },
         ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
     ...(isBar || (shown === undefined && level === undefined)
@@ -191,7 +191,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
     pixels === undefined
       ? {
           id: 'custom.minWidth',
-          value: column.leastPixels ?? (label === 'node' ? minNodePixels : leastPixels),
+          value: column.minPixels ?? (label === 'node' ? minNodePixels : minPixels),
         }
       : { id: 'custom.width', value: pixels },
   ];

@@ -6,7 +6,7 @@ import { type Recommendation, recommendRequest } from '../../src/sizing/recommen
 import { factsOfOnePod } from './one-pod.ts';
 
 const WEEK_HOURS = 168;
-const LEAST_LATER_HOURS = 72;
+const minLaterHours = 72;
 
 export interface Week {
   readonly hours: readonly number[];
@@ -17,7 +17,7 @@ export interface Week {
 /** Weeks without data, in them or after them, are left out. */
 export function weeksOf(series: readonly number[]): Week[] {
   const weeks: Week[] = [];
-  for (let end = WEEK_HOURS; end + LEAST_LATER_HOURS <= series.length; end += WEEK_HOURS) {
+  for (let end = WEEK_HOURS; end + minLaterHours <= series.length; end += WEEK_HOURS) {
     const hours = series.slice(end - WEEK_HOURS, end);
     const hourly = summarizeHourlyPeaks(hours, undefined);
     const later = summarizeHourlyPeaks(series.slice(end, end + WEEK_HOURS), undefined);

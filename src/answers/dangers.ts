@@ -10,14 +10,14 @@ import {
   type WatchedSnapshot,
 } from '../dangers/danger.ts';
 import { lastEndMs } from '../dangers/end-dangers.ts';
-import { findDangers, mostDetailed, unknownNodes } from '../dangers/list.ts';
+import { findDangers, maxDetailedDangers, unknownNodes } from '../dangers/list.ts';
 import { stepFor } from '../dangers/steps.ts';
 import { hitText, subjectName, whenText } from '../dangers/wording.ts';
 import { actions } from './memory-order.ts';
 import { answerSchemas, cluster, clusterField, time, type Unwritten, workload } from './schema.ts';
 
 const podName = z.object({ namespace: z.string(), pod: z.string() });
-const mostPods = 10;
+const maxPods = 10;
 
 const dangerRow = z
   .object({
@@ -47,7 +47,7 @@ const dangerRow = z
       rank: z.number().nullable().describe('If one pod is the cause: its rank for this danger.'),
       sentence: z.string(),
     }),
-    hit: z.array(podName).describe(`The first ${mostPods} pods to end; after the fact, the last ones.`),
+    hit: z.array(podName).describe(`The first ${maxPods} pods to end; after the fact, the last ones.`),
     hitText: z.string().nullable(),
     ends: z.int().describe('Known evictions or OOM kills of the last hour that belong to this entry.'),
     lastEndAt: time.nullable(),
@@ -60,7 +60,7 @@ export type DangerRow = z.infer<typeof dangerRow>;
 
 export const dangerList = z
   .object({
-    dangers: z.array(dangerRow).describe(`By time to impact; at most ${mostDetailed}.`),
+    dangers: z.array(dangerRow).describe(`By time to impact; at most ${maxDetailedDangers}.`),
     dangerCounts: z.record(z.enum(dangerTimes), z.int()).describe('Of all entries.'),
     unknownNodes: z
       .array(z.object({ cluster, node: z.string() }))
@@ -76,7 +76,7 @@ export function dangerListOf(snapshot: WatchedSnapshot, inCluster?: string): Unw
   const dangers = findDangers(snapshot).filter(isWanted);
   const counts = dangerTimes.map((when) => [when, dangers.filter((one) => one.when === when).length]);
   return {
-    dangers: dangers.slice(0, mostDetailed).map((danger) => ({
+    dangers: dangers.slice(0, maxDetailedDangers).map((danger) => ({
       ...factsOf(danger, snapshot),
       step: stepFor(danger, snapshot),
     })),
@@ -110,7 +110,7 @@ function factsOf(danger: Danger, snapshot: WatchedSnapshot): Unwritten<Omit<Dang
     left,
     leftRatio,
     cause: { ...cause, amount: cause.amount, rank: cause.rank, pod: cause.pod && nameOf(cause.pod) },
-    hit: danger.hit.slice(0, mostPods).map(nameOf),
+    hit: danger.hit.slice(0, maxPods).map(nameOf),
     hitText: hitText(danger),
     ends: danger.ends.length,
     lastEndAt: endMs === undefined ? undefined : new Date(endMs).toISOString(),

@@ -4,7 +4,7 @@ import { searchMatcher } from '../cluster/workload-name.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { answerSchemas, cluster, clusterField, type Unwritten } from './schema.ts';
 
-const mostOfType = 5;
+const maxMatchesPerType = 5;
 
 const match = z.object({
   type: z.enum(['node', 'workload', 'pod']),
@@ -16,7 +16,9 @@ export type Match = z.infer<typeof match>;
 
 export const matchList = z
   .object({
-    matches: z.array(match).describe(`Nodes, workloads, then pods: the ${mostOfType} nearest names of each.`),
+    matches: z
+      .array(match)
+      .describe(`Nodes, workloads, then pods: the ${maxMatchesPerType} nearest names of each.`),
   })
   .register(answerSchemas, { id: 'MatchList' });
 export type MatchList = z.infer<typeof matchList>;
@@ -42,7 +44,7 @@ export function matchListOf(
         (a, b) =>
           Number(b.name.startsWith(part)) - Number(a.name.startsWith(part)) || a.name.length - b.name.length,
       )
-      .slice(0, mostOfType)
+      .slice(0, maxMatchesPerType)
       .map((one) => ({ type, ...clusterField(one.cluster), namespace: one.namespace, name: one.name }));
   const foundNodes = nodes.map(({ node }) => node).filter(({ name }) => name.toLowerCase().includes(part));
   // Bare and static pods are found as pods.

@@ -11,14 +11,14 @@ import { grafanaNodeLabels } from './collectors.ts';
 export type ExportedLabels = Readonly<Record<LabeledResource, readonly string[]>>;
 
 /** With `pods=[*]`, nearly every pod has its own set of labels. The most common sets are read. */
-const mostLabelSets = 1000;
+const maxLabelSets = 1000;
 
 /** @throws PrometheusError */
 export async function readExportedLabels(question: Question): Promise<ExportedLabels> {
   const { node, namespace, pod } = question.scope.labels.ksm;
   async function namesIn(metric: string): Promise<readonly string[]> {
     const sets = `count without (${labelList([node, namespace, pod, 'uid'])}) (${series(question.scope, metric)})`;
-    const samples = await askSamples('pod_labels', `topk(${mostLabelSets}, ${sets})`, question);
+    const samples = await askSamples('pod_labels', `topk(${maxLabelSets}, ${sets})`, question);
     const names = new Set(samples.flatMap(({ labels }) => Object.keys(labels)));
     return [...names].filter((name) => name.startsWith('label_')).sort(compareText);
   }

@@ -78,7 +78,7 @@ function checkOneCluster({ nodes }: Snapshot, source: Source, { note }: CommandC
   else throw new UsageError(message, { remedy: 'choose a cluster with --prometheus.selector' });
 }
 
-const mostProblems = 5;
+const maxProblems = 5;
 
 /** In an answer about more nodes than this, the problems of nodes that are not in danger are only counted. */
 const fewNodes = 5;
@@ -126,7 +126,7 @@ export function noteProblems(
     isListed && one.kind !== 'priority_class_unmapped' ? isGeneral(one) : 0,
   );
   const lines = sortBy(specificFirst, costOrder)
-    .slice(0, isListed ? 1 : mostProblems)
+    .slice(0, isListed ? 1 : maxProblems)
     .map(problemText);
   const more = problems.length - lines.length;
   const gaps = count(more, lines.length === 0 ? 'data gap' : 'more data gap');

@@ -11,7 +11,7 @@
  * series have the node's full name in a label. Queries for past evictions, and the audit's own, ignore unknown warnings.
  */
 import { groupBy, valueAt } from '../foundation/maps.ts';
-import { leastUnexplainedBytes } from '../inputs/audit/pod-evidence.ts';
+import { minUnexplainedBytes } from '../inputs/audit/pod-evidence.ts';
 import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
 import type { PodEvidence } from '../inputs/refresh/audit-answers.ts';
 import type { CollectedInputs } from '../inputs/refresh/collect.ts';
@@ -186,9 +186,7 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
     if (node === undefined) continue;
     // A pod without stats explains the memory better than page cache does, so blame it without allowing for cache.
     const suspects =
-      sample.value > leastUnexplainedBytes
-        ? (withoutStatsOn.get(joinKey(node.cluster, node.name)) ?? [])
-        : [];
+      sample.value > minUnexplainedBytes ? (withoutStatsOn.get(joinKey(node.cluster, node.name)) ?? []) : [];
     for (const pod of suspects)
       signs.push({ doubt: 'usage_missing', name: `${pod.namespace}/${pod.name}`, node, pod });
     if (suspects.length === 0 && sample.value > explainableBytes(node)) {
@@ -209,7 +207,7 @@ function podsNamed(nodes: readonly Node[], names: ReadonlySet<string | undefined
 
 /** How far the cgroup of all pods may exceed the sum of the pods: it also holds page cache and kernel memory of deleted pods. */
 function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.1 * capacityBytes }: Node): number {
-  return Math.max(leastUnexplainedBytes, 0.05 * capacityBytes) + activeCacheBytes;
+  return Math.max(minUnexplainedBytes, 0.05 * capacityBytes) + activeCacheBytes;
 }
 
 /** One problem for each kind of sign and cluster. */

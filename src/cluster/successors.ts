@@ -4,7 +4,7 @@
 export type ContainerSizes = ReadonlyMap<string, number | undefined>;
 
 /** A container with less than this share of another one's size replaces it with a different program. */
-const leastShare = 0.25;
+const minShare = 0.25;
 
 /** Several containers were merged into one that has at least this share of their sum. */
 const mergedShare = 0.75;
@@ -27,7 +27,7 @@ export function findSuccessors(earlier: ContainerSizes, today: ContainerSizes): 
   for (const { from, to, before = 0, now = Infinity, share } of pairs) {
     const taken = takenBytes.get(to);
     const isNothingLeft = gone.length === earlier.size && successors.size === 0;
-    const fits = taken === undefined ? share >= leastShare : now >= (taken + before) * mergedShare;
+    const fits = taken === undefined ? share >= minShare : now >= (taken + before) * mergedShare;
     if (successors.has(from) || !(fits || isNothingLeft)) continue;
     successors.set(from, to);
     takenBytes.set(to, (taken ?? 0) + before);

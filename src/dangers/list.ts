@@ -17,7 +17,7 @@ import { limitDangers } from './limit-dangers.ts';
 import { nodeDanger } from './node-dangers.ts';
 
 /** Only this many entries get a step. The rest are only counted. */
-export const mostDetailed = 500;
+export const maxDetailedDangers = 500;
 
 /** Sorted by time to impact. Neither the entries nor their order depend on the history, because not every command reads it. */
 export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {

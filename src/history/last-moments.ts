@@ -40,7 +40,7 @@ const recentMs = 90_000;
 /** A pod may still be listed as running this long after it began to free its memory. */
 const dyingMs = 15_000;
 /** A sample shows only the beginning of a fast rise. It must explain this share of the headroom. */
-const leastShare = 1 / 3;
+const minShare = 1 / 3;
 
 export function headroomBytesOf({ headroom }: RankedNode): number {
   return nearestThreshold(headroom)?.bytes ?? 0;
@@ -124,7 +124,7 @@ function outsideSamples(moments: LastMoments): readonly UsageSample[] {
 /** The largest growth at that time, if it matters for the node. */
 export function closeRise(moments: LastMoments): Rise | undefined {
   const { eviction, node } = moments;
-  const leastBytes = Math.max(notableBytes, leastShare * headroomBytesOf(node));
+  const leastBytes = Math.max(notableBytes, minShare * headroomBytesOf(node));
   const riseOf = (pod: string | undefined, growth: Growth | undefined): Rise[] => {
     if (growth === undefined || growth.grownBytes < leastBytes) return [];
     const text = `${pod ? `Pod ${pod}` : 'System services'} used at least ${readableBytes(growth.usedBytes)}; up ${readableBytes(growth.grownBytes)} just before the eviction.`;

@@ -48,7 +48,7 @@ interface ApiAnswer {
   readonly retryAfter?: string | undefined;
 }
 
-const mostRetries = 10;
+const maxRetries = 10;
 const defaultPauseMs = 1_000;
 const kubeletRemedy = 'check that the node is ready';
 
@@ -84,7 +84,7 @@ export function apiOver(connection: Connection): KubernetesApi {
     for (let retries = 0; ; retries++) {
       const answer = await send(path, signal);
       const pauseMs = pauseAfter(answer);
-      if (pauseMs === undefined || pauseMs > leftMs || retries === mostRetries) return answer;
+      if (pauseMs === undefined || pauseMs > leftMs || retries === maxRetries) return answer;
       leftMs -= pauseMs;
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);
       if (signal?.aborted) return answer;

@@ -17,7 +17,7 @@ export interface ClusterIdentity {
   readonly pods: readonly KnownPod[];
 }
 
-const mostPods = 20;
+const maxPods = 20;
 
 const nodePage = z.object({ items: list(z.object({ metadata: z.object({ name: z.string() }) })) });
 const podPage = z.object({
@@ -42,10 +42,10 @@ export async function readClusterIdentity(api: KubernetesApi): Promise<ClusterId
       if (status.startTime !== undefined)
         pods.push({ ...metadata, startedAtMs: Date.parse(status.startTime) });
     }
-    if (pods.length >= mostPods) break;
+    if (pods.length >= maxPods) break;
   }
   // The oldest pods are the most likely to have been scraped.
-  return { nodes, pods: pods.sort((a, b) => a.startedAtMs - b.startedAtMs).slice(0, mostPods) };
+  return { nodes, pods: pods.sort((a, b) => a.startedAtMs - b.startedAtMs).slice(0, maxPods) };
 }
 
 function parsePage<Page>(schema: z.ZodType<Page>, content: unknown, kind: string): Page {

@@ -41,10 +41,10 @@ export interface KubeletThresholds {
 const rereadMs = 3_600_000;
 const retryMs = 600_000;
 /** Known kubelets that one call reads again, so that thousands of nodes don't delay a single refresh. */
-const mostReread = 250;
+const maxRereadKubelets = 250;
 const parallelRequests = 8;
 /** After this many failures, the cause is not a single node. */
-const mostFailures = 10;
+const maxFailures = 10;
 
 const texts = z.record(z.string(), z.string());
 /** The response of `configz`: the active configuration, including defaults. */
@@ -130,7 +130,7 @@ export function createKubeletThresholdReader(api: KubernetesApi, maxMs = 10_000)
     const oldestFirst = due
       .filter(isKnown)
       .sort((a, b) => (requestedAtMs.get(a) ?? 0) - (requestedAtMs.get(b) ?? 0));
-    return [...due.filter((node) => !isKnown(node)), ...oldestFirst.slice(0, mostReread)];
+    return [...due.filter((node) => !isKnown(node)), ...oldestFirst.slice(0, maxRereadKubelets)];
   }
 
   return {
@@ -143,7 +143,7 @@ export function createKubeletThresholdReader(api: KubernetesApi, maxMs = 10_000)
       const limit = pLimit(parallelRequests);
       let failed = 0;
       const read = async (node: string): Promise<void> => {
-        if (end.aborted || failed >= mostFailures) return;
+        if (end.aborted || failed >= maxFailures) return;
         try {
           values.set(node, await readKubeletLimits(api, node, end));
           failures.delete(node);

@@ -8,7 +8,7 @@ const pageSize = 500;
 const parallelRequests = 16;
 export const maxThresholdsMs = 120_000;
 /** For a single node, the stats of a few others are read as well, to know what the system usually uses. */
-const mostPeers = 3;
+const maxPeers = 3;
 const peerTimeoutMs = 3_000;
 
 /** The part of a cluster to read. Other nodes are only listed. */
@@ -31,7 +31,7 @@ export async function readLiveCluster(api: KubernetesApi, scope: LiveScope = {})
   const podPath = queryOf(kinds.pods.path, {
     fieldSelector: wanted.size === 1 ? `spec.nodeName=${only}` : undefined,
   });
-  const peers = scope.node === undefined ? [] : names.filter((name) => !wanted.has(name)).slice(0, mostPeers);
+  const peers = scope.node === undefined ? [] : names.filter((name) => !wanted.has(name)).slice(0, maxPeers);
   const [objects, { measured, kubelets }, ofPeers] = await Promise.all([
     readFromApi(
       api,

@@ -5,7 +5,7 @@ import { containersRequest } from '../kubelet/request.ts';
 
 const oneByte = parseQuantity('1').nanos;
 /** A smaller amount is not the size of a container. */
-const leastMemory = parseQuantity('1Mi').nanos;
+const minMemory = parseQuantity('1Mi').nanos;
 
 /** The first request above its limit, or memory in a wrong unit. */
 export function resourceMistake(spec: PodSpec): string | undefined {
@@ -21,7 +21,7 @@ function mistakeIn({ requests = {}, limits = {} }: Resources): string | undefine
   const isFraction = (requests.memory?.nanos ?? 0n) % oneByte !== 0n;
   const amounts = { limit: limits.memory, request: isFraction ? requests.memory : undefined };
   for (const [side, amount] of Object.entries(amounts)) {
-    if (amount !== undefined && amount.nanos > 0n && amount.nanos < leastMemory)
+    if (amount !== undefined && amount.nanos > 0n && amount.nanos < minMemory)
       return `the memory ${side} of ${formatQuantity(amount)} is less than 1Mi. Use Mi or Gi: m means thousandths of a byte, and no unit means bytes`;
   }
   return requestAboveLimit({ requests, limits });
@@ -65,7 +65,7 @@ export function invalidResources(spec: PodSpec): readonly string[] {
 
 /** Names of the main containers and sidecars whose memory the request of the pod does not cover. */
 export function unsizedContainers(spec: PodSpec): readonly string[] {
-  const isSized = ({ requests }: Resources = {}): boolean => (requests?.memory?.nanos ?? 0n) >= leastMemory;
+  const isSized = ({ requests }: Resources = {}): boolean => (requests?.memory?.nanos ?? 0n) >= minMemory;
   if (isSized(spec.resources)) return [];
   return listContainers(spec)
     .filter(({ container, kind }) => kind !== 'init' && !isSized(container))

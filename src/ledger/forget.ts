@@ -19,7 +19,7 @@ import type { RunningKeys } from './running-keys.ts';
 /**
  * How many pod names and templates that may never be needed again are kept: this many, or a quarter of the running pods if more.
  */
-const leastSpare = 10_000;
+const minSpareEntries = 10_000;
 /** Kills of the last hours are listed one by one, and may be read again from any minute on. */
 const exactKillHours = 3;
 
@@ -40,26 +40,26 @@ export function forget(ledger: Ledger, timeMs: number, running: RunningKeys): vo
   countOldKillsByHour(ledger, (hourAt(timeMs) - 1 - exactKillHours) * hourMs);
   const killKeys = new Set(killsOf(ledger).map(killKey));
   for (const key of ledger.examinedKills.keys()) if (!killKeys.has(key)) ledger.examinedKills.delete(key);
-  const mostSpare = Math.max(leastSpare, running.size / 4);
-  if (ledger.nodeNames.size > mostSpare) ledger.nodeNames.clear();
-  forgetPods(ledger, { first, mostSpare, running });
-  forgetTemplates(ledger, { first, mostSpare, running });
+  const maxSpareEntries = Math.max(minSpareEntries, running.size / 4);
+  if (ledger.nodeNames.size > maxSpareEntries) ledger.nodeNames.clear();
+  forgetPods(ledger, { first, maxSpareEntries, running });
+  forgetTemplates(ledger, { first, maxSpareEntries, running });
   const largestFirst = [...ledger.unlistedPods].sort(([, a], [, b]) => b.peakBytes - a.peakBytes);
   for (const [i, [key, { lastHour }]] of largestFirst.entries())
-    if (lastHour < first || i >= mostSpare) ledger.unlistedPods.delete(key);
+    if (lastHour < first || i >= maxSpareEntries) ledger.unlistedPods.delete(key);
 }
 
 interface Retention {
   /** The first hour of the window. */
   readonly first: number;
-  readonly mostSpare: number;
+  readonly maxSpareEntries: number;
   readonly running: RunningKeys;
 }
 
 const lastHourOf = ({ lives, peaks }: NamedPods): number =>
   Math.max(peaks?.lastHour ?? 0, ...lives.map(({ lastHour }) => lastHour));
 
-function forgetPods(ledger: Ledger, { first, mostSpare, running }: Retention): void {
+function forgetPods(ledger: Ledger, { first, maxSpareEntries, running }: Retention): void {
   const { usage, kills } = ledger.cursors;
   const isRead = (hour: number): boolean => hour < first || (usage.hours.has(hour) && kills.hours.has(hour));
   const killed = new Set(
@@ -78,7 +78,7 @@ function forgetPods(ledger: Ledger, { first, mostSpare, running }: Retention): v
     const firstHour = Math.min(lastHour, ...named.lives.map(firstHourOf));
     const isSettled = isRead(firstHour - 1) && isRead(lastHour) && isRead(lastHour + 1);
     const isNeeded = lastHour >= first && (named.mayReturn || !isSettled);
-    if (isNeeded && kept++ < mostSpare) continue;
+    if (isNeeded && kept++ < maxSpareEntries) continue;
     ledger.pods.delete(key);
     if (named.peaks !== undefined) ledger.rows.release(named.peaks);
   }
@@ -93,7 +93,7 @@ function isPassing({ spec: { creator } }: Template): boolean {
   return creator.kind === 'Job' || (mayNameReturn(creator.kind) && creator.kind !== 'StatefulSet');
 }
 
-function forgetTemplates(ledger: Ledger, { first, mostSpare }: Retention): void {
+function forgetTemplates(ledger: Ledger, { first, maxSpareEntries }: Retention): void {
   const used = new Set<Template>();
   for (const { lives } of ledger.pods.values()) {
     for (const life of lives) {
@@ -106,7 +106,7 @@ function forgetTemplates(ledger: Ledger, { first, mostSpare }: Retention): void 
   let kept = 0;
   for (const [key, template] of unused.sort(([, a], [, b]) => b.lastHour - a.lastHour)) {
     const isNeeded = isPassing(template)
-      ? template.lastHour >= first && kept++ < mostSpare
+      ? template.lastHour >= first && kept++ < maxSpareEntries
       : template.lastHour >= first - earlierHours;
     if (isNeeded) continue;
     ledger.templates.delete(key);

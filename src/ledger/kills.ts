@@ -11,7 +11,7 @@ export const restartDelayMs = 7 * 60_000;
 /** cAdvisor and kube-state-metrics are scraped at different times. */
 const scrapesApartMs = 120_000;
 /** Caps the kills per step, so that a broken counter can't fill the memory. No container restarts this often. */
-const mostInStep = 20;
+const maxKillsPerStep = 20;
 
 export function keyOfKilled({ cluster, namespace, name }: KillStep): string {
   return joinKey(cluster, namespace, name);
@@ -46,7 +46,7 @@ function killsOfContainer(steps: readonly KillStep[]): KillStep[] {
   let ended: KillStep | undefined;
   for (const step of steps.filter(({ sign }) => sign !== 'counted')) {
     const isWaiting = ended !== undefined && ended.uid === step.uid;
-    const count = Math.min((step.sign === 'ended' ? 1 : step.count) - Number(isWaiting), mostInStep);
+    const count = Math.min((step.sign === 'ended' ? 1 : step.count) - Number(isWaiting), maxKillsPerStep);
     if (count >= 1) kills.push(withCount(step, Math.floor(count)));
     ended = step.sign === 'ended' ? step : undefined;
   }
@@ -103,12 +103,12 @@ export function killsOf({ killed }: Ledger): KillStep[] {
 }
 
 /** A container with more steps is in a crash loop. */
-const mostExactSteps = 100;
+const maxExactSteps = 100;
 
 /** Of a crash loop, keeps only how many kills each hour had until a time. */
 export function countOldKillsByHour(ledger: Ledger, untilMs: number): void {
   for (const [key, { steps, kills }] of ledger.killed) {
-    if (steps.length <= mostExactSteps) continue;
+    if (steps.length <= maxExactSteps) continue;
     const childKills = new Set(kills.flatMap(({ sign, atMs }) => (sign === 'counted' ? atMs : [])));
     // Don't merge the first two hours: once older hours are read, a restart here may turn out to belong to a kill there.
     const afterMs = (hourAt(steps.find(({ sign }) => sign !== 'counted')?.atMs ?? untilMs) + 1) * hourMs;
@@ -146,7 +146,7 @@ function canMerge(earlier: KillStep, step: KillStep): boolean {
     isInside &&
     step.sign === 'restarted' &&
     step.uid === earlier.uid &&
-    step.count + earlier.count <= mostInStep
+    step.count + earlier.count <= maxKillsPerStep
   );
 }
 

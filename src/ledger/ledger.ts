@@ -244,7 +244,7 @@ export function lifeOf(named: NamedPods, uid: string | undefined): Life {
 }
 
 /** A pod in its third hour has run for at least one. The column `age` is exact up to this value. */
-export const leastAgeHours = 2;
+export const minAgeHours = 2;
 
 export function firstHourOf({ specs }: Life): number {
   return specs[0]?.fromHour ?? Infinity;

@@ -14,7 +14,7 @@ import {
   type Ledger,
   type Life,
   lastCompleteHour,
-  leastAgeHours,
+  minAgeHours,
   type NamedPods,
   podsNamed,
   type Template,
@@ -193,7 +193,7 @@ function raiseTemplate(
 /** Newer hours are read first, when the pod seemed to start with them. So each hour also corrects the ages of the next ones. */
 function raiseAges(rows: Ledger['rows'], life: Life, measuredHour: number): void {
   life.lastMeasuredHour = Math.max(life.lastMeasuredHour ?? 0, measuredHour);
-  const lastHour = Math.min(measuredHour + leastAgeHours, life.lastMeasuredHour);
+  const lastHour = Math.min(measuredHour + minAgeHours, life.lastMeasuredHour);
   for (let hour = measuredHour; hour <= lastHour; hour++) {
     const template = templateAt(life, hour);
     if (template === undefined) return;
@@ -223,7 +223,7 @@ export function recordColumn({ pods, rows }: Ledger, { name, keys, series }: Col
 }
 
 /** How many short runs of a template are examined. A CronJob may have thousands, and a few show what they are like. */
-const mostShortRuns = 20;
+const maxShortRuns = 20;
 
 /** The names of each template's newest pods that were measured in at most two hours. Long-running services are excluded. */
 export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
@@ -237,6 +237,6 @@ export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): st
     if (template && !isService(template)) valueAt(byTemplate, template, () => []).push(series);
   }
   return [...byTemplate.values()]
-    .flatMap((own) => own.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, mostShortRuns))
+    .flatMap((own) => own.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, maxShortRuns))
     .map(({ labels }) => labels[keys.pod] ?? '');
 }

@@ -66,7 +66,7 @@ function lastOf(templates: readonly Template[]): Template[] {
 }
 
 /** A rollout may touch two hours. */
-const mostRolloutHours = 2;
+const maxRolloutHours = 2;
 
 /**
  * Drops the templates of an operator's other roles. A differing template that ran at the same time as the current one is another
@@ -92,6 +92,6 @@ function withoutOtherRoles(owned: Template[], current: readonly Template[], wind
     if (!others.has(one)) return true;
     const measured = listHours(one.podPeaks, window).flatMap((bytes, i) => (bytes >= 0 ? i : []));
     const together = measured.filter((i) => ownHours.some((hours) => (hours[i] ?? -1) >= 0));
-    return together.length <= mostRolloutHours && together.length < measured.length;
+    return together.length <= maxRolloutHours && together.length < measured.length;
   });
 }

@@ -1,7 +1,7 @@
 import { parseQuantity, quantityToNumber } from '../foundation/quantity.ts';
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
-const mostDecimals = 9;
+const maxDecimals = 9;
 
 export function amountOf(quantity: string): number {
   return quantityToNumber(parseQuantity(quantity));
@@ -16,7 +16,7 @@ export function comparableSizes(first: string, second: string): string[] {
   const exact = sizes.map((bytes) => bytes / 1024 ** power);
   const distinct = (numbers: readonly number[]): number => new Set([0, ...numbers]).size;
   let shown = exact.map((units) => Number(units.toFixed(units < 100 ? 1 : 0)));
-  for (let decimals = 1; decimals <= mostDecimals && distinct(shown) < distinct(exact); decimals++) {
+  for (let decimals = 1; decimals <= maxDecimals && distinct(shown) < distinct(exact); decimals++) {
     shown = exact.map((units) => Number(units.toFixed(decimals)));
   }
   return shown.map((units) => (units === 0 ? '0' : `${units} ${UNITS[power]}`));

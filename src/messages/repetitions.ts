@@ -4,7 +4,7 @@ import { valueAt } from '../foundation/maps.ts';
 /**
  * The most comparisons per finding, which keeps the time linear. A fact shared by more findings is too common to identify one.
  */
-const mostCandidates = 200;
+const maxCandidates = 200;
 
 /** Flattens a value into "path value" strings. List items have no index in their path, because cutting a text shifts them. */
 function factsOf(value: unknown, path = ''): string[] {
@@ -32,7 +32,7 @@ export function withoutRepetitions<Finding>(
     const own = [...facts];
     const sharing = own.map((fact) => valueAt(keptWith, fact, () => []));
     const [fewest = []] = sharing.toSorted((a, b) => a.length - b.length);
-    if (fewest.slice(0, mostCandidates).some((other) => own.every((fact) => other.has(fact)))) continue;
+    if (fewest.slice(0, maxCandidates).some((other) => own.every((fact) => other.has(fact)))) continue;
     kept.add(finding);
     for (const list of sharing) list.push(facts);
   }

@@ -8,20 +8,20 @@ export interface AnswerSizes {
 }
 
 /** About 50 KB. */
-const mostRows = 400;
+const maxRows = 400;
 /** So many points take as much room as the labels of a row. */
 const pointsPerRow = 5;
 /** One id can stand for a large query and for small ones by name. */
-const leastAnswers = 3;
+const minAnswers = 3;
 
 export function createAnswerSizes(): AnswerSizes {
   const counts = new Map<string, number>();
   const sizeOf = (row: Sample | Series): number =>
     1 + ('values' in row ? row.values.length / pointsPerRow : 0);
   return {
-    isSmall: (id) => (counts.get(id) ?? 0) >= leastAnswers,
+    isSmall: (id) => (counts.get(id) ?? 0) >= minAnswers,
     note(id, rows) {
-      const isSmall = rows.length <= mostRows && rows.reduce((sum, row) => sum + sizeOf(row), 0) <= mostRows;
+      const isSmall = rows.length <= maxRows && rows.reduce((sum, row) => sum + sizeOf(row), 0) <= maxRows;
       counts.set(id, isSmall ? (counts.get(id) ?? 0) + 1 : -Infinity);
     },
   };

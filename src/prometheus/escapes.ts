@@ -6,7 +6,7 @@ export interface Layer {
 }
 
 /** A message can be escaped by the backend, a gateway and a logger. */
-const mostLayers = 3;
+const maxLayers = 3;
 
 /** Escapes of URLs, of strings in JSON, Go and Python, and of HTML. */
 const escapes = new RegExp(
@@ -42,7 +42,7 @@ export function bytesOf(text: string): string {
 export function layersOf(bytes: string): Layer[] {
   let layer: Layer = { bytes, offsets: Array.from({ length: bytes.length + 1 }, (_, offset) => offset) };
   const layers = [layer];
-  while (layers.length <= mostLayers && layer.bytes.search(escapes) >= 0) {
+  while (layers.length <= maxLayers && layer.bytes.search(escapes) >= 0) {
     layer = decodeOnce(layer);
     layers.push(layer);
   }

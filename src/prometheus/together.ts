@@ -5,7 +5,7 @@ import { isTooLarge } from './failures.ts';
 import { withLabel } from './promql.ts';
 
 /** VictoriaMetrics rejects queries over 16 KiB. */
-const mostCharacters = 12_000;
+const maxCharacters = 12_000;
 const partLabel = 'evictrank_part';
 
 interface Waiting<Query, Row> {
@@ -52,7 +52,7 @@ function joining<Query extends InstantQuery | RangeQuery, Row extends { readonly
       const own = valueAt(batches, JSON.stringify({ ...asked, query: '' }), () => []);
       const last = own.at(-1);
       const length = last?.reduce((sum, one) => sum + one.asked.query.length, asked.query.length) ?? Infinity;
-      if (length > mostCharacters) own.push([]);
+      if (length > maxCharacters) own.push([]);
       own.at(-1)?.push({ asked, resolve });
     });
 }

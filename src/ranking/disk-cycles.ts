@@ -17,7 +17,7 @@ export interface DiskHour {
 }
 
 /** A rise in free space below this share of the capacity is noise. */
-const leastRiseShare = 0.01;
+const minRiseShare = 0.01;
 /** How much fuller than before a cycle may get, as a share of the capacity, because each ends at a slightly different level. */
 const toleratedShare = 0.0025;
 /** How much faster than before growth may be. It is measured over minutes, not hours, and image pulls come in bursts. */
@@ -32,7 +32,7 @@ export function turningPoints(hours: readonly DiskHour[], capacity: number): Tur
   let hourlyFall = 0;
   for (const [i, { available }] of hours.entries()) {
     hourlyFall = Math.max(hourlyFall, (hours[i - 1]?.available ?? available) - available);
-    if ((hours[i + 1]?.available ?? available) - available < leastRiseShare * capacity) continue;
+    if ((hours[i + 1]?.available ?? available) - available < minRiseShare * capacity) continue;
     if (!hours.slice(Math.max(0, i - 1), i + 2).some(({ hadPressure }) => hadPressure))
       points.push({ available, hourlyFall });
     hourlyFall = 0;

@@ -60,7 +60,7 @@ export function earliestSeconds(mostSeconds: number, limitBytes: number, ends: E
 }
 
 /** With less time left, growth is never dismissed as a warm-up, because a later warning would come too late. */
-const leastNoticeSeconds = 7 * 60;
+const minNoticeSeconds = 7 * 60;
 
 /**
  * Whether growth is a warm-up: earlier pods of the workload stopped at a higher level, and were not killed.
@@ -68,7 +68,7 @@ const leastNoticeSeconds = 7 * 60;
  */
 export function isWarmUp(growth: Growth, usualBytes: number | undefined): boolean {
   const { usedBytes, limitBytes, secondsLeft } = growth;
-  if (usualBytes === undefined || secondsLeft < leastNoticeSeconds) return false;
+  if (usualBytes === undefined || secondsLeft < minNoticeSeconds) return false;
   return usedBytes <= Math.min(usualBytes + 5 * noiseRatio * limitBytes, nearLimitRatio * limitBytes);
 }
 

@@ -8,7 +8,7 @@ export const scoredBytes = (requestBytes: number): number => requestBytes || 200
 const scoredCpu = (millicores: number): number => millicores || 100;
 
 /** In a large cluster, the scheduler also stops searching once it has enough nodes to choose from. */
-const mostScoredNodes = 25;
+const maxScoredNodes = 25;
 /** Stands for the scores that no series shows, such as images that a node already has. */
 const scoreNoise = 0.1;
 /** The scheduler spreads replicas over zones, so a zone can fill up before the others. A trial gives one zone this lead. */
@@ -115,7 +115,7 @@ export function schedule(
   let best: Host | undefined;
   let bestCost = Infinity;
   let scored = 0;
-  for (let i = 0; i < choice.length && (scored < mostScoredNodes || best === undefined); i++) {
+  for (let i = 0; i < choice.length && (scored < maxScoredNodes || best === undefined); i++) {
     const host = choice[start + i < choice.length ? start + i : start + i - choice.length] as Host;
     const { accepts, allocatable } = host.node;
     const isAccepted = accepts === 'all' || isBound || (accepts === 'returning' && host === home);

@@ -22,7 +22,7 @@ export interface FirstChange {
   readonly changeBytes: number | undefined;
 }
 
-const most = 5;
+const maxChanges = 5;
 
 /**
  * One finding for each subject: the dangers that ended the most pods, then the most urgent. The last place is kept for
@@ -66,7 +66,10 @@ export function firstChanges(report: Report): readonly FirstChange[] {
     changes.filter(({ finding }) => isWaste(finding)),
     ({ changeBytes }) => changeBytes,
   );
-  return [...dangers.slice(0, savings.length === 0 ? most : most - 1), ...savings].slice(0, most);
+  return [...dangers.slice(0, savings.length === 0 ? maxChanges : maxChanges - 1), ...savings].slice(
+    0,
+    maxChanges,
+  );
 }
 
 /** A cut that the plan holds back is not the first thing to do. */

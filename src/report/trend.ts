@@ -148,12 +148,12 @@ function differences(
   });
 }
 
-const mostNamed = 3;
+const maxNamedWorkloads = 3;
 
 export function trendLines(trend: Trend, price: Price | undefined): readonly string[] {
   const { compared, requestedBeforeBytes: before, requestedNowBytes: now, gone } = trend;
   const listed = (title: string, names: readonly string[]): string =>
-    `${title}: ${names.length === 0 ? 'none' : `${names.length}, namely ${enumerate(names, mostNamed)}`}.`;
+    `${title}: ${names.length === 0 ? 'none' : `${names.length}, namely ${enumerate(names, maxNamedWorkloads)}`}.`;
   const changes = (all: readonly Difference[]): readonly string[] =>
     all.map((one) => `${one.name} (${formatMebibytes(one.beforeBytes)} → ${formatMebibytes(one.nowBytes)})`);
   const difference = `${readableBytes(Math.abs(now - before))} ${now > before ? 'more' : 'less'}${costAside(Math.abs(now - before), price)}`;

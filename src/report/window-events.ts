@@ -119,7 +119,7 @@ function mostFirst(all: readonly Counted[]): readonly Counted[] {
   return sortBy(found, (one) => one.count, { isDescending: true });
 }
 
-const mostNamed = 2;
+const maxNames = 2;
 
 export function windowSection(report: Report): Section {
   const { seconds, evictions, oomKills, nodesAtThreshold } = windowEventsOf(report);
@@ -130,7 +130,7 @@ export function windowSection(report: Report): Section {
       ? ''
       : `, ${word} ${enumerate(
           all.map((one) => `${one.name} (${text(one.count)})`),
-          mostNamed,
+          maxNames,
         )}`;
   const { notForMemory, unattributed } = evictions;
   const noEvictions = report.evictions === undefined ? 'unknown' : 'none found, but some can be missed';

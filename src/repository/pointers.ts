@@ -76,7 +76,7 @@ interface SoughtWorkload {
   readonly valuesFiles: ReadonlySet<string>;
 }
 
-const mostPointers = 3;
+const maxPointers = 3;
 const neverSettings = /\.(md|mdx|rst|txt|html|svg|csv|log|lock|sum|snap)$|(^|\/)(node_modules|\.fixtures)\//;
 const samples = /(^|\/)(test-?data|fixtures|tests?\/data|examples?|docs)\//;
 const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|CronJob|Job|Pod|Rollout)$/;
@@ -104,7 +104,7 @@ export function pointerSearch(
   let byAmount: ReadonlyMap<string, readonly Mention[]> | undefined;
   return (wanted, { related, literals }) => {
     if (literals.length > 0)
-      return literals.slice(0, mostPointers).map(({ file, start }) => ({
+      return literals.slice(0, maxPointers).map(({ file, start }) => ({
         file,
         line: tree.text(file).slice(0, start).split('\n').length,
         hasAmount: true,
@@ -133,7 +133,7 @@ export function pointerSearch(
     if (isUnclear) return [];
     if (best.length > 0)
       return [...new Set(best.map(({ mention }) => mention))]
-        .slice(0, mostPointers)
+        .slice(0, maxPointers)
         .map(({ file, line }) => ({ file, line, hasAmount: true }));
     const places = (related.length > 0 ? [...subject.inputs] : unread).flatMap((file) =>
       valueAt(outlines, file, () => outlineOf(tree.glance(file))).flatMap((line) => {

@@ -36,13 +36,13 @@ export function lineEndOf(text: string): string {
 
 /** None for invalid YAML, and an empty mapping for a text without values. */
 export function editableDocuments(text: string): readonly YamlDocument[] {
-  if (recent.size > mostRecent) recent.clear();
+  if (recent.size > maxRecentTexts) recent.clear();
   return valueAt(recent, text, () => readDocuments(text));
 }
 
 /** Hundreds of workloads can be in one file. */
 const recent = new Map<string, readonly YamlDocument[]>();
-const mostRecent = 64;
+const maxRecentTexts = 64;
 
 function readDocuments(text: string): YamlDocument[] {
   // This also applies the limits of size and nesting.

@@ -25,7 +25,7 @@ interface SizedWorkload {
 }
 
 /** A sidecar with the same name and resources in this many workloads, across several namespaces, is assumed to be injected. */
-const leastSharing = 3;
+const minSharingWorkloads = 3;
 
 /** @param all the workloads of the review, because without a template, only the others show what is injected. */
 export function patchReachLookup(
@@ -70,7 +70,7 @@ function sharedSidecars(all: readonly SizedWorkload[]): ReadonlySet<string> {
     sidecarsOf(subject).map((one) => ({ ...subject.workload, key: sidecarKey(subject.workload, one) })),
   );
   const isShared = (own: readonly WorkloadKey[]): boolean =>
-    new Set(own.map(({ name }) => name)).size >= leastSharing &&
+    new Set(own.map(({ name }) => name)).size >= minSharingWorkloads &&
     new Set(own.map(({ namespace }) => namespace)).size > 1;
   return new Set([...groupBy(uses, ({ key }) => key)].flatMap(([key, own]) => (isShared(own) ? key : [])));
 }

@@ -212,7 +212,7 @@ function requestText(
 type FindingId = keyof typeof workloadFindings | keyof typeof nodeFindings | keyof typeof clusterFindings;
 
 /** The most urgent findings come first: what kills or evicts pods, then what wastes memory, then what is good to know. */
-const mostUrgentFirst = {
+const kindsByUrgency = {
   eviction_problem: 'danger',
   oom_killed: 'danger',
   leak_trend: 'danger',
@@ -233,7 +233,7 @@ const mostUrgentFirst = {
   short_history: 'note',
 } as const satisfies Record<FindingId, 'danger' | 'waste' | 'note'>;
 
-const places = Object.keys(mostUrgentFirst);
+const places = Object.keys(kindsByUrgency);
 
 /** Position in the order of urgency, 0 first. */
 export function urgencyOf({ id }: Finding): number {
@@ -242,12 +242,12 @@ export function urgencyOf({ id }: Finding): number {
 
 /** Whether the finding is about pods that are killed or evicted. */
 export function isDanger({ id }: Finding): boolean {
-  return mostUrgentFirst[id as FindingId] === 'danger';
+  return kindsByUrgency[id as FindingId] === 'danger';
 }
 
 /** Whether the finding is about memory that is requested, but not needed. */
 export function isWaste({ id }: Finding): boolean {
-  return mostUrgentFirst[id as FindingId] === 'waste';
+  return kindsByUrgency[id as FindingId] === 'waste';
 }
 
 /** Peaks within one node pool differ by less than this factor. */

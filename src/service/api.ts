@@ -69,7 +69,7 @@ export async function answerApi(
       headers,
       isFile ? await result.text() : JSON.stringify(result, nullForUnknown),
     );
-    if (latest !== undefined && latest.size < mostKept) latest.set(request.url, copyOf(answer));
+    if (latest !== undefined && latest.size < maxKeptAnswers) latest.set(request.url, copyOf(answer));
     return answer;
   } catch (error) {
     const { problem, headers } = problemOf(error, path, deps.logger);
@@ -93,7 +93,7 @@ export async function prepareNodeList(snapshot: Snapshot, version: string): Prom
 }
 
 /** Of the largest clusters, each may have several megabytes. */
-const mostKept = 8;
+const maxKeptAnswers = 8;
 const answersOf = new WeakMap<object, Map<string, ApiAnswer>>();
 
 /** The first answers about the current snapshot, by URL, because pages of many users ask the same. */

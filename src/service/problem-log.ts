@@ -6,7 +6,7 @@ import { noAnswerYet } from '../inputs/refresh/extras.ts';
 import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 
 /** A failed scrape job has a problem for each node. */
-const mostLinesPerKind = 10;
+const maxLinesPerKind = 10;
 
 /** Without the message, whose counts and names change while the problem lasts. */
 function keyOf({ kind, cluster = '', subject }: InputProblem): string {
@@ -28,20 +28,20 @@ export function createProblemLog(logger: Logger): ProblemLog {
 
   function logBegun(problems: readonly InputProblem[]): void {
     for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
-      for (const { cluster, subject, message, remedy } of ofKind.slice(0, mostLinesPerKind)) {
+      for (const { cluster, subject, message, remedy } of ofKind.slice(0, maxLinesPerKind)) {
         logger.warn({ problem: kind, cluster, subject, remedy }, message);
       }
-      const count = ofKind.length - mostLinesPerKind;
+      const count = ofKind.length - maxLinesPerKind;
       if (count > 0) logger.warn({ problem: kind, count }, 'more problems of this kind: see /api/v1/status');
     }
   }
 
   function logEnded(problems: readonly InputProblem[]): void {
     for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
-      for (const { cluster, subject } of ofKind.slice(0, mostLinesPerKind)) {
+      for (const { cluster, subject } of ofKind.slice(0, maxLinesPerKind)) {
         logger.info({ problem: kind, cluster, subject }, 'the problem has ended');
       }
-      const count = ofKind.length - mostLinesPerKind;
+      const count = ofKind.length - maxLinesPerKind;
       if (count > 0) logger.info({ problem: kind, count }, 'more problems of this kind have ended');
     }
   }

@@ -3,14 +3,14 @@
 import { type ColumnName, crashesPerHour } from '../inputs/ledger/ledger-columns.ts';
 import type { HourRange } from '../inputs/queries/hours.ts';
 import { listHours } from '../ledger/hour-rows.ts';
-import { isService, leastAgeHours, type Template } from '../ledger/ledger.ts';
+import { isService, minAgeHours, type Template } from '../ledger/ledger.ts';
 import type { MissingEvidence } from './gate.ts';
 import type { CountedTemplate } from './todays-containers.ts';
 
 /** The last of three samples is from the last third of a run. */
-const leastSamples = 3;
+const minSamples = 3;
 /** One hour may be the odd one out, such as the first of a crash loop. */
-const leastHoursAtWork = 3;
+const minHoursAtWork = 3;
 
 /** @param neededHours those that count for the peak. Undefined if nothing is missing. */
 export function missingEvidence(
@@ -22,17 +22,17 @@ export function missingEvidence(
   for (const { template } of counted) {
     const column = (name: ColumnName): number[] => listHours(template.columns.get(name), window);
     const [ages, samples, restarts] = [column('age'), column('samples'), column('restarts')];
-    for (let i = 0; i < neededHours.length && atWork.size < leastHoursAtWork; i++) {
+    for (let i = 0; i < neededHours.length && atWork.size < minHoursAtWork; i++) {
       if (Number.isNaN(neededHours[i])) continue;
       // Only the hours within the window count, because a new reader has not seen earlier ones.
       const ageHours = Math.min(ages[i] ?? 0, i);
       if ((restarts[i] ?? 0) >= crashesPerHour) crashing.add(i);
-      else if (ageHours >= leastAgeHours || (samples[i] ?? 0) >= leastSamples) atWork.add(i);
+      else if (ageHours >= minAgeHours || (samples[i] ?? 0) >= minSamples) atWork.add(i);
     }
   }
-  if (atWork.size >= leastHoursAtWork)
+  if (atWork.size >= minHoursAtWork)
     return hasUnseenContainer(counted, current) ? 'container_unseen' : undefined;
-  if (crashing.size >= leastHoursAtWork) return 'crashing';
+  if (crashing.size >= minHoursAtWork) return 'crashing';
   return current.some(isService) ? 'short_lives' : 'few_samples';
 }
 

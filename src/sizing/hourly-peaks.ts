@@ -28,7 +28,7 @@ export function summarizeHourlyPeaks(
     medianBytes: nearestRank(sorted, 0.5),
     p95Bytes: nearestRank(sorted, 0.95),
     p99Bytes: nearestRank(sorted, 0.99),
-    typicalPeakBytes: nearestRank(days.length < LEAST_DAYS ? sorted : days, 0.5),
+    typicalPeakBytes: nearestRank(days.length < minDays ? sorted : days, 0.5),
     observedHours: sorted.length,
     spanHours: last - first + 1,
     timeOverRequestRatio:
@@ -63,7 +63,7 @@ function judgeHours(
 }
 
 /** Fewer days don't show what a typical day is. */
-const LEAST_DAYS = 3;
+const minDays = 3;
 
 /** Whole days, counted back from the last hour. Those without data are left out. */
 function sortedDailyPeaks(hours: readonly number[]): Float64Array {

@@ -3,7 +3,7 @@
 import type { LastingShare } from '../cluster/workload-figures.ts';
 
 /** With fewer hours of data, one start of a pod would be a large share. */
-export const leastHours = 5;
+export const minHours = 5;
 /** How long the alert continues by default after its condition has ended. */
 export const holdHours = 24;
 
@@ -16,7 +16,7 @@ const recentWeight = 3;
 const dayHours = 24;
 /** Above this share of the last day, the rest of the window doesn't matter. */
 export const wholeDayShare = 0.9;
-/** If each hour peaks at this multiple of the request, `leastHours` count like a whole day. */
+/** If each hour peaks at this multiple of the request, `minHours` count like a whole day. */
 export const largeRatio = 2;
 
 /** A figure of the hours from the index `from` until before `to`. Hours before the first count as empty. */
@@ -39,7 +39,7 @@ export interface ExcessHours {
   readonly large?: OfHours;
   /** Work that comes in runs is judged as of its last run, because a pause fixes nothing. */
   readonly isInRuns?: boolean;
-  /** From this index on, a finished run has shown the excess, so `leastHours` are not needed. */
+  /** From this index on, a finished run has shown the excess, so `minHours` are not needed. */
   readonly provenFrom?: number | undefined;
 }
 
@@ -51,7 +51,7 @@ export function lastingShare({
   isInRuns,
   provenFrom = Infinity,
 }: ExcessHours): LastingShare {
-  const neededHours = Math.min(leastHours, length);
+  const neededHours = Math.min(minHours, length);
   function ratioUntil(now: number): number {
     if (observed(0, now) < neededHours && now < provenFrom) return 0;
     let end = now;
@@ -61,7 +61,7 @@ export function lastingShare({
     return ofDay > wholeDayShare ? Math.max(ofDay, ofWindow) : ofWindow;
   }
   function largeUntil(end: number): number {
-    const ofHours = large?.(end - leastHours, end) === leastHours ? share(end - leastHours, end) : 0;
+    const ofHours = large?.(end - minHours, end) === minHours ? share(end - minHours, end) : 0;
     return ofHours > wholeDayShare ? ofHours : 0;
   }
   let heldRatio = 0;

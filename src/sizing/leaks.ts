@@ -12,22 +12,22 @@ const resetRatio = 0.33;
 /** Between two restarts, a leak grows by this share of the peak… */
 const riseRatio = 0.25;
 /** …and steadily: a daily curve or a cache that fills correlates less with time, and so do 49 of 50 random walks. */
-const leastCorrelation = 0.93;
+const minCorrelation = 0.93;
 /** Share of the hours in which it must grow. */
 const growingRatio = 0.8;
-const leastHours = 24;
+const minHours = 24;
 /** Without a restart, growth must last longer than a day and double the usage, because databases grow, too. */
-const leastHoursUnbroken = 48;
+const minHoursUnbroken = 48;
 const unbrokenRiseRatio = 0.5;
 /** A cache fills more and more slowly. In the last quarter, a leak still grows at this share of its average rate. */
 const lateGrowthRatio = 0.6;
 /** Growth from day to day is judged on five to seven days, so that a longer window doesn't make slow growth a leak. */
-const leastDays = 5;
-const mostDays = 7;
+const minDays = 5;
+const maxDays = 7;
 /** Usage must grow by this factor in those days. Below 2, because noise hides part of a leak that doubles it. */
-const leastGrowthFactor = 1.6;
+const minGrowthFactor = 1.6;
 /** Stricter than for hours, because a few days line up by chance more often. */
-const leastDailyCorrelation = 0.96;
+const minDailyCorrelation = 0.96;
 
 /**
  * Finds a leak in the hourly peaks of one pod.
@@ -42,12 +42,12 @@ export function findLeak(hours: readonly number[]): LeakTrend | undefined {
 function findDailyGrowth(hours: readonly number[]): LeakTrend | undefined {
   if (!mayHaveGrown(hours)) return undefined;
   const days = dailyMedians(hours);
-  if (days.length < leastDays) return undefined;
+  if (days.length < minDays) return undefined;
   const { mean, slope, correlation } = fitLine(days);
   const halfRise = (slope * days.length) / 2;
   const isLeak =
-    correlation >= leastDailyCorrelation &&
-    mean + halfRise >= (mean - halfRise) * leastGrowthFactor &&
+    correlation >= minDailyCorrelation &&
+    mean + halfRise >= (mean - halfRise) * minGrowthFactor &&
     fitLine(days.slice(-3)).slope >= slope * lateGrowthRatio;
   return isLeak ? { growthBytesPerHour: slope / 24, resets: 0 } : undefined;
 }
@@ -56,7 +56,7 @@ function findDailyGrowth(hours: readonly number[]): LeakTrend | undefined {
 function mayHaveGrown(hours: readonly number[]): boolean {
   let lowestBytes = Number.POSITIVE_INFINITY;
   for (const bytes of hours) if (bytes < lowestBytes) lowestBytes = bytes;
-  const grownBytes = lowestBytes * Math.sqrt(leastGrowthFactor);
+  const grownBytes = lowestBytes * Math.sqrt(minGrowthFactor);
   const notGrown = hours.slice(-24).filter((bytes) => bytes < grownBytes);
   return notGrown.length <= 12;
 }
@@ -67,7 +67,7 @@ const day = new Float64Array(24);
 /** Of the last days in a row that have data in half of their hours, oldest first. */
 function dailyMedians(hours: readonly number[]): number[] {
   const medians: number[] = [];
-  for (let end = hours.length; end > 0 && medians.length < mostDays; end -= 24) {
+  for (let end = hours.length; end > 0 && medians.length < maxDays; end -= 24) {
     let known = 0;
     for (let hour = 0; hour < 24; hour++) {
       const bytes = hours[end - 1 - hour] ?? Number.NaN;
@@ -84,11 +84,11 @@ function dailyMedians(hours: readonly number[]): number[] {
 /** A fast leak grows from hour to hour, and may restart the pod many times. */
 function findHourlyGrowth(hours: readonly number[]): LeakTrend | undefined {
   const known = hours.filter((bytes) => !Number.isNaN(bytes));
-  if (known.length < leastHours) return undefined;
+  if (known.length < minHours) return undefined;
   const peakBytes = Math.max(...known);
   const stretches = splitAtResets(known, peakBytes * resetRatio);
   // The window cuts off the first and the last stretch, so they alone are not enough.
-  if (stretches.length < 3 && known.length < leastHoursUnbroken) return undefined;
+  if (stretches.length < 3 && known.length < minHoursUnbroken) return undefined;
   const leastRise = stretches.length === 1 ? unbrokenRiseRatio : riseRatio;
   const growing = stretches.filter((stretch) => isGrowing(stretch, peakBytes * leastRise));
   const growingHours = growing.reduce((sum, stretch) => sum + stretch.length, 0);
@@ -118,9 +118,7 @@ function splitAtResets(hours: readonly number[], fallBytes: number): number[][] 
 }
 
 function isGrowing(stretch: readonly number[], riseBytes: number): boolean {
-  return (
-    stretch.length > 2 && riseOf(stretch) >= riseBytes && fitLine(stretch).correlation >= leastCorrelation
-  );
+  return stretch.length > 2 && riseOf(stretch) >= riseBytes && fitLine(stretch).correlation >= minCorrelation;
 }
 
 function riseOf(stretch: readonly number[]): number {

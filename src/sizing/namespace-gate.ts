@@ -105,7 +105,7 @@ function chargeOf(raise: Raise, quota: MemoryQuota): Charge {
   return { raise, quota, currentBytes, addedBytes, isCounted: (quota.usedBytes ?? Infinity) >= currentBytes };
 }
 
-const mostNamed = 5;
+const maxNames = 5;
 
 function exceededQuota(charges: readonly Charge[]): string[] {
   const [first] = charges;
@@ -119,10 +119,10 @@ function exceededQuota(charges: readonly Charge[]): string[] {
   const addedBytes = sumOf(charges.map((one) => one.addedBytes));
   if (usedBytes + addedBytes <= hardBytes) return [];
   const largest = charges.toSorted((a, b) => b.addedBytes - a.addedBytes).map(({ raise }) => raise.subject);
-  const more = largest.length > mostNamed ? ` and ${largest.length - mostNamed} more` : '';
+  const more = largest.length > maxNames ? ` and ${largest.length - maxNames} more` : '';
   const left = `${first.quota.usedBytes === undefined ? 'at most ' : ''}${formatMebibytes(Math.max(0, hardBytes - usedBytes))}`;
   return [
-    `ResourceQuota ${first.raise.namespace}/${name} would be exceeded: the raise of ${largest.slice(0, mostNamed).join(', ')}${more} adds ${formatMebibytes(addedBytes)} to ${resource}, which has ${left} of ${formatMebibytes(hardBytes)} left. Raise the quota or free some of it first.`,
+    `ResourceQuota ${first.raise.namespace}/${name} would be exceeded: the raise of ${largest.slice(0, maxNames).join(', ')}${more} adds ${formatMebibytes(addedBytes)} to ${resource}, which has ${left} of ${formatMebibytes(hardBytes)} left. Raise the quota or free some of it first.`,
   ];
 }
 

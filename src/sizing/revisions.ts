@@ -3,7 +3,7 @@ import { highest } from '../ledger/hour-rows.ts';
 import { findLeak } from './leaks.ts';
 
 /** A shorter calm may be the night of a leak that follows the traffic. */
-const leastCalmHours = 24;
+const minCalmHours = 24;
 /** Usage after a fix stays below this share of the leak's peak… */
 const calmPeakRatio = 0.5;
 /** …and varies by less than this share of what the leak would have added. */
@@ -22,7 +22,7 @@ export function firstHourAfterLeak(hours: readonly number[], podHours: number): 
   const calmBytes = highest(hours.slice(Math.max(calmFrom, podsFrom + 2)));
   calmFrom = Math.max(calmFrom, hours.findLastIndex((bytes) => bytes > calmBytes * 1.25) + 1);
   const calm = hours.slice(calmFrom).filter((bytes) => !Number.isNaN(bytes));
-  if (calm.length < leastCalmHours) return undefined;
+  if (calm.length < minCalmHours) return undefined;
   const leak = findLeak(hours.slice(0, calmFrom));
   if (leak === undefined) return undefined;
   const leakedBytes = Math.min(peakBytes, leak.growthBytesPerHour * calm.length);
@@ -30,9 +30,9 @@ export function firstHourAfterLeak(hours: readonly number[], podHours: number): 
 }
 
 /** Covers a weekend. */
-const leastHoursAfterCut = 72;
+const minHoursAfterCut = 72;
 /** Earlier pods were above today's limit for at least so many hours… */
-const leastHoursBeforeCut = 12;
+const minHoursBeforeCut = 12;
 /** …which are this share of their time. The others may be the starts of pods. */
 const aboveLimitShare = 0.9;
 
@@ -45,7 +45,7 @@ export function firstHourAfterCut(hours: readonly number[], limitBytes: number):
   const before = hours.slice(0, firstHour).filter((bytes) => bytes >= 0);
   const after = hours.slice(firstHour).filter((bytes) => bytes >= 0);
   const aboveHours = before.filter((bytes) => bytes > limitBytes).length;
-  const wasAlwaysAbove = aboveHours >= Math.max(leastHoursBeforeCut, before.length * aboveLimitShare);
-  const isCalm = after.length >= leastHoursAfterCut && highest(after) <= highest(before) * calmPeakRatio;
+  const wasAlwaysAbove = aboveHours >= Math.max(minHoursBeforeCut, before.length * aboveLimitShare);
+  const isCalm = after.length >= minHoursAfterCut && highest(after) <= highest(before) * calmPeakRatio;
   return wasAlwaysAbove && isCalm ? firstHour : undefined;
 }

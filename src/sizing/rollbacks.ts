@@ -18,7 +18,7 @@ export interface Revision {
 }
 
 /** A release may be tried twice. One that returns more often is part of a schedule. */
-const mostTries = 2;
+const maxTries = 2;
 
 const lastOf = ({ hours }: Revision): number => hours.at(-1) ?? -Infinity;
 
@@ -29,7 +29,7 @@ export function findRolledBack<One extends Revision>(revisions: readonly One[]):
     const next = revisions.filter((one) => one.line === line && one.hours.includes(lastOf(revision) + 1));
     if (next.length === 0 || next.some((one) => one.firstHour >= firstHour)) return false;
     const tries = hours.filter((hour, i) => hours[i - 1] !== hour - 1).length;
-    return tries <= mostTries;
+    return tries <= maxTries;
   });
 }
 

@@ -137,7 +137,7 @@ export function timeOverOf(
 }
 
 /** A single sample may have hit the spike of a start. */
-const leastStepsOver = 2;
+const minStepsOver = 2;
 
 /** Returns the index from which a run is known to have ended, after it was over its request for most of its time. */
 function endOfExceedingRun(
@@ -148,7 +148,7 @@ function endOfExceedingRun(
   let start = 0;
   for (let hour = 0; hour < length; hour++) {
     if (observed(hour, hour + 1) > 0) continue;
-    if (overSteps(start, hour) >= leastStepsOver && share(start, hour) > 0.5) return hour + 1;
+    if (overSteps(start, hour) >= minStepsOver && share(start, hour) > 0.5) return hour + 1;
     start = hour + 1;
   }
   return undefined;

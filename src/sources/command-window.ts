@@ -3,7 +3,7 @@ import type { Config } from '../config/options.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { SourceBackend } from './backend.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
-import { mostPodsSideBySide, type PodSelection } from './ledger/selection.ts';
+import { maxPodsSideBySide, type PodSelection } from './ledger/selection.ts';
 import { createWindowCache } from './ledger/window-cache.ts';
 import type { RefreshParts } from './refresh.ts';
 import type { Needs, SourceContext } from './source.ts';
@@ -46,7 +46,7 @@ export function createCommandWindow(
   return {
     ledger,
     async readWindow(refresh, { nodes, rank: rankPresent }) {
-      isSideBySide = sideWork !== undefined && refresh.pods.length <= mostPodsSideBySide;
+      isSideBySide = sideWork !== undefined && refresh.pods.length <= maxPodsSideBySide;
       await cache?.open(refresh, { nodes, pods: refresh.pods.length });
       const shown = await shownPods?.(await rankPresent(), backend);
       await Promise.all([

@@ -10,7 +10,7 @@ const nodeCount = 5_000;
 const podsPerNode = 30;
 const lastNode = `node-${nodeCount - 1}`;
 /** More than a screen of rows, but far fewer than all. */
-const mostRows = 120;
+const maxRows = 120;
 
 /** The pods are synthetic, but ranked and served by the real code. */
 function largeSnapshot() {
@@ -55,7 +55,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     await page.getByText('150,000 pods').waitFor();
     // The node with the least headroom.
     expect(await rows.first().textContent()).toContain(lastNode);
-    expect(await rows.count()).toBeLessThan(mostRows);
+    expect(await rows.count()).toBeLessThan(maxRows);
 
     const answers: string[] = [];
     page.on('response', (response) => answers.push(response.url()));
@@ -65,7 +65,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
       .first()
       .waitFor();
     expect(await rows.last().getAttribute('aria-rowindex')).toBe('150001');
-    expect(await rows.count()).toBeLessThan(mostRows);
+    expect(await rows.count()).toBeLessThan(maxRows);
     expect(answers.filter((url) => url.includes('/api/v1/pods?')).length).toBeLessThan(5);
 
     await page.mouse.wheel(0, -46 * 60_000);
@@ -78,7 +78,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     const { page } = await openPage(browser, server.url, { mayComplain: true });
     const grid = page.getByRole('img', { name: 'All nodes' });
     expect((await grid.locator('.node-cell--fine').getAttribute('d'))?.match(/M/g)).toHaveLength(nodeCount);
-    expect(await page.locator('main :not(.requests *)').count()).toBeLessThan(mostRows);
+    expect(await page.locator('main :not(.requests *)').count()).toBeLessThan(maxRows);
     await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(7);
     await grid.click({ position: { x: 1, y: 2 } });
     await page.getByRole('heading', { level: 1, name: lastNode }).waitFor();
@@ -104,7 +104,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     const rows = page.locator('tbody tr[aria-rowindex]');
     await page.getByText('5,000 nodes').waitFor();
     expect(await rows.first().textContent()).toContain(lastNode);
-    expect(await rows.count()).toBeLessThan(mostRows);
+    expect(await rows.count()).toBeLessThan(maxRows);
     await page.getByRole('button', { name: 'Node' }).click();
     await expect.poll(() => rows.first().textContent()).toContain('node-0000');
     await page.getByRole('searchbox').fill('node-42');

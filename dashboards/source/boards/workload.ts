@@ -18,7 +18,7 @@ import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, groups, killColor, ratioNames, statuses } from '../look.ts';
-import { fixedColor, hoursOfWeek, leastStep, legendLine, timeSeries, week } from '../panels.ts';
+import { fixedColor, hoursOfWeek, legendLine, minStep, timeSeries, week } from '../panels.ts';
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
   anyOf,
@@ -206,7 +206,7 @@ const usage = timeSeries({
   .id(markedPanelId)
   // A step is ten minutes, so that a leak of a few hours keeps its shape.
   .maxDataPoints(6 * hoursOfWeek)
-  .interval(leastStep)
+  .interval(minStep)
   .lineWidth(1)
   .legend(legendLine('lastNotNull'))
   .overrideByQuery('A', [{ id: 'custom.hideFrom', value: { legend: true, tooltip: false, viz: false } }])
@@ -230,7 +230,7 @@ const ranks = timeSeries({
   },
 })
   .maxDataPoints(hoursOfWeek)
-  .interval(leastStep)
+  .interval(minStep)
   .lineInterpolation(LineInterpolation.StepAfter)
   .showPoints(VisibilityMode.Always)
   .pointSize(4)
@@ -255,7 +255,7 @@ const podsByGroup = timeSeries({
   shown: groups,
 })
   .maxDataPoints(hoursOfWeek)
-  .interval(leastStep)
+  .interval(minStep)
   .legend(legendLine());
 
 const pods = table({

@@ -25,7 +25,7 @@ import { ofPickedAlerts, ofPickedWorkloads, ofTeams, pickedTable } from '../pick
 import {
   cgroupPeaks,
   fewNames,
-  mostNames,
+  maxNames,
   namePatterns,
   otherNames,
   podNames,
@@ -126,8 +126,8 @@ const fit = pickedTable({
   },
 });
 
-const mostRows = 8;
-const worst = `topk(${mostRows}, ${ofTeams(`${peakOverRequest(listed)} < Inf`)})`;
+const maxRows = 8;
+const worst = `topk(${maxRows}, ${ofTeams(`${peakOverRequest(listed)} < Inf`)})`;
 const worstPatterns = namePatterns(worst);
 
 /** They keep the history below from reading the week of any other pod. */
@@ -138,14 +138,14 @@ const worstVariables = [
     'leaking_pods',
     `topk by (${workloadKey}) (1, ${podNames(listed)} and on (${workloadKey}) ${select(metrics.workloadMemoryLeak.name, inNamespaces)} and on (${workloadKey}) ${worst})`,
   ),
-  hiddenList('other_pods', fewNames(`${otherNames(listed)} and on (${workloadKey}) ${worst}`, 3 * mostNames)),
+  hiddenList('other_pods', fewNames(`${otherNames(listed)} and on (${workloadKey}) ${worst}`, 3 * maxNames)),
 ];
 
 const rowKey = 'cluster, namespace, workload';
 const perRequest = (peaks: string): string =>
   `${maxBy(rowKey, peaks)} / ${maxBy(rowKey, atEnd(select(metrics.workloadMemoryRequest.name, inNamespaces)))}`;
 /** Only the group of the matching pattern has a text. */
-const matchedGroup = Array.from({ length: mostRows }, (_, i) => `$${i + 1}`).join('');
+const matchedGroup = Array.from({ length: maxRows }, (_, i) => `$${i + 1}`).join('');
 const owners = [metrics.podInfo, metrics.podComparatorGroup]
   .map(({ name }) => maxBy(`${podNameKey}, workload`, atEnd(select(name, inNamespaces, 'workload!=""'))))
   .join(' or ');
@@ -156,7 +156,7 @@ const ofCurrentPods = (variable: string): string =>
 const rowName = '{{cluster}} {{namespace}}/{{workload}}';
 
 const history = statusHistory({
-  title: `Peak / request by hour, for the ${mostRows} highest and their leaks, in all classes and groups`,
+  title: `Peak / request by hour, for the ${maxRows} highest and their leaks, in all classes and groups`,
   description:
     "The largest pod of each hour, divided by today's request. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed. Workloads of operators have only their current pods. A leak gets a second row for one pod, because among several pods one is always nearly full. Workloads without a request have no row.",
   noValue: 'No peak is known yet, or the data source has no series of cAdvisor',

@@ -9,7 +9,7 @@ import { isDanger } from '../../ranking/worst-signal.ts';
 export const unusualFactor = 3;
 
 /** The median of fewer nodes is one of the suspects. */
-const fewestPeers = 3;
+const minPeers = 3;
 
 export interface SystemUse {
   readonly bytes: number;
@@ -41,7 +41,7 @@ function beyondPeers(nodes: readonly RankedNode[], bytes: number): SystemUse | u
     nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b),
   );
   const expectedBytes = known[Math.floor(known.length / 2)] ?? 0;
-  const isUnusual = known.length >= fewestPeers && bytes >= unusualFactor * expectedBytes;
+  const isUnusual = known.length >= minPeers && bytes >= unusualFactor * expectedBytes;
   return isUnusual ? { bytes, expectedBytes, basis: 'typical' } : undefined;
 }
 

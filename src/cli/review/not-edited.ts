@@ -48,14 +48,14 @@ export function notEditedGroups({ proposals, failures, otherResources }: Remaind
     {
       title: 'Not read',
       lines: sentences(
-        ...unread.slice(0, mostUnread),
-        unread.length > mostUnread && `and ${unread.length - mostUnread} more`,
+        ...unread.slice(0, maxUnreadFiles),
+        unread.length > maxUnreadFiles && `and ${unread.length - maxUnreadFiles} more`,
       ),
     },
   ].filter(({ lines }) => lines.length > 0);
 }
 
-const mostUnread = 3;
+const maxUnreadFiles = 3;
 
 function leftNote(proposal: Proposal, otherResources: Remainder['otherResources']): string {
   const { change, wanted, reason, pointers } = proposal;

@@ -46,7 +46,7 @@ const silences: Readonly<Record<SilentWorkload['reason'], string>> = {
   small: 'Ratio within the threshold',
 };
 
-const mostNames = 5;
+const maxNames = 5;
 
 const nameOf = ({ cluster, namespace, workload }: PreviewedWorkload): string =>
   fullName({ cluster, name: `${namespace}/${workload}` });
@@ -132,8 +132,8 @@ function notAlertedLines(teams: readonly TeamPreview[]): string[] {
   );
   const lines = Object.entries(silences).flatMap(([silence, text]) => {
     const names = silent.filter(({ reason }) => reason === silence).map(nameOf);
-    const rest = names.length > mostNames ? ` and ${names.length - mostNames} more (-o yaml lists all)` : '';
-    return names.length === 0 ? [] : `- ${text}: ${names.slice(0, mostNames).join(', ')}${rest}`;
+    const rest = names.length > maxNames ? ` and ${names.length - maxNames} more (-o yaml lists all)` : '';
+    return names.length === 0 ? [] : `- ${text}: ${names.slice(0, maxNames).join(', ')}${rest}`;
   });
   return lines.length === 0 ? [] : ['These peaked over their request, but raise no ratio alert:', ...lines];
 }

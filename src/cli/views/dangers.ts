@@ -23,8 +23,8 @@ import type { Color, Layout } from '../terminal/terminal.ts';
 import { withUnits } from '../terminal/typography.ts';
 
 /** More would not leave the verdict on the screen of a small terminal. */
-const mostShown = 5;
-const mostLines = 12;
+const maxShownDangers = 5;
+const maxLines = 12;
 
 export const timeColors: Readonly<Record<DangerTime, Color>> = {
   now: 'red',
@@ -57,10 +57,10 @@ export function overviewText(snapshot: WatchedSnapshot, nodeTable: () => Block, 
       ...details(all),
     );
   }
-  const shown = dangers.slice(0, mostShown);
+  const shown = dangers.slice(0, maxShownDangers);
   // On a narrow terminal, the last dangers lose their causes, so that none is hidden.
   let explained = shown.length;
-  while (explained > 1 && dangerLines(shown, snapshot, layout, explained).length > mostLines) explained -= 1;
+  while (explained > 1 && dangerLines(shown, snapshot, layout, explained).length > maxLines) explained -= 1;
   const hidden = dangers.length - shown.length;
   const footer = sentences(
     hidden > 0 && `${hidden} more${layout.isVerbose ? ' below' : ': add --verbose'}.`,

@@ -118,7 +118,7 @@ export function evictionFormats(eviction: PastEviction): Answer {
 const unknownPlace = 'Unknown: its data is missing, or it was not evicted for lack of memory.';
 
 /** The line spans at least this share of the node's usage, so that noise looks flat. */
-const leastSpanRatio = 0.1;
+const minSpanRatio = 0.1;
 
 function hourText({ memory }: PastEviction): string | undefined {
   const used = memory.points.map(({ nodeBytes }) => nodeBytes ?? Number.NaN);
@@ -134,7 +134,7 @@ function hourText({ memory }: PastEviction): string | undefined {
       : low === high
         ? `stayed at ${low}`
         : `was between ${low} and ${high}`;
-  return `${sparkline(used, { bottom: Math.min(least, most * (1 - leastSpanRatio)) })}  the node's memory ${course}`;
+  return `${sparkline(used, { bottom: Math.min(least, most * (1 - minSpanRatio)) })}  the node's memory ${course}`;
 }
 
 /** What the screen leaves out. */

@@ -41,7 +41,7 @@ const columns: readonly Column<KillRow>[] = [
 
 const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'usedBytes', 'limitBytes'];
 
-const mostListed = 15;
+const maxListedRows = 15;
 
 /** A crash loop is one row. @param kills newest first. */
 function foldedKills(kills: readonly KillRow[], layout: Layout): string {
@@ -65,7 +65,7 @@ export function killListFormats(list: KillList): Answer {
     `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
   return {
     table: (layout) =>
-      layout.isFolded && kills.length > mostListed
+      layout.isFolded && kills.length > maxListedRows
         ? foldedKills(kills, layout)
         : text(() => table(columns, kills, layout)),
     markdown: () => text(() => markdownTable(columns, kills)),

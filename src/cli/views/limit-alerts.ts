@@ -6,7 +6,7 @@ import { formatDuration, formatMoment } from '../../foundation/time.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
-const mostShown = 10;
+const maxShownRows = 10;
 
 const columns: readonly Column<LimitAlert>[] = [
   { title: 'FROM (UTC)', text: ({ fromMs }) => formatMoment(fromMs).slice(0, 16) },
@@ -21,8 +21,8 @@ const columns: readonly Column<LimitAlert>[] = [
 
 export function limitAlertLines(alerts: readonly LimitAlert[], layout: Layout): string[] {
   if (alerts.length === 0) return [];
-  const head = `The alert ${nearingLimitAlert} would have fired ${count(alerts.length, 'time')}${alerts.length > mostShown ? `. The last ${mostShown}` : ''}:`;
-  return [...wrap(head, layout), ...table(columns, alerts.slice(-mostShown), layout), ''];
+  const head = `The alert ${nearingLimitAlert} would have fired ${count(alerts.length, 'time')}${alerts.length > maxShownRows ? `. The last ${maxShownRows}` : ''}:`;
+  return [...wrap(head, layout), ...table(columns, alerts.slice(-maxShownRows), layout), ''];
 }
 
 export function limitAlertDocument({ cluster, fromMs, untilMs, ...alert }: LimitAlert): object {

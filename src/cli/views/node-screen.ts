@@ -175,7 +175,7 @@ function usageText(
   return `${bar(parts, whole)}  ${fills.shaded} ${other} ${text(outside)}  ${fills.solid} pods ${text(used - outside)}  ${end}`;
 }
 
-const mostRows = 6;
+const maxRows = 6;
 
 /** Replicas share the row of the first one. The cause keeps its row, however late it is evicted. */
 function queueLines(
@@ -186,7 +186,7 @@ function queueLines(
 ): string[] {
   const ranked = order.filter(({ now }) => now.rank !== undefined);
   const rows = [...groupBy(ranked, ({ pod }) => workloadName(pod)).values()];
-  const shown = rows.filter((same, i) => i < mostRows || same.some(({ pod }) => pod === danger?.cause.pod));
+  const shown = rows.filter((same, i) => i < maxRows || same.some(({ pod }) => pod === danger?.cause.pod));
   const hidden = ranked.length - shown.flat().length;
   const unranked = order.filter(({ now }) => now.group === undefined).length;
   const rest = sentences(

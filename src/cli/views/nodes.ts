@@ -84,7 +84,7 @@ export function nodeFormats(
 }
 
 /** As many fine nodes stay in a folded table: those with the least headroom. */
-const mostFine = 5;
+const maxFineNodes = 5;
 
 function nodeTable(
   columns: readonly Column<NodeRow>[],
@@ -93,11 +93,11 @@ function nodeTable(
   layout: Layout,
 ): string[] {
   const fine = rows.filter(({ state }) => state === 'fine');
-  if (isWhole || fine.length <= 2 * mostFine) return table(columns, rows, layout);
-  const shown = [...rows.filter(({ state }) => state !== 'fine'), ...fine.slice(0, mostFine)];
+  if (isWhole || fine.length <= 2 * maxFineNodes) return table(columns, rows, layout);
+  const shown = [...rows.filter(({ state }) => state !== 'fine'), ...fine.slice(0, maxFineNodes)];
   return [
     ...table(columns, shown, layout),
-    ...foldedLines(`${fine.length - mostFine} more nodes are fine. To list them, add -o wide.`, layout),
+    ...foldedLines(`${fine.length - maxFineNodes} more nodes are fine. To list them, add -o wide.`, layout),
   ];
 }
 

@@ -10,7 +10,7 @@ import type { SizingBacktest, TestedSizing } from '../../sources/review/sizing-b
 import { type Column, mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
-const MOST_ROWS = 10;
+const maxRows = 10;
 
 export function sizingLines(result: SizingBacktest, layout: Layout): string[] {
   if ('notTested' in result)
@@ -28,9 +28,9 @@ export function sizingLines(result: SizingBacktest, layout: Layout): string[] {
     ...wrap(summaryOf(result).join(' '), layout),
     '',
     ...table(totalColumns, totals, layout),
-    ...(exceeded.length === 0 ? [] : ['', ...table(workloadColumns, exceeded.slice(0, MOST_ROWS), layout)]),
+    ...(exceeded.length === 0 ? [] : ['', ...table(workloadColumns, exceeded.slice(0, maxRows), layout)]),
     ...sentences(
-      exceeded.length > MOST_ROWS && `${exceeded.length - MOST_ROWS} more are listed by --output json.`,
+      exceeded.length > maxRows && `${exceeded.length - maxRows} more are listed by --output json.`,
     ),
   ];
 }

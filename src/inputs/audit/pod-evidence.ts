@@ -8,7 +8,7 @@ import {
   askSamples,
   chunksOf,
   fewNamesBytes,
-  mostByName,
+  maxObjectsByName,
   type Question,
 } from '../queries/ask-in-parts.ts';
 import { onKubelets } from '../queries/host-name.ts';
@@ -21,7 +21,7 @@ import { auditQueries, earlierSeconds } from './audit-queries.ts';
 import { findSuspects } from './audit-suspects.ts';
 
 /** Unexplained memory below this is normal on any node: kernel memory and page cache of deleted pods. */
-export const leastUnexplainedBytes = 256 * mebibyte;
+export const minUnexplainedBytes = 256 * mebibyte;
 
 type Rows = Promise<readonly Sample[]>;
 /** Turns a failure into an empty answer, and records it. */
@@ -92,7 +92,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     const comparesNodes =
       kubelets.every(({ labels }) => labels[ksm.node]) &&
       kubelets.some(({ labels }) => nodes.has(labels[ksm.node] ?? ''));
-    const large = kubelets.filter(({ value }) => value > leastUnexplainedBytes);
+    const large = kubelets.filter(({ value }) => value > minUnexplainedBytes);
     return { comparesNodes, unexplained: await lasting(large, unexplainedAt) };
   }
 
@@ -101,7 +101,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
    */
   function partsFor(found: readonly Sample[] | undefined, suspected: readonly string[] = []): Parts {
     const names = new Set([...valuesOf(found ?? [], ksm.pod), ...suspected]);
-    return found === undefined || names.size > mostByName ? allParts : partsNaming(names, ksm);
+    return found === undefined || names.size > maxObjectsByName ? allParts : partsNaming(names, ksm);
   }
 
   const { comparesNodes, unexplained } = earlier ?? (await compareKubelets());
@@ -160,7 +160,7 @@ function namesListedTwice({ samples, keys }: CollectedInputs['rows']['pod_create
  * Series count as lost if the pod has or had some, if its whole namespace has none, or if very many pods lack them.
  */
 async function withLostSeries(pods: readonly Sample[], { question, source }: Comparison): Rows {
-  if (pods.length > mostByName) return pods;
+  if (pods.length > maxObjectsByName) return pods;
   const { scope } = question;
   const { ksm, cadvisor } = scope.labels;
   const find = (label: 'namespace' | 'pod', query: (own: QueryScope) => string): Rows =>

@@ -20,7 +20,7 @@ const nodeFacts = [
   'system_uuid',
 ];
 /** Each costs a query about all pods in every resync. */
-const mostCandidates = 3;
+const maxCandidates = 3;
 
 /** The label that separates the clusters; undefined if there is no proof of several. */
 export async function findUnusualClusters(
@@ -29,7 +29,7 @@ export async function findUnusualClusters(
 ): Promise<LabelValues | undefined> {
   const own = [scope.labels.ksm.node, ...nodeFacts];
   const origins = await ask(`group without (${labelList(own)}) (${series(scope, 'kube_node_info')})`);
-  for (const candidate of differingLabels(origins).slice(0, mostCandidates)) {
+  for (const candidate of differingLabels(origins).slice(0, maxCandidates)) {
     if ((await ask(proofQuery(scope, candidate.label))).length > 0) return candidate;
   }
   return undefined;

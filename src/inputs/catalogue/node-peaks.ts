@@ -43,9 +43,9 @@ export function nodeUsageQueries(scope: QueryScope, rangeMs?: number): Partial<R
   };
 }
 
-const mostNamed = 20;
+const maxNamedNodes = 20;
 
 /** A matcher for the nodes, if they are few. It includes '', because series that name their node by address lack the label. */
 export function onFewNodes(names: readonly string[], label: string): readonly string[] {
-  return names.length > mostNamed || label === 'instance' ? [] : [onKubelets(label, ['', ...names])];
+  return names.length > maxNamedNodes || label === 'instance' ? [] : [onKubelets(label, ['', ...names])];
 }

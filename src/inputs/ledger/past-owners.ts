@@ -3,7 +3,7 @@
 import { formatDuration } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { oneOf } from '../../prometheus/promql.ts';
-import { askByName, askDownsampled, askHistoryInParts, mostByName } from '../queries/ask-in-parts.ts';
+import { askByName, askDownsampled, askHistoryInParts, maxObjectsByName } from '../queries/ask-in-parts.ts';
 import { type HoursQuestion, hourMs } from '../queries/hours.ts';
 import { narrow } from '../queries/scope.ts';
 import { ownerQuery } from '../workloads/owner-inputs.ts';
@@ -32,7 +32,7 @@ export function askOwners(
       ...question,
       timeMs,
     });
-  return names.length > mostByName
+  return names.length > maxObjectsByName
     ? askHistoryInParts(label, ask)
     : askByName(names, (some) => ask([oneOf(label, some)]));
 }

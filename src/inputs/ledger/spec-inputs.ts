@@ -12,7 +12,7 @@ import {
   askInParts,
   askSamples,
   fewNamesBytes,
-  mostByName,
+  maxObjectsByName,
   type Question,
 } from '../queries/ask-in-parts.ts';
 import {
@@ -103,7 +103,7 @@ function periodQueries(scope: QueryScope, range: string): string[] {
 }
 
 /** For fewer hours, one query is cheaper than two. */
-const leastPeriodHours = 4;
+const minPeriodHours = 4;
 
 /**
  * The pods of each hour with their containers. An hour has the highest of its requests and limits, because its peak may be
@@ -118,7 +118,7 @@ export async function askSpecs(question: HoursQuestion): Promise<readonly Hourly
       { id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text },
       { ...question, scope: own },
     );
-  if (hours.last - hours.first + 1 < leastPeriodHours) return ask(specQuery);
+  if (hours.last - hours.first + 1 < minPeriodHours) return ask(specQuery);
   // Prometheus would add the label again at each step.
   const pods = (await ask(podQuery)).map((pod) => ({
     ...pod,
@@ -128,7 +128,7 @@ export async function askSpecs(question: HoursQuestion): Promise<readonly Hourly
   // Without a uid, the containers of a name may be those of several pods.
   const parts = pods.some(({ labels }) => labels[keys.uid]) ? await askPeriod(question) : [];
   const { steady, changing } = spreadOverHours(pods, parts, keys);
-  if (steady.length === 0 || changing.length > mostByName) return ask(specQuery);
+  if (steady.length === 0 || changing.length > maxObjectsByName) return ask(specQuery);
   const askSome = (names: readonly string[]): Promise<HourlySeries[]> =>
     ask(specQuery, narrow(scope, [oneOf(keys.pod, names)]));
   return steady.concat(await askByName(changing, askSome, fewNamesBytes));

@@ -35,7 +35,7 @@ export function askDownsampled(id: string, query: string, question: Question): P
 /** Character sets that split generated name suffixes in half. Combined, they split them into quarters. */
 const halves = ['[02468b-l]', '[014589b-fm-r]'] as const;
 /** Six splits give 64 parts, chosen by the last three characters of a name. */
-const mostSplits = 6;
+const maxSplits = 6;
 
 const patternOf = (split: number): string => `.*${halves[split % 2]}.{${split >> 1}}`;
 
@@ -43,7 +43,7 @@ const patternOf = (split: number): string => `.*${halves[split % 2]}.{${split >>
  * Splits all names into at least `count` parts, but at most 64. Each part is a function that returns its matchers for a label.
  */
 export function partsOfAll(count: number): ((label: string) => string[])[] {
-  const splits = Math.min(mostSplits, Math.ceil(Math.log2(Math.max(1, count))));
+  const splits = Math.min(maxSplits, Math.ceil(Math.log2(Math.max(1, count))));
   return Array.from(
     { length: 2 ** splits },
     (_, part) => (label) =>
@@ -79,7 +79,7 @@ export function askInParts<Row>(
       if (matchers.length >= splits.least) return await ask(matchers);
     } catch (error) {
       const isSlow = isTimeout(error) && splits.timeoutsLeft-- > 0;
-      if (!(isSlow || isTooLarge(error)) || matchers.length === mostSplits) throw error;
+      if (!(isSlow || isTooLarge(error)) || matchers.length === maxSplits) throw error;
       if (isSlow) splits.least = matchers.length + 1;
     }
     const half = (operator: '=~' | '!~'): Promise<readonly Row[]> =>
@@ -99,9 +99,9 @@ export function askHistoryInParts<Row>(
 
 /** Most queries repeat the names up to four times, and VictoriaMetrics rejects queries over 16 KiB. */
 const usualNamesBytes = 3_500;
-const mostNames = 100;
+const maxNames = 100;
 /** For more objects than this, one query about all of them is faster than queries by name. */
-export const mostByName = 1_000;
+export const maxObjectsByName = 1_000;
 
 /** Splits names into chunks that each fit into one query. */
 export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes): string[][] {
@@ -111,7 +111,7 @@ export function chunksOf(names: readonly string[], mostBytes = usualNamesBytes):
     const ownBytes = Buffer.byteLength(quoteRegex(name)) + 1;
     bytes += ownBytes;
     const last = chunks.at(-1);
-    if (last === undefined || bytes > mostBytes || last.length === mostNames) {
+    if (last === undefined || bytes > mostBytes || last.length === maxNames) {
       chunks.push([name]);
       bytes = ownBytes;
     } else last.push(name);

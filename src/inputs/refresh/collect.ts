@@ -140,7 +140,7 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
 type Send = (query: string) => Promise<readonly Sample[]>;
 
 /** With more candidate pods than this, one query for all pods is faster than queries by name. */
-const mostSuspects = 100;
+const maxSuspects = 100;
 
 /**
  * For a source with `rare`: finds candidate pods with a cheap query, and runs the costly one only for those. Undefined if the
@@ -154,9 +154,9 @@ async function askIfFew(
   if (rare === undefined) return undefined;
   const { pod } = scope.labels[exporter];
   const askSuspects = (matchers: readonly string[]): Promise<readonly Sample[]> =>
-    send(`topk(${mostSuspects + 1}, ${rare.suspects(narrow(scope, matchers))})`);
+    send(`topk(${maxSuspects + 1}, ${rare.suspects(narrow(scope, matchers))})`);
   const suspects = onlyPods === undefined ? await askInParts(pod, askSuspects) : [];
-  if (suspects.length > mostSuspects) return undefined;
+  if (suspects.length > maxSuspects) return undefined;
   const names = onlyPods?.map(({ name }) => name) ?? valuesOf(suspects, pod);
   const bytes = namesBytesFor((matcher) => query(narrow(scope, [matcher])));
   return askByName(names, (some) => send(rare.query(scope, some)), bytes);

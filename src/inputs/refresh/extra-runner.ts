@@ -91,7 +91,7 @@ interface Slot {
 /** How long one refresh waits for all extras together. What takes longer counts for the next refresh. */
 const extrasWaitMs = 5_000;
 /** If one extra has used up that time, those that follow still get this long. */
-export const leastWaitMs = 300;
+export const minWaitMs = 300;
 const longestCooldownMinutes = 15;
 
 function cooldownMsOf({ cooldownMsPerPod = 0, keptMinutes }: ExtraInfo, pods: number): number {
@@ -202,7 +202,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
         // An extra whose last run missed the deadline will probably miss it again.
         const isSlow = 1000 * (slot.durationSeconds ?? 0) > extrasWaitMs;
         slot.running = start(extra, slot, question, context);
-        if (!isDeferred) await waitFor(slot.running, isSlow ? leastWaitMs : extrasWaitMs);
+        if (!isDeferred) await waitFor(slot.running, isSlow ? minWaitMs : extrasWaitMs);
       } else if (slot.result && slot.failure === undefined) slot.result.currentAtMs = nowMs;
     }
     const isSuperseded = slot.result && !slot.failure && slot.result.basis !== basisOf(extra, context);
@@ -285,7 +285,7 @@ function sharedWait(deadline: Deadline): Wait {
   }
   return async (work, mostMs) => {
     count(1);
-    await Promise.race([work, deadline(Math.max(leastWaitMs, Math.min(mostMs, extrasWaitMs - spentMs)))]);
+    await Promise.race([work, deadline(Math.max(minWaitMs, Math.min(mostMs, extrasWaitMs - spentMs)))]);
     count(-1);
   };
 }

@@ -1,4 +1,4 @@
-import { askSamples, mostByName, type Question } from '../queries/ask-in-parts.ts';
+import { askSamples, maxObjectsByName, type Question } from '../queries/ask-in-parts.ts';
 import { askOfEach, podsCreatedIn, scopeOfName, withoutNames } from '../queries/lifetimes.ts';
 import { podUsageSources } from '../queries/usage-sources.ts';
 import type { CollectedInputs } from './collect.ts';
@@ -17,7 +17,7 @@ export async function withOwnUsage<Inputs extends CollectedInputs>(
   const { pod_created: created, pod_usage: usage } = inputs.rows;
   const source = podUsageSources.find(({ metric }) => metric === usage.source?.metric);
   const period = { startMs: question.timeMs - staysCurrentMs, endMs: question.timeMs };
-  const pods = podsCreatedIn(period, created.samples, created.keys).slice(0, mostByName);
+  const pods = podsCreatedIn(period, created.samples, created.keys).slice(0, maxObjectsByName);
   if (source === undefined || pods.length === 0) return inputs;
   const own = await askOfEach(
     pods,

@@ -5,7 +5,7 @@ import { compareText } from '../../foundation/text.ts';
 import type { Sample, SharedNames } from '../../prometheus/client.ts';
 import { groupBy } from '../../prometheus/promql.ts';
 import { shareNames } from '../../prometheus/shared-names.ts';
-import { askSamples, mostByName, type Question } from '../queries/ask-in-parts.ts';
+import { askSamples, maxObjectsByName, type Question } from '../queries/ask-in-parts.ts';
 import { series } from '../queries/scope.ts';
 import { type CollectedInput, type CollectedInputs, collectInputs } from './collect.ts';
 import type { ExtraRunner } from './extra-runner.ts';
@@ -72,7 +72,7 @@ export function createPodListReader(names: SharedNames, runner: ExtraRunner): Po
     if (
       known?.pods.keys.node !== question.scope.labels.ksm.node ||
       timer.isDue(question.timeMs, lacksClasses) ||
-      newUids.length > mostByName ||
+      newUids.length > maxObjectsByName ||
       newUids.includes('') ||
       clustersIn(phases) !== clusters ||
       hasNewOrphan(known.pods, bare ?? [])

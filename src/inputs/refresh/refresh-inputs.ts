@@ -2,7 +2,7 @@
 
 import type { SharedNames } from '../../prometheus/client.ts';
 import { allExtraInputIds, type InputId, inputCatalogue, inputIds } from '../catalogue/catalogue.ts';
-import { mostByName, type Question } from '../queries/ask-in-parts.ts';
+import { maxObjectsByName, type Question } from '../queries/ask-in-parts.ts';
 import { forgetMissing, type Stored } from '../queries/substitutes.ts';
 import { type CollectedInputs, collectInputs } from './collect.ts';
 import { createExtraInputReader } from './extra-inputs.ts';
@@ -52,7 +52,7 @@ export function createInputCollector(
     const pods = changes.podsAt(timeMs);
     const isDue = {
       estimate: estimates.isDue(timeMs),
-      pod: pods.length > mostByName,
+      pod: pods.length > maxObjectsByName,
       node: changes.hasNodesAt(timeMs),
     };
     if (isDue.estimate) estimates.succeeded(timeMs);

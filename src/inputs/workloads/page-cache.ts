@@ -9,8 +9,8 @@ import { containerSeries, usageKeys } from '../queries/usage-sources.ts';
 import { startingWith } from './usage-steps.ts';
 
 const id = 'page_cache';
-const mostPods = 2_000;
-const mostNamespacesByName = 20;
+const maxPods = 2_000;
+const maxNamespacesByName = 20;
 
 function byPod(scope: QueryScope, metric: string): string {
   const keys = usageKeys(scope);
@@ -23,8 +23,8 @@ export async function askLargestCaches(
   namespaces: readonly string[],
 ): Promise<readonly Sample[]> {
   const matchers =
-    namespaces.length > mostNamespacesByName ? [] : [oneOf(scope.labels.cadvisor.namespace, namespaces)];
-  const query = `topk(${mostPods}, ${byPod(narrow(scope, matchers), activeCacheMetric)})`;
+    namespaces.length > maxNamespacesByName ? [] : [oneOf(scope.labels.cadvisor.namespace, namespaces)];
+  const query = `topk(${maxPods}, ${byPod(narrow(scope, matchers), activeCacheMetric)})`;
   return (await client.instant({ id, query, timeMs })).rows;
 }
 

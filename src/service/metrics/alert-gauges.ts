@@ -56,22 +56,22 @@ export const countdownGauges = {
   }),
 } as const;
 
-const mostNamed = 3;
+const maxNames = 3;
 
 function podNames(ends: readonly PodEnd[]): string {
   const names = ends.map(
     ({ namespace, name, evidence }) => `${namespace}/${name}${evidence === 'probable' ? ' (probably)' : ''}`,
   );
   const unique = [...new Set(names)];
-  const others = unique.length - mostNamed;
-  return `${unique.slice(0, mostNamed).join(', ')}${others > 0 ? ` and ${others} more` : ''}`;
+  const others = unique.length - maxNames;
+  return `${unique.slice(0, maxNames).join(', ')}${others > 0 ? ` and ${others} more` : ''}`;
 }
 
 export const evictionGauges = {
   nodeRecentEvictions: evicting({
     name: 'evictrank_node_recent_evictions',
     labels: ['cause', 'pods'],
-    help: `Evictions from the node in the last ${reportedMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${mostNamed} pods that are known.`,
+    help: `Evictions from the node in the last ${reportedMinutes} minutes, if there were any and the last refresh succeeded. The labels say what they were for, and name the last ${maxNames} pods that are known.`,
     samples: ({ count, ends }, add) => add(count, evictedFor(ends), podNames(ends)),
   }),
 } as const;

@@ -2,7 +2,7 @@
 import type { Action } from '../../advice/remedies/commands.ts';
 import { type Danger, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { lastEndMs } from '../../dangers/end-dangers.ts';
-import { findDangers, mostDetailed } from '../../dangers/list.ts';
+import { findDangers, maxDetailedDangers } from '../../dangers/list.ts';
 import { stepFor } from '../../dangers/steps.ts';
 import { stakeLookup, workloadName } from '../../dangers/wording.ts';
 import type { Labels } from '../../prometheus/client.ts';
@@ -10,7 +10,7 @@ import { gaugesOf } from './gauge.ts';
 
 export interface ListedDanger {
   readonly danger: Danger;
-  /** Its position within its cluster, from 1. Undefined for entries after the first `mostDetailed`. */
+  /** Its position within its cluster, from 1. Undefined for entries after the first `maxDetailedDangers`. */
   readonly position: number | undefined;
   readonly stake: () => string;
   readonly step: () => Action | undefined;
@@ -24,7 +24,7 @@ export function listedDangers(snapshot: WatchedSnapshot): readonly ListedDanger[
     counts.set(danger.cluster, position);
     return {
       danger,
-      position: i < mostDetailed ? position : undefined,
+      position: i < maxDetailedDangers ? position : undefined,
       stake: () => stakeOf(danger),
       step: () => stepFor(danger, snapshot),
     };
@@ -48,7 +48,7 @@ export const dangerListGauges = {
   dangerPosition: entry({
     name: 'evictrank_danger_position',
     labels: ['cause_type', 'cause', 'hit', 'step', 'stake', 'caution'],
-    help: `Place in the list of its cluster, from 1, for the first ${mostDetailed} entries. The labels have the cause, the workload that is hit first, the safest command that helps, what is at stake for that workload, and what to do before the command. They can change while the danger lasts.`,
+    help: `Place in the list of its cluster, from 1, for the first ${maxDetailedDangers} entries. The labels have the cause, the workload that is hit first, the safest command that helps, what is at stake for that workload, and what to do before the command. They can change while the danger lasts.`,
     samples({ danger: { cause, hit }, position, stake, step }, add) {
       if (position === undefined) return;
       const { command = '', caution = '' } = step() ?? {};

@@ -48,8 +48,8 @@ export const stateNumbers: Readonly<Record<NodeState, number>> = {
   fine: 4,
 };
 
-export const mostHeadlines = 4;
-export const mostEnds = 50;
+export const maxHeadlines = 4;
+export const maxEnds = 50;
 const headlineLevels = [...dangerTimes, 'unknown', 'fine'] as const;
 export type HeadlineLevel = (typeof headlineLevels)[number];
 
@@ -89,10 +89,10 @@ function headlineOf(danger: Danger): string {
 
 const isKill = ({ cause }: PodEnd): boolean => cause === 'oom_killed';
 
-/** The newest eviction or kill of each pod or container, for at most `mostEnds` of them. */
+/** The newest eviction or kill of each pod or container, for at most `maxEnds` of them. */
 function latest(ends: readonly PodEnd[]): readonly PodEnd[] {
   const byName = groupBy(ends, ({ namespace, name, container }) => `${namespace}/${name}/${container}`);
-  return [...byName.values()].slice(0, mostEnds).flatMap((own) => own.slice(0, 1));
+  return [...byName.values()].slice(0, maxEnds).flatMap((own) => own.slice(0, 1));
 }
 
 const secondsOf = (end: PodEnd): number => Math.round((momentOf(end) ?? 0) / 1000);
@@ -114,9 +114,9 @@ export const overviewGauges = {
   dangerHeadline: overview({
     name: 'evictrank_danger_headline',
     labels: ['text', 'workload_kind'],
-    help: `The first ${mostHeadlines} dangers in words, which may change between releases. The value is the position, plus 10 for soon, 20 for any spike, 30 for the last hour, or 40 for steady. Without a danger, it is 51 if nodes lack data, else 61.`,
+    help: `The first ${maxHeadlines} dangers in words, which may change between releases. The value is the position, plus 10 for soon, 20 for any spike, 30 for the last hour, or 40 for steady. Without a danger, it is 51 if nodes lack data, else 61.`,
     samples({ dangers, unknown }, add) {
-      for (const [i, danger] of dangers.slice(0, mostHeadlines).entries())
+      for (const [i, danger] of dangers.slice(0, maxHeadlines).entries())
         add(headlineValue(danger.when, i + 1), headlineOf(danger), danger.workload?.kind ?? '');
       if (dangers.length > 0) return;
       if (unknown.size > 0) add(headlineValue('unknown', 1), 'Some nodes lack data. Run evictrank check.');
@@ -140,7 +140,7 @@ export const overviewGauges = {
   evictionTime: overview({
     name: 'evictrank_eviction_timestamp_seconds',
     labels: ['namespace', 'pod', 'node', 'cause'],
-    help: `When the pod was evicted, for the last ${mostEnds} pods of the last hour.`,
+    help: `When the pod was evicted, for the last ${maxEnds} pods of the last hour.`,
     samples({ ends = [] }, add) {
       for (const end of latest(ends.filter(isEviction))) {
         const cause = `${endedFor(end) ?? 'unknown'}${end.evidence === 'probable' ? ' (probable)' : ''}`;
@@ -151,7 +151,7 @@ export const overviewGauges = {
   killTime: overview({
     name: 'evictrank_oom_kill_timestamp_seconds',
     labels: ['namespace', 'pod', 'node', 'container', 'cause'],
-    help: `When the container was last OOM-killed, for the last ${mostEnds} containers of the last hour.`,
+    help: `When the container was last OOM-killed, for the last ${maxEnds} containers of the last hour.`,
     samples({ ends = [] }, add) {
       for (const end of latest(ends.filter(isKill))) {
         const cause = killCauseNames[killCause(end.kill ?? {})];

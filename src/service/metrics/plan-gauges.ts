@@ -10,7 +10,7 @@ import { podTotalNote } from '../../sizing/container-text.ts';
 import { advisedChange, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
-import { leastUnusedMib } from './workload-gauges.ts';
+import { minUnusedMib } from './workload-gauges.ts';
 
 export interface PlannedWorkload {
   readonly summary: WorkloadSummary;
@@ -58,7 +58,7 @@ function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined
 function cutNote(planned: PlannedWorkload): string | undefined {
   const { peakBytes, requestBytes = 0, replicas, confidence } = planned.summary;
   const advisedBytes = advisedRequest(planned) ?? requestBytes;
-  if (peakBytes === undefined || (requestBytes - advisedBytes) * replicas < leastUnusedMib * mebibyte)
+  if (peakBytes === undefined || (requestBytes - advisedBytes) * replicas < minUnusedMib * mebibyte)
     return undefined;
   const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
   const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;
@@ -103,7 +103,7 @@ export const planGauges = {
   workloadCutNote: workload({
     name: 'evictrank_workload_cut_info',
     labels: ['note'],
-    help: `Always 1. The note has the ratio, peak and requests for the alert, if the advised request frees at least ${leastUnusedMib} MiB.`,
+    help: `Always 1. The note has the ratio, peak and requests for the alert, if the advised request frees at least ${minUnusedMib} MiB.`,
     samples(planned, add) {
       const note = cutNote(planned);
       if (note !== undefined) add(1, note);

@@ -27,7 +27,7 @@ export const holdMs = 3_600_000;
 export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
 /** The most pods per node, workload or cluster that may have a detail. Without a cap, the choices of an hour would add up. */
-export const mostHeld = { node: 6, workload: 1, cluster: 30 } as const;
+export const maxHeldPods = { node: 6, workload: 1, cluster: 30 } as const;
 
 /** The pods of one workload. */
 type Replicas = readonly [RankedPod, ...RankedPod[]];
@@ -160,7 +160,7 @@ function highest<Item>(
 
 function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder): void {
   const { pods } = node;
-  const onNode = { among: pods, most: mostHeld.node };
+  const onNode = { among: pods, most: maxHeldPods.node };
   const first = pods.slice(0, chosenPods.first).filter(({ now }) => now.rank !== undefined);
   const nearest = isDanger(danger.state)
     ? podsInDanger(node)
@@ -205,7 +205,7 @@ function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
   const alerting = pods.filter(meetsAlert);
   // Also choose a pod below the default thresholds, because users can lower them.
   const chosen = worstOf(alerting.length > 0 ? alerting : pods.filter((one) => (excessOf(one) ?? 0) > 0));
-  admit(holder, { reason: 'sizing', chosen, among: pods, most: mostHeld.workload });
+  admit(holder, { reason: 'sizing', chosen, among: pods, most: maxHeldPods.workload });
   // Always export one alerting pod, even above the cap. Prefer one that is already exported, so that the alert keeps its pod.
   const held = alerting.filter((one) => holder.isHeld(one, 'sizing'));
   for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
@@ -221,7 +221,7 @@ function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
     }),
   );
   const closest = highest(important, ofCluster, ({ danger }) => -comparableDistance(danger));
-  const inCluster = { among: nodes.flatMap((node) => node.pods), most: mostHeld.cluster };
+  const inCluster = { among: nodes.flatMap((node) => node.pods), most: maxHeldPods.cluster };
   admit(holder, { reason: 'orderInCluster', chosen: closest.map(({ ranked }) => ranked), ...inCluster });
   admit(holder, {
     reason: 'sizingInCluster',

@@ -3,7 +3,7 @@
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { isRunOfFamily, type Snapshot } from '../../ranking/snapshot.ts';
 import { isNeverEvicted, type JudgedWorkload } from '../../review/excess.ts';
-import { leastHours } from '../../sizing/lasting-excess.ts';
+import { minHours } from '../../sizing/lasting-excess.ts';
 import { isUnmeasured, peaksOverRequest } from '../../sizing/time-over.ts';
 import { metrics } from './catalogue.ts';
 import { type Gauge, shortened } from './gauge.ts';
@@ -110,7 +110,7 @@ function judgeDuration(
   if ((shortened(lasting.ratio) ?? absent) > least)
     return { reason, dependsOn: waitHours < 1 ? undefined : 'wait' };
   if (holdHours > 0 && lasting.heldRatio > least) return { reason, dependsOn: 'hold' };
-  if ((hourly?.observedHours ?? 0) <= leastHours) return 'young';
+  if ((hourly?.observedHours ?? 0) <= minHours) return 'young';
   if (pods.some(({ now }) => now.group === 'exceeds_request')) return 'continuing';
   return excess.quietHours > 24 ? 'ended' : 'brief';
 }

@@ -14,7 +14,7 @@ const node = gaugesOf<NodeWithDanger>('node');
 const pod = gaugesOf<PodInDanger>('namespace', 'pod', 'node');
 
 /** Caps the series, because nearly every pod is in danger if most nodes of a large cluster are tight. */
-export const mostPodsInDanger = 5000;
+export const maxPodsInDanger = 5000;
 
 export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDanger[] {
   return nodes.map((ranked) => ({ ranked, danger: nodeDanger(ranked) }));
@@ -34,14 +34,14 @@ export function exportedPodsInDanger(
     .sort((a, b) => urgencyOf(a.danger.state) - urgencyOf(b.danger.state));
   const pods: PodInDanger[] = [];
   for (const { ranked } of worstFirst) {
-    if (pods.length >= mostPodsInDanger) break;
+    if (pods.length >= maxPodsInDanger) break;
     pods.push(
       ...podsInDanger(ranked).filter(
         (one) => (maxRank === 0 || (one.danger.rank ?? 0) <= maxRank) && isWanted(one.ranked),
       ),
     );
   }
-  return pods.slice(0, mostPodsInDanger);
+  return pods.slice(0, maxPodsInDanger);
 }
 
 function bytesOf(cause: ThreatCause, distance: number | undefined): number | undefined {
@@ -84,7 +84,7 @@ export const podDangerGauges = {
   podDanger: pod({
     name: 'evictrank_pod_danger_info',
     labels: ['cause', 'state'],
-    help: `Always 1. The labels name what would end the pod first. Only for pods near a limit, or on a node that is evicting or tight: at most ${mostPodsInDanger} pods, those of evicting nodes first.`,
+    help: `Always 1. The labels name what would end the pod first. Only for pods near a limit, or on a node that is evicting or tight: at most ${maxPodsInDanger} pods, those of evicting nodes first.`,
     samples: ({ danger: { cause, state } }, add) => add(1, cause, state),
   }),
   podDangerRank: pod({

@@ -12,7 +12,7 @@ export function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): num
 }
 
 /** Nearly every workload could request a little less, and each would take a series. */
-export const leastUnusedMib = 256;
+export const minUnusedMib = 256;
 
 function windowCoverage(windowHours: number): Gauge<WorkloadSummary> {
   return workload({
@@ -46,11 +46,11 @@ export const workloadGauges = {
   workloadMemoryUnused: workload({
     name: 'evictrank_workload_memory_unused_bytes',
     labels: ['confidence'],
-    help: `Requested memory that the recommended request would free, summed over the pods of the workload. Absent below ${leastUnusedMib} MiB. The confidence of the recommendation is high, medium or low.`,
+    help: `Requested memory that the recommended request would free, summed over the pods of the workload. Absent below ${minUnusedMib} MiB. The confidence of the recommendation is high, medium or low.`,
     samples({ requestBytes, recommendedRequestBytes, replicas, confidence = '' }, add) {
       if (requestBytes === undefined || recommendedRequestBytes === undefined) return;
       const bytes = (requestBytes - recommendedRequestBytes) * replicas;
-      if (bytes >= leastUnusedMib * mebibyte) add(bytes, confidence);
+      if (bytes >= minUnusedMib * mebibyte) add(bytes, confidence);
     },
   }),
   workloadMemoryLimitToRaise: workload({

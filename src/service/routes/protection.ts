@@ -8,7 +8,7 @@ import { finishInTurns } from '../../foundation/steps.ts';
 import { operation, snapshotOf } from './operation.ts';
 
 /** More would slow down the refreshes for a minute. */
-const mostPods = 20_000;
+const maxPods = 20_000;
 
 export const getProtection = operation({
   id: 'getProtection',
@@ -40,9 +40,9 @@ export const getProtection = operation({
       throw new NotFoundError(`cluster ${cluster} not found`);
     const isChosen = podFilter({ namespace, workload, minPriority });
     const concerned = snapshot.nodes.filter(({ pods }) => pods.some(({ pod }) => isChosen(pod)));
-    if (concerned.reduce((sum, { pods }) => sum + pods.length, 0) > mostPods) {
+    if (concerned.reduce((sum, { pods }) => sum + pods.length, 0) > maxPods) {
       const remedy = 'choose fewer pods, or run evictrank protect';
-      throw new UsageError(`the nodes of these pods have more than ${mostPods} pods`, { remedy });
+      throw new UsageError(`the nodes of these pods have more than ${maxPods} pods`, { remedy });
     }
     return finishInTurns(planInSteps(snapshot, isChosen, loss));
   },

@@ -24,7 +24,7 @@ import { countsOf } from '../shared/refresh-state.ts';
 import { type ApiDeps, snapshotOf } from './operation.ts';
 
 /** A report of more pods would hold the hourly peaks of too many containers. */
-const mostReviewedPods = 10_000;
+const maxReviewedPods = 10_000;
 
 const files = {
   html: { name: 'review.html', type: 'text/html; charset=utf-8' },
@@ -63,9 +63,9 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     throw new UsageError('the service reviews nothing with --extras.disable, or after a full heap', {
       remedy: 'run evictrank review',
     });
-  const history = countsOf(whole).pods > mostReviewedPods ? undefined : await deps.historyOf?.(whole);
+  const history = countsOf(whole).pods > maxReviewedPods ? undefined : await deps.historyOf?.(whole);
   if (history === undefined) {
-    throw new UsageError(`the service reviews at most ${mostReviewedPods.toLocaleString('en-US')} pods`, {
+    throw new UsageError(`the service reviews at most ${maxReviewedPods.toLocaleString('en-US')} pods`, {
       remedy: `run evictrank review ${format === 'html' ? '--output html' : '--patch'}`,
     });
   }

@@ -17,11 +17,11 @@ export function joinChunks(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffe
 }
 
 /** Only addresses are reserved. The largest cluster needs a fortieth of this. */
-const mostBytes = 2 ** 30;
+const maxBytes = 2 ** 30;
 
 /** Joins chunks as they arrive. If they were kept until the end, their size would make V8 collect the whole heap. */
 export class ChunkJoiner {
-  readonly #buffer = new ArrayBuffer(0, { maxByteLength: mostBytes });
+  readonly #buffer = new ArrayBuffer(0, { maxByteLength: maxBytes });
 
   add(chunk: Uint8Array): void {
     const at = this.#buffer.byteLength;

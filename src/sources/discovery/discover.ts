@@ -40,7 +40,7 @@ export interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitM
   readonly isFallback?: boolean | undefined;
 }
 
-const mostCandidates = 12;
+const maxCandidates = 12;
 const longestSearchMs = 15_000;
 
 /** The Service with the longest history of this cluster. @throws DiscoveryError, KubernetesApiError, UsageError */
@@ -58,15 +58,15 @@ export async function discover(
     throw new DiscoveryError('found no Prometheus, Thanos, Mimir or VictoriaMetrics among the Services');
   const identity = await requireIdentity(api);
   const limitMs = wanted === 'auto' ? Math.min(timeoutMs, longestSearchMs) : timeoutMs;
-  const { best, rejected } = await probeAll(candidates.slice(0, mostCandidates), {
+  const { best, rejected } = await probeAll(candidates.slice(0, maxCandidates), {
     ...settings,
     identity,
     limitMs,
   });
   const rejections = sentences(
     ...rejected.map(({ candidate, reason }) => `skipped ${addressText(candidate)}: ${reason}`),
-    candidates.length > mostCandidates &&
-      `did not try ${count(candidates.length - mostCandidates, 'more Service')}`,
+    candidates.length > maxCandidates &&
+      `did not try ${count(candidates.length - maxCandidates, 'more Service')}`,
   );
   if (best === undefined) throw new DiscoveryError('found no usable Prometheus for this cluster', rejections);
   const { candidate, matchers, strangers, historyRatio } = best;

@@ -36,7 +36,7 @@ const usageMetrics = ['container_memory_working_set_bytes', 'pod_memory_working_
 /** The series of a deleted pod may outlive it by this long. */
 const overlapMs = 600_000;
 /** Nodes that were just deleted still have series. A larger share of unknown nodes needs evidence for that. */
-const mostStrangersRatio = 0.2;
+const maxStrangersRatio = 0.2;
 
 /** @throws WrongStoreError, PrometheusError */
 export async function findOwnSeries(identity: ClusterIdentity, question: Question): Promise<OwnSeries> {
@@ -89,7 +89,7 @@ async function mayBeDeleted(
   const { scope } = question;
   const { node } = scope.labels.ksm;
   const ratio = strangers.length / Math.max(1, valuesOf(listed, node).length);
-  if (ratio <= mostStrangersRatio) return true;
+  if (ratio <= maxStrangersRatio) return true;
   const unknown = new Set(strangers);
   const ownExporters = valuesOf(
     listed.filter(({ labels }) => !unknown.has(labels[node] ?? '')),

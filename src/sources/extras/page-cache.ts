@@ -41,7 +41,7 @@ interface Suspect extends PeakHour {
 }
 
 /** Each suspect costs two queries. The largest excesses come first. */
-const mostSuspects = 100;
+const maxSuspects = 100;
 
 const excessBytesOf = ({ peakBytes = 0, requestBytes = 0 }: WorkloadSummary): number =>
   peakBytes - requestBytes;
@@ -102,7 +102,7 @@ async function findSuspects(
         pods.some((pod) => (cacheOf.get(keyOfPod(pod)) ?? 0) > excessBytesOf(summary) / 4),
     );
   if (likely.length === 0) return [];
-  const chosen = sortBy(likely, ({ summary }) => -excessBytesOf(summary)).slice(0, mostSuspects);
+  const chosen = sortBy(likely, ({ summary }) => -excessBytesOf(summary)).slice(0, maxSuspects);
   return ledger.read(question.timeMs, (history) => {
     const findPrefixes = prefixLookup(history.owners(), history.familyOf);
     return chosen.flatMap(({ summary: { workload, peakBytes }, pods }) => {

@@ -10,7 +10,7 @@ import type { PrometheusSource, SourceOfNow } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
-import { examineKills, findScrapedKills, mostExamined } from './series-kills.ts';
+import { examineKills, findScrapedKills, maxExaminedKills } from './series-kills.ts';
 import { requireStoredPods } from './stored-pods.ts';
 
 export interface FoundKills {
@@ -81,8 +81,8 @@ export async function findKills(
   return {
     kills: kills.map((kill, i) => (i === 0 && shortage ? { ...kill, shortage } : kill)),
     caveats: sentences(
-      wanted.length > mostExamined &&
-        `The cause was examined for only ${mostExamined} kills. For the others, choose a namespace or a shorter period.`,
+      wanted.length > maxExaminedKills &&
+        `The cause was examined for only ${maxExaminedKills} kills. For the others, choose a namespace or a shorter period.`,
     ),
     isComplete: true,
   };

@@ -12,7 +12,7 @@ export interface KnownKills {
 }
 
 /** A ledger that is further behind would hide new kills. */
-const mostBehindMs = 3 * 60_000;
+const maxLagMs = 3 * 60_000;
 
 /** Undefined unless the ledger has read those hours, and is current. */
 export function knownKillsOf(
@@ -20,7 +20,7 @@ export function knownKillsOf(
   windowMs: number,
   { sinceMs, nowMs }: SearchRange,
 ): KnownKills | undefined {
-  if ((ledger.killsKnownUntilMs() ?? 0) < nowMs - mostBehindMs) return undefined;
+  if ((ledger.killsKnownUntilMs() ?? 0) < nowMs - maxLagMs) return undefined;
   const afterMs = Math.max(sinceMs, hourAt(nowMs - windowMs) * hourMs);
   const kills = ledger.killsSince(afterMs);
   return kills && { afterMs, kills };

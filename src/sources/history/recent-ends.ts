@@ -12,7 +12,7 @@ import { findEndHistory } from './series-ends.ts';
 import { examineKills, findScrapedKills } from './series-kills.ts';
 
 /** Finding the cause of a kill costs queries, so only each workload's last kill is examined, for at most this many workloads. */
-const mostExamined = 10;
+const maxExaminedWorkloads = 10;
 
 /** Undefined if a query fails. */
 export async function readRecentEnds(backend: Backend, nowMs: number): Promise<PodEnd[] | undefined> {
@@ -25,7 +25,7 @@ export async function readRecentEnds(backend: Backend, nowMs: number): Promise<P
     const ofWorkloads = groupBy(kills, (one) =>
       joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
     );
-    const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, mostExamined);
+    const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, maxExaminedWorkloads);
     const examined = await createShortageReader(backend)(await examineKills(backend, lasts, search));
     return [...evictions, ...examined, ...kills.filter((one) => !lasts.includes(one))];
   } catch (error) {

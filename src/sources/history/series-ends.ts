@@ -46,7 +46,7 @@ export async function findLives(backend: Backend, wanted: WantedPod, range: Sear
 }
 
 /** The current pod of a StatefulSet and its predecessors. */
-const mostLives = 3;
+const maxLives = 3;
 
 /** The end of the newest of these pods whose last samples show one. @throws PrometheusError */
 export async function findSampledEnd(
@@ -55,7 +55,7 @@ export async function findSampledEnd(
   nowMs: number,
 ): Promise<PodEnd | undefined> {
   const keys = backend.scope.labels.ksm;
-  for (const life of lives.slice(0, mostLives)) {
+  for (const life of lives.slice(0, maxLives)) {
     const end = endInLastSamples(
       await collectLastSamples({ ...backend, client: forHistory(backend.client) }, life, nowMs),
     );

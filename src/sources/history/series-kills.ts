@@ -60,7 +60,7 @@ export async function findScrapedKills(backend: Backend, search: KillSearch): Pr
 }
 
 /** Each examined kill costs several queries. */
-export const mostExamined = 200;
+export const maxExaminedKills = 200;
 
 /**
  * Adds the evidence that the ledger doesn't have. The last kill of each container comes first, so that a crash loop doesn't crowd out the others.
@@ -75,7 +75,7 @@ export async function examineKills(
   const question = questionOf(backend, search);
   const containers = groupItems(kills, (one) => joinKey(one.cluster, one.namespace, one.name, one.container));
   const lasts = [...containers.values()].flatMap((own) => own.slice(0, 1));
-  const examined = new Set([...new Set([...lasts, ...kills])].slice(0, mostExamined));
+  const examined = new Set([...new Set([...lasts, ...kills])].slice(0, maxExaminedKills));
   const limit = pLimit(examinedAtOnce);
   return Promise.all(
     kills.map(async (one) =>

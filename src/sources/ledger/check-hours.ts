@@ -60,7 +60,7 @@ export async function checkHours(
 
 /** Fewer than 24, because each hourly turn may start a refresh late. */
 const turnsPerRound = 21;
-const leastHoursPerTurn = 8;
+const minHoursPerTurn = 8;
 
 /** Chooses the hours to check next: the empty ones, and a share of the others, from the newest to the oldest. */
 export function takeTurn(reading: LedgerReading, target: ReadTarget): void {
@@ -71,7 +71,7 @@ export function takeTurn(reading: LedgerReading, target: ReadTarget): void {
   const last = hours.includes(nextChecked) ? nextChecked : complete.last;
   // After a pause, or with rare refreshes, one turn makes up for those that were missed.
   const turns = Math.max(1, Math.floor((target.evaluatedAtMs - (backlog.lastTurnMs ?? Infinity)) / hourMs));
-  const count = turns * Math.max(leastHoursPerTurn, Math.ceil(hours.length / turnsPerRound));
+  const count = turns * Math.max(minHoursPerTurn, Math.ceil(hours.length / turnsPerRound));
   [backlog.nextChecked, backlog.lastTurnMs] = [last - count, target.evaluatedAtMs];
   for (const hour of hours) {
     const totals = ledger.totals.get(hour);
@@ -87,7 +87,7 @@ export interface TotalCheck {
 }
 
 /** How many of the newest gaps get a query of their own. Older ones are checked at each turn. */
-export const mostGaps = 3;
+export const maxGaps = 3;
 
 /** The totals that were 0 when their hours were read. Checking them is cheap, because the store has almost nothing to read. */
 export function emptyTotals(reading: LedgerReading, target: ReadTarget): TotalCheck[] {
@@ -102,7 +102,7 @@ export function emptyTotals(reading: LedgerReading, target: ReadTarget): TotalCh
     (name === own || name === 'pods' || (hasContainers && Boolean(totalOf(hour, own))));
   return [...new Set([own, 'pods', 'containerPeaks'] as const)].flatMap((name) =>
     rangesOf(read.filter((hour) => isEmpty(hour, name)))
-      .slice(0, mostGaps)
+      .slice(0, maxGaps)
       .map((hours) => ({ name, hours })),
   );
 }

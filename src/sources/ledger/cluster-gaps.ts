@@ -4,7 +4,7 @@ import { groupBy } from '../../foundation/maps.ts';
 import { inCluster } from '../../inputs/queries/scope.ts';
 import { peakAt } from '../../ledger/hour-rows.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import { mostGaps, peakTotalOf, readTotal } from './check-hours.ts';
+import { maxGaps, peakTotalOf, readTotal } from './check-hours.ts';
 import { completeHours, type LedgerReading, type ReadTarget } from './reading.ts';
 
 /** Marks the hours to be checked in which a cluster had no peak, but has samples now. @throws PrometheusError */
@@ -18,7 +18,7 @@ export async function checkClusterGaps(reading: LedgerReading, target: ReadTarge
     const empty = hoursIn(completeHours(reading, target)).filter(
       (hour) => !templates.get(cluster)?.some(({ podPeaks }) => podPeaks && peakAt(podPeaks, hour) >= 0),
     );
-    for (const hours of rangesOf(empty).slice(0, mostGaps)) {
+    for (const hours of rangesOf(empty).slice(0, maxGaps)) {
       const listed = await readTotal(own, target, { name: 'pods', hours });
       if (listed.size === 0) continue;
       const peaks = await readTotal(own, target, { name: peakTotalOf(target), hours });

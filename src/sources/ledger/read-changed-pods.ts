@@ -21,7 +21,7 @@ import { partsByName } from './selection.ts';
 import { witnessOf } from './witness.ts';
 
 /** The most pods to read in one step, because thirty names cost about eight queries. */
-const mostPods = 100;
+const maxPods = 100;
 
 /** @throws PrometheusError */
 export async function readChangedPods(reading: LedgerReading, target: ReadTarget): Promise<void> {
@@ -49,13 +49,13 @@ export async function readChangedPods(reading: LedgerReading, target: ReadTarget
     ...valuesOf(resized, scope.labels.ksm.pod),
     ...recreated.map(({ name }) => name),
   ];
-  const chosen = higher.slice(0, Math.max(0, mostPods - urgent.length));
+  const chosen = higher.slice(0, Math.max(0, maxPods - urgent.length));
   await reading.change(() => noteCreations(ledger, recreated));
-  const names = [...urgent.slice(0, mostPods), ...chosen.map(({ name }) => name)];
+  const names = [...urgent.slice(0, maxPods), ...chosen.map(({ name }) => name)];
   await readPods(usageQuestion(reading, target, openHours(reading, target)), names);
   backlog.killedPods.clear();
   // Without its workload, each would raise an alert of its own. Known pods can wait, or a crash loop would flood the store.
-  for (const name of [...unread].slice(mostPods)) backlog.killedPods.add(name);
+  for (const name of [...unread].slice(maxPods)) backlog.killedPods.add(name);
   for (const peak of chosen) peak.readBytes = peak.bytes;
   backlog.sampledUntilMs.changedPods = target.sampledUntilMs;
 }
@@ -69,7 +69,7 @@ export async function readKilledPods(reading: LedgerReading, target: ReadTarget)
   const { ledger, backlog } = reading;
   const { first, last } = windowAt(ledger, target.evaluatedAtMs);
   const hours = { first: Math.max(first, hourAt(target.evaluatedAtMs - recentMs)), last };
-  const names = [...backlog.killedPods].slice(0, mostPods);
+  const names = [...backlog.killedPods].slice(0, maxPods);
   await readPods(usageQuestion(reading, target, hours), names);
   for (const name of names) backlog.killedPods.delete(name);
 }

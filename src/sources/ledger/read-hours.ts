@@ -9,7 +9,7 @@ import { confirmIfEmpty } from './empty-hours.ts';
 import type { RunPart } from './lane.ts';
 import { createUsageTotals, noteCreations, readUsage } from './read-usage.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
-import { leastHours } from './selection.ts';
+import { minHours } from './selection.ts';
 import { addOtherPods } from './store-gaps.ts';
 
 /** @returns the hours that are complete. */
@@ -48,7 +48,7 @@ export async function readUsageHours(
   // Pods that are killed while the parts are read are newer than this read.
   const killedPods = [...backlog.killedPods];
   await change(() => noteCreations(ledger, target.pods));
-  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1)))
+  for (const part of target.selection.partsFor(Math.max(minHours, hours.last - hours.first + 1)))
     await runPart(() => readUsage(question, part));
   if (target.selection.asksForGaps) await addOtherPods(question, question.totals.podPeaks);
   if (reading.isKept) await confirmIfEmpty(question, question.totals.podPeaks);

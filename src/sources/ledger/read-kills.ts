@@ -130,7 +130,7 @@ export function isOfUnreadPod({ pods }: Ledger, kill: KillStep): boolean {
  * How many recent kills of a template are examined. Alerts and metrics show each cause, but a crash loop must not flood the
  * store.
  */
-const mostRecent = 10;
+const maxRecentKills = 10;
 
 /**
  * The kills to examine: the last of each container of each template, and recent ones. Kills that were examined after all their
@@ -139,7 +139,7 @@ const mostRecent = 10;
 export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs }: ReadTarget): KillStep[] {
   const afterMs = (windowAt(ledger, evaluatedAtMs).first - 1) * hourMs;
   const recentOf = (kills: readonly KillStep[]): KillStep[] =>
-    kills.slice(-mostRecent).filter(({ atMs }) => atMs > evaluatedAtMs - recentMs);
+    kills.slice(-maxRecentKills).filter(({ atMs }) => atMs > evaluatedAtMs - recentMs);
   const examinedAtMs = (kill: KillStep): number => ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
   const kills = [...killsByTemplate(ledger, afterMs)]
     .flatMap(([template, own]) => (template ? [...new Set([...lastKills(own), ...recentOf(own)])] : []))

@@ -20,7 +20,7 @@ import { noteHigherPeaks } from './higher-peaks.ts';
 import { markRead } from './read-hours.ts';
 import { askSpecsOfPart, noteCreations, type UsageQuestion } from './read-usage.ts';
 import { type LedgerReading, overlapMs, type ReadTarget, usageQuestion } from './reading.ts';
-import { leastHours, partsByName, scopeOfPart } from './selection.ts';
+import { minHours, partsByName, scopeOfPart } from './selection.ts';
 import { addOtherPods } from './store-gaps.ts';
 import { witnessOf } from './witness.ts';
 
@@ -34,7 +34,7 @@ export async function readPeakHours(
   const question = usageQuestion(reading, target, hours);
   const total: HourlyTotal = new Map();
   await change(() => noteCreations(ledger, target.pods));
-  for (const part of target.selection.partsFor(Math.max(leastHours, hours.last - hours.first + 1))) {
+  for (const part of target.selection.partsFor(Math.max(minHours, hours.last - hours.first + 1))) {
     const [peaks, resized] = await Promise.all([
       askPodPeaks({ ...question, scope: scopeOfPart(scope, 'cadvisor', part) }, question.usage),
       askResizedRequests({ ...question, scope: scopeOfPart(scope, 'ksm', part) }),

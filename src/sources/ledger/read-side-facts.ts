@@ -9,7 +9,7 @@ import { earlierHours, windowAt } from '../../ledger/ledger.ts';
 import type { RunPart } from './lane.ts';
 import { readEarlierSpecs } from './read-usage.ts';
 import { type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
-import { leastHours } from './selection.ts';
+import { minHours } from './selection.ts';
 
 export async function readLastingOwners(reading: LedgerReading, timeMs: number): Promise<void> {
   reading.facts.stillExists = existenceLookup(await collectLastingOwners({ ...reading, timeMs }));
@@ -40,7 +40,7 @@ export async function readRevisions(
   if (subject === 'running') return;
   const { first } = windowAt(ledger, target.evaluatedAtMs);
   const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
-  for (const part of target.selection.partsFor(leastHours)) {
+  for (const part of target.selection.partsFor(minHours)) {
     if (!part.isOnlyPeaks) await runPart(() => readEarlierSpecs(question, part));
   }
   // Only the templates of these pods are needed.

@@ -42,16 +42,16 @@ export function scopeOfPart(scope: QueryScope, exporter: Exporter, { namespace, 
 }
 
 /** Hours of pods in one answer. With their specs and containers, that is about 50 MB. */
-const mostPodHours = 120_000;
+const maxPodHours = 120_000;
 /** Only a small cluster reads more than a day at once, so that its queries stay far from a timeout. */
 const shortPodHours = 24_000;
 /** The fewest hours to read in one step. A pod's labels take as much memory as this many peaks, so fewer would save little. */
-export const leastHours = 24;
+export const minHours = 24;
 
 /** In a larger cluster, a command has no memory to spare for the answers of several steps. */
-export const mostPodsSideBySide = 10_000;
+export const maxPodsSideBySide = 10_000;
 /** Parts are read one after the other, so more than this are slower than a larger query. */
-const mostNamedParts = 16;
+const maxNamedParts = 16;
 
 export interface Selection {
   /** True if the answer reports the store's gaps, although the parts have only some pods. See store-gaps.ts. */
@@ -73,14 +73,14 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
   if (shown !== undefined && shown.length <= pods.length / 2) {
     const namespaces = [...new Set(shown.map(({ namespace }) => namespace))];
     const parts = partsByName(shown.map(({ name }) => name));
-    if (parts.length <= mostNamedParts) return { ...few(parts), asksForGaps: true };
-    if (namespaces.length <= mostNamedParts) return selectNamespaces(namespaces, pods);
+    if (parts.length <= maxNamedParts) return { ...few(parts), asksForGaps: true };
+    if (namespaces.length <= maxNamedParts) return selectNamespaces(namespaces, pods);
   }
   if (subject === 'all') {
     const { length } = pods;
     return {
-      hoursAtOnce: Math.max(leastHours, Math.floor(shortPodHours / Math.max(1, length))),
-      partsFor: (hours) => splitAll((length * hours) / mostPodHours),
+      hoursAtOnce: Math.max(minHours, Math.floor(shortPodHours / Math.max(1, length))),
+      partsFor: (hours) => splitAll((length * hours) / maxPodHours),
     };
   }
   if (subject === 'running') return few(partsByName(pods.map(({ name }) => name)));
@@ -106,11 +106,11 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
   );
   // Most of the cluster is read faster without names.
   const around =
-    neighbors.length > pods.length / 2 ? splitAll((pods.length * leastHours) / mostPodHours) : byName;
+    neighbors.length > pods.length / 2 ? splitAll((pods.length * minHours) / maxPodHours) : byName;
   const workloads = [...groupBy(own, ({ namespace }) => namespace)].map(partOfWorkloads);
   return {
     ...few([...workloads, ...around.map((part): Part => ({ ...part, isOnlyPeaks: true }))]),
-    hoursAtOnce: Math.max(leastHours, Math.floor(mostPodHours / Math.max(1, own.length + neighbors.length))),
+    hoursAtOnce: Math.max(minHours, Math.floor(maxPodHours / Math.max(1, own.length + neighbors.length))),
   };
 }
 

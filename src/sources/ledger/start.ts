@@ -1,5 +1,5 @@
 /** The phases of the service's start, which follow the first read of the ledger. */
-import { type Deadline, leastWaitMs } from '../../inputs/refresh/extra-runner.ts';
+import { type Deadline, minWaitMs } from '../../inputs/refresh/extra-runner.ts';
 import type { LedgerReader } from './reader.ts';
 
 /**
@@ -44,14 +44,14 @@ export function followStart(
     phase: () => phase,
     endOfPhase: () => ends?.[phase],
     deadline: (waitMs) =>
-      usualDeadline(phase === 'first_ratios' && reached !== 'steady' ? leastWaitMs : waitMs),
+      usualDeadline(phase === 'first_ratios' && reached !== 'steady' ? minWaitMs : waitMs),
     async advance(refresh) {
       const reading = ledger.advance(refresh).catch(report);
       ends ??= endsOf(reading);
       const bringsRatios = phase === 'peaks' && reached === 'history';
       await Promise.race([
         Promise.all([reading, ends.history]),
-        usualDeadline(bringsRatios ? leastWaitMs : historyWaitMs),
+        usualDeadline(bringsRatios ? minWaitMs : historyWaitMs),
       ]);
       phase = bringsRatios && reached === 'history' ? 'first_ratios' : reached;
     },

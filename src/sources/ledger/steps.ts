@@ -22,7 +22,7 @@ import {
   unreadHours,
 } from './reading.ts';
 import { hasUnreadCluster } from './returned-clusters.ts';
-import { hasScaledToZeroWorkloads, mostPodsSideBySide } from './selection.ts';
+import { hasScaledToZeroWorkloads, maxPodsSideBySide } from './selection.ts';
 
 /** Each examined kill costs several queries, and newer kills must not wait for them. */
 const killsAtOnce = 50;
@@ -110,7 +110,7 @@ export const ledgerTasks = {
       const ranges = dueRanges(reading, target, 'kills', true).filter(({ last }) => last < running);
       if (!timer.isDue(target.evaluatedAtMs, true)) return [];
       const steps = ranges.map((hours) => killStep(reading, target, hours));
-      return reading.isKept || target.pods.length > mostPodsSideBySide ? steps : sideBySide(steps);
+      return reading.isKept || target.pods.length > maxPodsSideBySide ? steps : sideBySide(steps);
     },
   },
   lastingOwners: {

@@ -44,7 +44,7 @@ export interface WindowCache extends LedgerFile {
 /** The service compares every sample with the store once a day. A cache is read anew as often. */
 const longestUseMs = 24 * hourMs;
 /** Bounds what one query for digests reads. */
-const mostPodHours = 90_000;
+const maxPodHours = 90_000;
 
 export function createWindowCache(settings: CacheSettings): WindowCache {
   const { file, windowMs, scope, note } = settings;
@@ -111,7 +111,7 @@ function questionOf({ client, scope, windowMs }: CacheSettings, refresh: LedgerR
 async function readMark(question: TotalQuestion, { pods }: ClusterSize): Promise<CacheMark> {
   const { timeMs, usage } = question;
   const digests: string[] = [];
-  for (const hours of rangesOf(hoursIn(question.hours), mostPodHours / pods))
+  for (const hours of rangesOf(hoursIn(question.hours), maxPodHours / pods))
     digests.unshift(...(await askDigests({ ...question, hours }, usage)));
   return { createdAtMs: timeMs, savedAtMs: timeMs, firstHour: question.hours.first, digests };
 }

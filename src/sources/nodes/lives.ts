@@ -12,13 +12,13 @@ import {
   hourMs,
 } from '../../inputs/queries/hours.ts';
 import { livesOf, type NodeSeries, recordLife } from '../../ledger/node-week.ts';
-import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 
 /** @param nodes about how many the cluster has. @throws PrometheusError */
 export function readNodeLives(question: WeekQuestion, nodes: number): Promise<void> {
   return readPart(question, {
     part: 'lives',
-    hoursAtOnce: Math.max(24, mostNodeHours / nodes),
+    hoursAtOnce: Math.max(24, maxNodeHours / nodes),
     ask: (hours) => askLives(question, hours),
     isComplete: (columns) => columns.size > 0,
   });

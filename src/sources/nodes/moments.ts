@@ -25,7 +25,7 @@ import type { NodeSeries } from '../../ledger/node-week.ts';
 import { momentColumns, type PoolWeek, poolWeekOf } from '../../ledger/pool-week.ts';
 import type { Labels, Series } from '../../prometheus/client.ts';
 import { readNodeLives } from './lives.ts';
-import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 
 export interface ClusterSize {
   readonly nodes: number;
@@ -72,7 +72,7 @@ export async function readPoolWeek(
   await readNodeLives(question, nodes);
   await readPart(question, {
     part: 'moments',
-    hoursAtOnce: Math.min(8 * 24, mostNodeHours / nodes, maxPodSteps / pods),
+    hoursAtOnce: Math.min(8 * 24, maxNodeHours / nodes, maxPodSteps / pods),
     async ask(hours) {
       const own = { ...question, hours, stepMs: usageMs };
       const sizes = await askSizes(own);

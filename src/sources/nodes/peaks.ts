@@ -10,7 +10,7 @@ import type { NodeSeries } from '../../ledger/node-week.ts';
 import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../ranking/node-days.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { hourlySeries } from './lives.ts';
-import { mostNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 
 interface PeaksQuestion extends WeekQuestion {
   readonly findNode: FindNode;
@@ -33,8 +33,7 @@ export function readDailyPeaks(question: PeaksQuestion, nodes: readonly RankedNo
   };
   return readPart(question, {
     part: 'peaks',
-    hoursAtOnce:
-      wanted.names.length > 50 ? Math.min(24, (4 * mostNodeHours) / wanted.names.length) : Infinity,
+    hoursAtOnce: wanted.names.length > 50 ? Math.min(24, (4 * maxNodeHours) / wanted.names.length) : Infinity,
     ask: (hours) => askPeaks(question, wanted, hours),
     isComplete: (columns) => columns.has('workingSetBytes') || wanted.measured.length === 0,
   }).then(() => finishInBackground(dailyPeaks(question.week, question.timeMs, question.windowMs)));

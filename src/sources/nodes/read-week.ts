@@ -29,11 +29,11 @@ export interface PartReader {
 }
 
 /** Bounds the size of one answer. */
-export const mostNodeHours = 10_000;
+export const maxNodeHours = 10_000;
 /** An hour is read until this long after its end, because samples may arrive late. */
 const settlingMs = 10 * 60_000;
 /** An answer may be wrongly empty. */
-const mostLackingReads = 3;
+const maxIncompleteReads = 3;
 /** The ledger's checks see only the series of pods. So each hour is also read again once a day, this many at a time. */
 const hoursPerTurn = 8;
 
@@ -42,7 +42,7 @@ function isDue(hour: number, known: NodeHour | undefined, timeMs: number): boole
   const { readAtMs, lackingReads } = known;
   if (readAtMs >= timeMs) return false;
   if (readAtMs < hour * hourMs + settlingMs) return true;
-  if (lackingReads > 0 && lackingReads < mostLackingReads) return true;
+  if (lackingReads > 0 && lackingReads < maxIncompleteReads) return true;
   return hourAt(readAtMs) < hourAt(timeMs) && Math.floor(hour / hoursPerTurn) % 24 === hourAt(timeMs) % 24;
 }
 

@@ -12,7 +12,7 @@ import type { Sample } from '../../prometheus/client.ts';
 import { timeScales, watchedRatio } from '../../ranking/limit-growth.ts';
 
 /** The history of this many containers is read, the fullest first. */
-const mostGrowing = 200;
+const maxGrowingContainers = 200;
 
 /** A container below this share of its limit is not expected to need a warning before all containers are compared again. */
 export const scannedRatio = 0.4;
@@ -25,7 +25,7 @@ const projections = timeScales.map(({ stepMinutes, horizonMinutes }) => ({
 /** The queries repeat the names up to 21 times. */
 const namesBytes = 540;
 /** More suspects would take too many such queries. */
-const mostNamed = 150;
+const maxNamedSuspects = 150;
 
 /**
  * The containers that may reach their limit, with their share of it. `secondsUntilLimit` makes the final decision.
@@ -53,10 +53,10 @@ export async function askComingCandidates(
 ): Promise<readonly Sample[]> {
   const { scope } = question;
   const ask = (pods?: readonly string[]): Promise<readonly Sample[]> => {
-    const query = `topk(${mostGrowing}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
+    const query = `topk(${maxGrowingContainers}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio} unless ${projectedRatioQuery(scope, projections, pods)} < 1)`;
     return askSamples('near_limits', query, question);
   };
-  return suspects.length > mostNamed
+  return suspects.length > maxNamedSuspects
     ? ask()
     : askByName(valuesOf(suspects, scope.labels.ksm.pod), ask, namesBytes);
 }

@@ -4,7 +4,7 @@
 
 import { sortBy } from '../../foundation/sort.ts';
 import { limitRatioQuery, podRunsQuery } from '../../inputs/containers/limit-queries.ts';
-import { askByName, askSamples, mostByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { askByName, askSamples, maxObjectsByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt } from '../../inputs/queries/hours.ts';
 import { createTimer } from '../../inputs/refresh/schedule.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
@@ -36,7 +36,7 @@ export type LimitScanner = (question: LimitQuestion) => Promise<LimitScan>;
 /** A little below `nearLimitRatio`, for containers that swing around that. */
 const followedRatio = 0.85;
 /** The most ratios that one query returns. With more containers than this, the search for growth is left to Prometheus. */
-const mostCompared = 10_000;
+const maxComparedContainers = 10_000;
 /** The query repeats the names six times. */
 const namesBytes = 2_300;
 
@@ -46,7 +46,7 @@ function askRatios(question: LimitQuestion): Promise<readonly Sample[]> {
   const ask = (pods?: readonly string[]): Promise<readonly Sample[]> =>
     askSamples(
       'near_limits',
-      `topk(${mostCompared}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio})`,
+      `topk(${maxComparedContainers}, ${limitRatioQuery(scope, pods)} >= ${scannedRatio})`,
       question,
     );
   if (nodes.length > 1) return ask();
@@ -67,7 +67,7 @@ interface Compared {
 }
 
 /** The history of this many pods with a limit of their own is read, the fullest first. */
-const mostWholePods = 50;
+const maxWholePods = 50;
 
 /** A pod's cgroup is watched only if its containers don't explain its limit, which the refresh has already read. */
 function wholePodsOf(nodes: readonly RankedNode[]): string[] {
@@ -77,14 +77,14 @@ function wholePodsOf(nodes: readonly RankedNode[]): string[] {
     ),
   );
   return sortBy(ratios, ({ ratio }) => -ratio)
-    .slice(0, mostWholePods)
+    .slice(0, maxWholePods)
     .flatMap(({ name, ratio }) => (ratio >= scannedRatio ? name : []));
 }
 
 async function scanOf({ ratios, growing }: Compared, question: LimitQuestion): Promise<LimitScan> {
   const { pod } = question.scope.labels.ksm;
   const full = sortBy(ratios, ({ value }) => -value)
-    .slice(0, mostByName)
+    .slice(0, maxObjectsByName)
     .filter(({ value }) => value >= followedRatio);
   const wholePods = wholePodsOf(question.nodes);
   const withWhole = (rows: readonly Sample[]): string[] => [
@@ -150,7 +150,7 @@ export function createLimitScanner(): LimitScanner {
     if (timer.isDue(timeMs, havePodsReturned) || last === undefined) {
       const ratios = await askRatios(question);
       const suspects =
-        last !== undefined && hourAt(last.atMs) === hourAt(timeMs) && ratios.length < mostCompared
+        last !== undefined && hourAt(last.atMs) === hourAt(timeMs) && ratios.length < maxComparedContainers
           ? suspectsSince(last, ratios, question)
           : ratios;
       const growing = await askGrowing(suspects, question);

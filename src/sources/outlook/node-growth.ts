@@ -9,7 +9,7 @@ import { joinKey, podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import { containerLimitQuery, containerUsageQuery } from '../../inputs/containers/container-limits.ts';
-import { askByName, askSamples, mostByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
+import { askByName, askSamples, maxObjectsByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import type { LabelKeys } from '../../inputs/queries/scope.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { add, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
@@ -56,7 +56,9 @@ export async function readGrowth(
     return growth === undefined || dependsOnContainers({ ...trend, growth });
   });
   // Pods beyond the maximum count as having no limit, which errs toward a warning.
-  const pods = undecided.flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod)).slice(0, mostByName);
+  const pods = undecided
+    .flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod))
+    .slice(0, maxObjectsByName);
   const asked = new Set(undecided.map(({ ranked }) => ranked));
   const ofPods = await readPodsGrowth(pods, question);
   return new Map(

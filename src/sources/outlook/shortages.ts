@@ -26,7 +26,7 @@ const minuteMs = 60_000;
 /** How far back the last samples of a silent node are looked for. */
 const longestSilenceMs = 24 * hourMs;
 /** The most nodes or kills to analyze at once, at about ten queries each. */
-const mostAtOnce = 10;
+const maxAnalysesAtOnce = 10;
 
 /** The last shortage of each silent node, by `keyOfNode`. Undefined = the node had room, or no samples. */
 export type KnownSilences = Map<string, LastShortage | undefined>;
@@ -47,7 +47,7 @@ export async function readSilences(
     nodes.filter(({ node }) => isSilent(node)).map((ranked) => [keyOfNode(ranked), ranked]),
   );
   for (const key of known.keys()) if (!silent.has(key)) known.delete(key);
-  const unread = [...silent].filter(([key]) => !known.has(key)).slice(0, mostAtOnce);
+  const unread = [...silent].filter(([key]) => !known.has(key)).slice(0, maxAnalysesAtOnce);
   await Promise.all(
     unread.map(async ([key, ranked]) => known.set(key, await readLastShortage(ranked, question))),
   );
@@ -85,7 +85,7 @@ async function readWorkingSet(
 }
 
 /**
- * Returns the kills, with `shortage` for the last one of each workload that its node caused. Only the `mostAtOnce` newest get it,
+ * Returns the kills, with `shortage` for the last one of each workload that its node caused. Only the `maxAnalysesAtOnce` newest get it,
  * so a kill without `shortage` may still be due to a full node.
  */
 export type ShortageReader = <End extends PodEnd>(kills: readonly End[]) => Promise<End[]>;
@@ -115,7 +115,7 @@ export function createShortageReader(backend: Backend): ShortageReader {
     const byWorkload = groupBy(ofNodes.sort(newestFirst), (one) =>
       joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
     );
-    const lasts = [...byWorkload.values()].flatMap((own) => own.slice(0, 1)).slice(0, mostAtOnce);
+    const lasts = [...byWorkload.values()].flatMap((own) => own.slice(0, 1)).slice(0, maxAnalysesAtOnce);
     known = new Map((await Promise.all(lasts.map(read))).flat());
     return kills.map((kill) => {
       const shortage = lasts.includes(kill) ? known.get(keyOf(kill)) : undefined;

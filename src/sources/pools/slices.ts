@@ -23,8 +23,8 @@ export function extentOf({ evaluatedAtMs, windowSeconds, nodes }: Snapshot): Ext
 }
 
 /** Bound what one query reads. */
-const mostNodeHours = 10_000;
-const mostPodHours = 300_000;
+const maxNodeHours = 10_000;
+const maxPodHours = 300_000;
 /** Read again, because samples may arrive late. */
 export const overlapMs = hourMs / 2;
 
@@ -35,7 +35,7 @@ export function windowStartMs({ evaluatedAtMs, windowSeconds }: Extent): number 
 /** The unread part of the window, oldest first. The larger the cluster, the shorter the slices. */
 export function* unreadSlices(extent: Extent, readUntilMs: number): Generator<Slice> {
   const { nodes, pods, evaluatedAtMs: endMs } = extent;
-  const lengthMs = hourMs * Math.ceil(Math.min(7 * 24, mostNodeHours / nodes, mostPodHours / pods));
+  const lengthMs = hourMs * Math.ceil(Math.min(7 * 24, maxNodeHours / nodes, maxPodHours / pods));
   const startMs = Math.max(windowStartMs(extent), Math.min(readUntilMs, endMs) - overlapMs);
   for (let sinceMs = startMs; sinceMs < endMs; sinceMs += lengthMs)
     yield { sinceMs, untilMs: Math.min(endMs, sinceMs + lengthMs) };

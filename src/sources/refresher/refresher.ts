@@ -43,7 +43,7 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
 }
 
 /** How far reading may be behind before no request is lowered. */
-const leastSlackMs = 5 * 60_000;
+const minSlackMs = 5 * 60_000;
 
 /** A page of pods is much larger than the other answers of the Kubernetes API. */
 const podPageMs = 30_000;
@@ -78,7 +78,7 @@ export function createRefresher(
     isCoreOnly,
     // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the
     // interval.
-    slackMs: background === undefined ? 0 : Math.max(leastSlackMs, 2 * refreshIntervalMs),
+    slackMs: background === undefined ? 0 : Math.max(minSlackMs, 2 * refreshIntervalMs),
     file: ledgerFileOf(config, logger),
     logger,
   });

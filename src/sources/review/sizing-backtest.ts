@@ -37,9 +37,9 @@ interface TestRange {
 }
 
 const dayMs = 24 * hourMs;
-const LEAST_HISTORY_DAYS = 3;
+const minHistoryDays = 3;
 /** Three of ten days. A shorter history is split in the same way, and sized from less than the window. */
-const LEAST_LATER_SHARE = 0.3;
+const minLaterShare = 0.3;
 
 /** A failed query is reported as the reason, so that the rest of a backtest is still shown. */
 export async function backtestSizing(
@@ -68,12 +68,12 @@ async function sizeAndCompare(
   const historyMs = await askHistory(
     backend,
     endMs,
-    Math.max(mostDays * dayMs + windowMs, LEAST_HISTORY_DAYS * dayMs),
+    Math.max(mostDays * dayMs + windowMs, minHistoryDays * dayMs),
   );
-  if (historyMs < LEAST_HISTORY_DAYS * dayMs) {
-    return { notTested: `Prometheus has less than ${LEAST_HISTORY_DAYS} days of history` };
+  if (historyMs < minHistoryDays * dayMs) {
+    return { notTested: `Prometheus has less than ${minHistoryDays} days of history` };
   }
-  const spareMs = Math.max(historyMs - windowMs, historyMs * LEAST_LATER_SHARE);
+  const spareMs = Math.max(historyMs - windowMs, historyMs * minLaterShare);
   const laterMs = Math.min(mostDays, Math.round(spareMs / dayMs), Math.floor(historyMs / dayMs) - 1) * dayMs;
   const sizedAtMs = endMs - laterMs;
 

@@ -29,7 +29,7 @@ function digestOf(json: string): string {
 }
 
 /** Snapshots have about 20 bytes per value. Much denser JSON would need too much memory. */
-const leastBytesPerValue = 10;
+const minBytesPerValue = 10;
 
 export class SnapshotFileError extends EvictrankError {
   override readonly name = 'SnapshotFileError';
@@ -71,7 +71,7 @@ function migrateFormat1(stored: unknown, file: string): Snapshot {
 async function readJson(file: string): Promise<unknown> {
   try {
     const text = await readText(file, fileLimits.snapshotBytes);
-    const values = Math.max(fileLimits.values, Math.ceil(text.length / leastBytesPerValue));
+    const values = Math.max(fileLimits.values, Math.ceil(text.length / minBytesPerValue));
     const documents = parseJsonDocuments(text, { bytes: fileLimits.snapshotBytes, values });
     return documents.length === 1 ? documents[0] : undefined;
   } catch (error) {

@@ -5,7 +5,7 @@ import { commonestValue } from '../../cluster/teams.ts';
 import { ownerTextLookup, workloadText } from '../../cluster/workload.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
-import { mostByName } from '../../inputs/queries/ask-in-parts.ts';
+import { maxObjectsByName } from '../../inputs/queries/ask-in-parts.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { LabelQuestion } from '../../inputs/workloads/pod-labels.ts';
 import { collectLabelValues, exportedName } from '../../inputs/workloads/pod-labels.ts';
@@ -126,7 +126,7 @@ function createCurrentReader(key: string): LabelReader {
     async read(snapshot, question) {
       const { timeMs } = question;
       const podNames = isOld(timeMs) ? [] : newPodNames(snapshot);
-      const isWhole = podNames.length === 0 || podNames.length > mostByName;
+      const isWhole = podNames.length === 0 || podNames.length > maxObjectsByName;
       const found = await readLabelValues(key, snapshot, {
         ...question,
         ...(values === undefined && { lookBack: `${vanishingMinutes}m` }),

@@ -30,7 +30,7 @@ export interface Subject {
 }
 
 /** Bounds what one query reads. */
-const mostPodHours = 10_000;
+const maxPodHours = 10_000;
 /** A family has no count of replicas, and may have many runs at once. */
 const podsOfFamily = 200;
 
@@ -70,7 +70,7 @@ export async function readBatch(
     (sum, { summary }) => sum + (summary.family ? podsOfFamily : Math.max(1, summary.replicas)),
     0,
   );
-  const hoursAtOnce = Math.ceil(mostPodHours / pods);
+  const hoursAtOnce = Math.ceil(maxPodHours / pods);
   const unread = [...new Set(batch.flatMap(({ unreadHours }) => [...unreadHours]))];
   const newest = Math.max(...unread);
   for (const some of groupBy(unread, (hour) => String(Math.floor((newest - hour) / hoursAtOnce))).values()) {

@@ -17,7 +17,7 @@ import { useResource, useService } from '../service.tsx';
 
 const rowsAtOnce = 30;
 /** The cause of an eviction costs Prometheus a replay of its node. */
-const mostExplained = 3;
+const maxExplainedEvictions = 3;
 
 /** Evictions and OOM kills, with a row for each incident. */
 export function HistoryPage({ address }: { readonly address: Address }) {
@@ -107,7 +107,7 @@ function Incidents({
   const endMs = data ? Date.parse(data.evaluatedAt) + 1000 * data.ageSeconds : Date.now();
   const period = { since, endMs, lengthMs: parseDurationMs(since) ?? 1 };
   const explained = (['evictions', 'kills'] as const).flatMap((kind) =>
-    incidents.filter((one) => one[kind].length > 0).slice(0, mostExplained),
+    incidents.filter((one) => one[kind].length > 0).slice(0, maxExplainedEvictions),
   );
   return (
     <section class="card dangers" aria-label="Incidents">

@@ -22,7 +22,7 @@ import { Table } from '../parts/table.tsx';
 import { useResource } from '../service.tsx';
 import { replicaColumns } from './pod-columns.tsx';
 
-const mostPods = 20;
+const maxPods = 20;
 
 export function WorkloadPage({ address }: { readonly address: Address }): ComponentChildren {
   const [, namespace = '', name = ''] = address.path;
@@ -77,7 +77,7 @@ function Workload({
   const { cluster, namespace } = row;
   const own = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
-    apiPath(['pods'], { ...own, sort: 'danger', limit: String(mostPods) }),
+    apiPath(['pods'], { ...own, sort: 'danger', limit: String(maxPods) }),
   );
   const first = list?.pods[0]?.pod;
   const explained = useResource<PodExplanation>(

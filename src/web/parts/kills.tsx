@@ -8,7 +8,7 @@ import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
-const mostShown = 10;
+const maxShownKills = 10;
 
 interface KillChoice {
   readonly cluster: string | null | undefined;
@@ -60,8 +60,8 @@ export function LastKill({ cluster, namespace, name }: KillChoice) {
 export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
   return (
     <>
-      <Table label="OOM kills" columns={columns} rows={kills.slice(0, mostShown)} />
-      {kills.length > mostShown && <p class="minor">And {kills.length - mostShown} earlier ones.</p>}
+      <Table label="OOM kills" columns={columns} rows={kills.slice(0, maxShownKills)} />
+      {kills.length > maxShownKills && <p class="minor">And {kills.length - maxShownKills} earlier ones.</p>}
     </>
   );
 }

@@ -5,7 +5,7 @@ import { BarChart } from './bar-chart.tsx';
 import { MemoryLegend } from './bars.tsx';
 import { PodLink } from './names.tsx';
 
-const mostGrown = 3;
+const maxGrownPods = 3;
 
 /** Memory usage of a node over an hour, the level at which evictions begin, and what grew. */
 export function LastHour({
@@ -58,7 +58,7 @@ export function LastHour({
       )}
       {grew.length > 0 && (
         <ul aria-label="What grew most">
-          {grew.slice(0, mostGrown).map(({ namespace, pod, usedBytes, grownBytes, since }) => (
+          {grew.slice(0, maxGrownPods).map(({ namespace, pod, usedBytes, grownBytes, since }) => (
             <li key={`${namespace}/${pod}`}>
               {namespace === null || pod === null ? (
                 <strong>System services</strong>

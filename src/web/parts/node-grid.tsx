@@ -21,11 +21,11 @@ interface Cell {
 const states = ['evicting', 'tight', 'unknown', 'fine'] as const;
 const signs: Readonly<Record<NodeState, string>> = { evicting: '×', tight: '!', unknown: '?', fine: '' };
 /** With more nodes, cells are too small for a sign. The order and the legend still tell the states apart. */
-const mostWithSigns = 300;
+const maxNodesWithSigns = 300;
 const [cellWidth, cellHeight, gap] = [10, 16, 1.6];
 /** Width of the grid divided by its height. */
 const aspect = 5.5;
-const fewestColumns = 16;
+const minColumns = 16;
 
 interface GridProps {
   readonly nodes: readonly NodeRow[];
@@ -90,7 +90,7 @@ export function NodeGrid({ nodes, unknownNodes, cluster }: GridProps) {
 /** Rows are equally long, except for the last. */
 function columnsFor(cells: number): number {
   const rows = Math.max(1, Math.round(Math.sqrt((cells * cellWidth) / (aspect * cellHeight))));
-  return Math.max(fewestColumns, Math.ceil(cells / rows));
+  return Math.max(minColumns, Math.ceil(cells / rows));
 }
 
 function cellText({ state, headroom, row }: Cell): string {
@@ -140,7 +140,7 @@ function Cells({ cells, columns }: { readonly cells: readonly Cell[]; readonly c
             .join('')}
         />
       ))}
-      {cells.length <= mostWithSigns &&
+      {cells.length <= maxNodesWithSigns &&
         placed
           .filter(({ state }) => state !== 'fine')
           .map(({ state, x, y }) => (

@@ -12,7 +12,7 @@ const dayMs = 86_400_000;
 const weekMs = weekDays * dayMs;
 /** Ends that are closer in time share a mark. */
 const slots = 84;
-const mostLanes = 4;
+const maxLanes = 4;
 
 interface Mark extends End {
   readonly kind: 'evicted' | 'killed';
@@ -66,9 +66,9 @@ function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
   const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, own]) => sumOf(own), {
     isDescending: true,
   });
-  if (lanes.length <= mostLanes) return lanes;
-  const rest = lanes.slice(mostLanes - 1);
-  return [...lanes.slice(0, mostLanes - 1), [`${rest.length} others`, rest.flatMap(([, own]) => own)]];
+  if (lanes.length <= maxLanes) return lanes;
+  const rest = lanes.slice(maxLanes - 1);
+  return [...lanes.slice(0, maxLanes - 1), [`${rest.length} others`, rest.flatMap(([, own]) => own)]];
 }
 
 interface LaneProps {

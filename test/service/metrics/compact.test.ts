@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Pod } from '../../../src/cluster/pod.ts';
 import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { createPodChooser, holdMs, mostHeld } from '../../../src/service/metrics/pods-at-risk.ts';
+import { createPodChooser, holdMs, maxHeldPods } from '../../../src/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
@@ -126,7 +126,7 @@ describe('--metrics.compact', () => {
       const over = pods.filter(({ usageBytes = 0 }) => usageBytes > 200).map(({ name }) => name);
       expect(podsWith(series, 'info').some((name) => over.includes(name ?? ''))).toBe(true);
       expect(podsWith(series, 'eviction_distance_bytes').length).toBeLessThanOrEqual(
-        mostHeld.cluster + mostHeld.node,
+        maxHeldPods.cluster + maxHeldPods.node,
       );
       expect(series.length).toBeLessThan(6 * names.length);
     }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PodEnd } from '../../../src/history/pod-end.ts';
-import { mostEnds } from '../../../src/service/metrics/overview-gauges.ts';
+import { maxEnds } from '../../../src/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
@@ -49,6 +49,6 @@ test('a storm is counted whole, and only its last pods are named', () => {
   const ends = Array.from({ length: 900 }, (_, i) => evicted(`p${i}`, 9000 + i));
   expect(linesOf('last_hour_ends', ends)).toContain('{end="evicted"} 900');
   const named = linesOf('eviction_timestamp_seconds', ends);
-  expect(named).toHaveLength(mostEnds);
+  expect(named).toHaveLength(maxEnds);
   expect(named[0]).toContain('p899');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Node } from '../../../src/cluster/cluster.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
-import { mostPodsInDanger } from '../../../src/service/metrics/threat-gauges.ts';
+import { maxPodsInDanger } from '../../../src/service/metrics/threat-gauges.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 function dangerSeries(nodes: readonly Node[], maxRank = 0): string[] {
@@ -51,11 +51,11 @@ it('honors --metrics.max-rank', () => {
 });
 
 it('exports a bounded number of pods, those of evicting nodes first', () => {
-  const many = Array.from({ length: mostPodsInDanger }, (_, i) =>
+  const many = Array.from({ length: maxPodsInDanger }, (_, i) =>
     podOf({ name: `pod-${i}`, node: 'a-tight', usageBytes: 0 }),
   );
   const tight = nodeOf({ name: 'a-tight', pods: many, workingSetBytes: 1850 });
   const listed = dangerSeries([tight, evicting]).filter((line) => line.startsWith('pod_danger_info'));
-  expect(listed).toHaveLength(mostPodsInDanger);
+  expect(listed).toHaveLength(maxPodsInDanger);
   expect(listed.filter((line) => line.includes('state="evicting"'))).toHaveLength(2);
 });

@@ -4,7 +4,7 @@ import type { Notification, Recording } from './recording.ts';
 import { type ContainerAtLimit, evictionsOn, type NodeTruth, type Truth, workloadOf } from './truth.ts';
 
 const minuteMs = 60_000;
-const leastWarningMs = 3 * minuteMs;
+const minWarningMs = 3 * minuteMs;
 /** Of the count in EvictrankPodsEvicted. */
 const windowMs = 15 * minuteMs;
 /** A count is at most this old: the kill, a scrape, a step of the rule, and the minute after which Prometheus sends it again. */
@@ -66,7 +66,7 @@ function judgeOutcome(node: NodeTruth, firing: readonly Notification[]): readonl
         `A leak of ${minutesOfLeak(node)} minutes is announced 3 minutes before the first eviction`,
         named('EvictrankNodeNearEviction').find((sent) => isAbout(sent, node)),
         firstEvictionMs(node),
-        leastWarningMs,
+        minWarningMs,
       ),
     isQuiet &&
       silence(

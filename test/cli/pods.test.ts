@@ -165,7 +165,7 @@ test('starts with the highest ratios, and folds replicas across nodes', async ()
 
 test('has a legend of two lines, and mentions the dangers other than memory', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
-  expect(stdout).toMatch(/\nRank 1.*\n.*adds \d+ pods\.\n2 pods are close to a memory limit/);
+  expect(stdout).toMatch(/\nRank 1.*\n.*whose peaks may be higher\.\n2 pods are close to a memory limit/);
   expect(stderr).toMatch(/another signal is worse on\s+ip-10-0-2-101/);
 });
 

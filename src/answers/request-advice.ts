@@ -13,7 +13,13 @@ import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { containerChangesText, podTotalText } from '../sizing/container-text.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import { advisedChange, ordinaryEntry, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import {
+  advisedChange,
+  advisedTotalBytes,
+  ordinaryEntry,
+  type PlanEntry,
+  planStatuses,
+} from '../sizing/plan-entry.ts';
 import { ordinaryDaysText, rareEventText, rarePeakStep } from '../sizing/rare-peak-text.ts';
 import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
@@ -100,9 +106,12 @@ export function changeAdviceOf(
     );
   const why = whyAmount(bytes, summary, snapshot);
   const limit = entry?.killFix ? ', and the limit with it' : '';
+  const isOpen =
+    entry?.status === 'needs_decision' &&
+    (advisedChange(entry).requestBytes ?? entry.raiseByHandBytes) === undefined;
   const containers = entry && advisedChange(entry).containers;
   if (containers !== undefined) {
-    const step = `Set ${containerChangesText(containers)}${limit}. ${podTotalText(containers, bytes)}`;
+    const step = `${isOpen ? 'Decide whether to set' : 'Set'} ${containerChangesText(containers)}${limit}. ${podTotalText(containers, bytes)}`;
     return { step: name ? `${name}: ${step}` : step, requestBytes: bytes, why, note };
   }
   const [from, to] = [formatMebibytes(nowBytes), formatMebibytes(bytes)];
@@ -111,9 +120,6 @@ export function changeAdviceOf(
     nowBytes === 0
       ? `Set a request of ${to}${forName}`
       : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request${ofName} from ${from} to ${to}`;
-  const isOpen =
-    entry?.status === 'needs_decision' &&
-    (advisedChange(entry).requestBytes ?? entry.raiseByHandBytes) === undefined;
   return {
     step: isOpen ? `Decide whether to request ${to} instead of ${from}${forName}` : `${step}${limit}`,
     requestBytes: bytes,
@@ -146,10 +152,7 @@ function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): numbe
   const isRaise = recommendedRequestBytes > requestBytes;
   if (entry === undefined) return dueRaiseBytes(summary);
   return (
-    advisedChange(entry).requestBytes ??
-    entry.raiseByHandBytes ??
-    (entry.status === 'set_elsewhere' ? entry.furtherCut?.requestBytes : undefined) ??
-    (isRaise || !entry.isRefused ? summary.recommendedRequestBytes : undefined)
+    advisedTotalBytes(entry) ?? (isRaise || !entry.isRefused ? summary.recommendedRequestBytes : undefined)
   );
 }
 

@@ -190,7 +190,7 @@ export interface PlanEntry {
   readonly requestBytes: number | undefined;
   /** What the patch adds for all pods; negative = freed, 0 without a patch. */
   readonly changeBytes: number;
-  /** The containers are listed only if the pod has several, and the change is made, with the patch or by hand. */
+  /** The containers are listed only if the pod has several, and a change is advised. */
   readonly containers?: readonly ContainerRequest[] | undefined;
   /** True if no node could hold a pod with the request that it needs. */
   readonly needsLargerNodes?: true;

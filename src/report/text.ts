@@ -17,6 +17,7 @@ import { urgencyOf } from '../review/workload-findings.ts';
 import { exceptionText, unusedExceptionText } from '../sizing/exceptions.ts';
 import {
   advisedChange,
+  advisedTotalBytes,
   heldRequestText,
   keepsRequest,
   planStatuses,
@@ -136,7 +137,7 @@ function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
       return isShort && review.source !== 'snapshot' ? 'none' : recommendationText(workload);
     if (entry && keepsRequest(entry))
       return heldRequestText(entry.status, workload.requestBytes ?? 0, requestBytes);
-    if (entry?.containers) return mebibytes(entry.requestBytes ?? workload.patchedRequestBytes);
+    if (entry?.containers) return mebibytes(advisedTotalBytes(entry));
     return isShort ? mebibytes(entry?.requestBytes ?? requestBytes) : recommendationText(workload);
   }
   return {

@@ -161,7 +161,8 @@ export function* planInSteps(review: Review): Steps<Plan> {
           : undefined;
       const choice = { change, obstacle, needs, offer };
       const verdict = verdictOn(workload, choice);
-      const containers = change && !obstacle ? containerRequestsOf(change) : undefined;
+      const advised = advisedPatchOf(choice);
+      const containers = advised && containerRequestsOf(advised);
       const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
       const amounts = { requestBytes: made?.patchedBytes, changeBytes: made?.patchedChangeBytes ?? 0 };
       const fix = verdict?.status === 'needs_decision' ? killFixes.get(workload) : undefined;
@@ -188,6 +189,12 @@ export function* planInSteps(review: Review): Steps<Plan> {
       ];
     }),
   );
+}
+
+/** Returns the change whose amount people are shown: the patch, a raise by hand, a cut with a flag, or a cut by hand. */
+function advisedPatchOf({ change, obstacle, offer }: Choice): ReviewPatch | undefined {
+  const made = obstacle === undefined ? change : undefined;
+  return made && (made.patch || isRaise(made)) ? made : (offer?.change ?? made);
 }
 
 type RoomFields = Pick<

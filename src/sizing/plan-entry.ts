@@ -38,6 +38,11 @@ export function advisedChange(entry: PlanEntry): AdvisedChange {
   return entry.killFix ?? entry;
 }
 
+/** Returns the pod's total after that change, also if it needs a flag or must be made by hand. */
+export function advisedTotalBytes(entry: PlanEntry): number | undefined {
+  return advisedChange(entry).requestBytes ?? entry.raiseByHandBytes ?? entry.furtherCut?.requestBytes;
+}
+
 /** Returns the entry without its rare peak, for a view that names that peak elsewhere. */
 export function ordinaryEntry(entry: PlanEntry): PlanEntry {
   return entry.ordinary ? { ...entry, ...entry.ordinary } : entry;

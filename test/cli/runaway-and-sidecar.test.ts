@@ -23,6 +23,14 @@ beforeAll(async () => {
       ],
       ['media/transcoder', 2, 1024, 0, 790, { runaway: { peak: 14_000, hoursAgo: [-0.15] } }],
       ['shop/gateway', 1, 256, 1024, 480, { sidecar: { name: 'istio-proxy', request: 128, usage: 80 } }],
+      [
+        'cart/api',
+        1,
+        2048,
+        2048,
+        600,
+        { pool: 'highmem', sidecar: { name: 'istio-proxy', request: 128, usage: 80 } },
+      ],
       ['search/index', 1, 8192, 0, 27_000, { pool: 'highmem' }],
     ],
   });
@@ -81,6 +89,13 @@ test("with a sidecar, views have the container's amount and the pod's total, and
     ['alerts', '--preview'],
   ])
     expect.soft(await screen(...view), view.join(' ')).not.toContain(third);
+});
+
+test("a cut that needs a flag has that patch's amount too", async () => {
+  const amount = /memory: (\d+Mi)/.exec(
+    await screen('review', '-n', 'cart', '--patch', '--keep-limits'),
+  )?.[1];
+  expect(await screen('cart/api')).toContain(`Decide whether to set app from 2048Mi to ${amount}.`);
 });
 
 test('a need that no node has room for is told to use larger nodes', async () => {

@@ -7,7 +7,7 @@ import { mebibyte } from '../../foundation/byte-units.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { podTotalNote } from '../../sizing/container-text.ts';
-import { advisedChange, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
 import { minUnusedMib } from './workload-gauges.ts';
@@ -51,7 +51,7 @@ function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined
     // A cut needs a plan that finds it safe and admitted.
     return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
   }
-  return isOpen ? (advisedChange(entry).requestBytes ?? summary.recommendedRequestBytes) : undefined;
+  return isOpen ? (advisedTotalBytes(entry) ?? summary.recommendedRequestBytes) : undefined;
 }
 
 /** The note's amounts change only a few times a week, so they can be in a label. */

@@ -42,7 +42,7 @@ const source =
 export const changeTables = [
   pickedTable({
     ...shared,
-    title: 'Workloads that need more',
+    title: 'Workloads that may need more',
     description: `The workload whose peak is furthest above its request comes first. Click its name for the step to take. ${source}`,
     sortBy: { expr: among(raised, `${peak} - ${request}`) },
     labels: [

@@ -83,7 +83,7 @@ describe('the committed dashboards', () => {
   });
 
   test.each([
-    ['workloads.json', ['Workloads that need more', 'Workloads that can free the most']],
+    ['workloads.json', ['Workloads that may need more', 'Workloads that can free the most']],
     ['cluster.json', []],
     ['capacity.json', []],
   ])('%s fits on a screen of 1,536 × 864 pixels, except for %j', (file, titles) => {
@@ -268,7 +268,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
     Object.entries({
       'Workloads by excess over their request': [5, 6],
       'The plan': [3, 4],
-      'Workloads that need more': [3, 4],
+      'Workloads that may need more': [3, 4],
       'Workloads that can free the most': [2, 3],
     }).flatMap(([title, ids]) =>
       ids.map((id) => [`workloads.json, ${title}, Labels${id}`, 'the pickers hide no row']),
@@ -691,7 +691,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       ['workloads.json', podTableTitle],
       ['workloads.json', 'Workloads by excess over their request'],
       ['workloads.json', 'The plan'],
-      ['workloads.json', 'Workloads that need more'],
+      ['workloads.json', 'Workloads that may need more'],
       ['workload.json', 'Pods'],
       ['cluster.json', 'First in line on each node'],
       ['cluster.json', 'Nodes'],

@@ -73,7 +73,7 @@ describe('the demo', () => {
   test('Workloads has the largest changes first, and counts the alerts', async () => {
     const raised = await linesOf(
       'workloads',
-      'Workloads that need more',
+      'Workloads that may need more',
       'Workload',
       'New pod total',
       'Status',
@@ -135,7 +135,7 @@ describe('three healthy nodes', () => {
     }
     expect(empty).toEqual({
       'Workloads that can free the most': 'None found',
-      'Workloads that need more': 'None found',
+      'Workloads that may need more': 'None found',
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
       'Ratio alerts': 'None seen',
       'Input problems': 'No problems found',

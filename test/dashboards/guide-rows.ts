@@ -12,7 +12,7 @@ export function guideRows(storeOf: () => Store): void {
   test.each([
     [podTableTitle, 'workloads.json', 0],
     [podTableTitle, 'workloads.json', 1],
-    ['Workloads that need more', 'workloads.json', 2],
+    ['Workloads that may need more', 'workloads.json', 2],
   ])('are in "%s"', async (title, file, index) => {
     const [titles = [], , ...examples] = (tables[index] ?? '').trim().split('\n').map(cellsOf);
     const shown = (await rowsAt(storeOf(), { file, title })).map((row) =>

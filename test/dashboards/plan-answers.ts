@@ -185,7 +185,7 @@ export function planAnswers(storeOf: () => Store): void {
       'The plan',
       podTableTitle,
       'Over request',
-      'Workloads that need more',
+      'Workloads that may need more',
       'To be added',
       'Workloads to change, in all classes and groups',
     ]) {
@@ -204,7 +204,7 @@ export function planAnswers(storeOf: () => Store): void {
     expect(job?.replicas).toBe(0);
     expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
     expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
-    expect(await rowsAt(storeOf(), { file, title: 'Workloads that need more' })).toContainEqual(
+    expect(await rowsAt(storeOf(), { file, title: 'Workloads that may need more' })).toContainEqual(
       expect.objectContaining({ Workload: 'hourly-etl', 'New pod total': amount, Status: 'Raise' }),
     );
   });

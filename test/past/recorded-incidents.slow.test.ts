@@ -34,7 +34,7 @@ const list = async (time = '22:15:00'): Promise<EvictionList> =>
 
 it.each(['leak/api', 'leak/cache'])('blames the leak for %s, not a pod that had started', async (name) => {
   const { memory, remedies } = await explain(name);
-  expect(remedies[0]).toMatch(/^Keeping (leak\/api-\S+|its usage) at 3\d\d MiB/);
+  expect(remedies[0]).toMatch(/^(Keeping leak\/api-\S+ at|Find out why it grew from) 3\d\d MiB/);
   expect(memory.cause).toMatch(/^Pod leak\/api-\S+ used 5\d\d MiB; up 2\d\d MiB/);
   expect(memory.grew.filter(({ pod, grownBytes }) => pod === 'db-0' && grownBytes > 2 ** 21)).toEqual([]);
 });

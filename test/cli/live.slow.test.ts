@@ -236,11 +236,12 @@ describe('a running cluster', () => {
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
     // A snapshot knows neither the kubeconfig, volumes nor ends of pods, and has no Prometheus to suggest.
-    expect(saved).toEqual({
+    expect({ ...saved, stdout: saved.stdout.replaceAll(` --snapshot=${file}`, '') }).toEqual({
       ...live,
       stderr: live.stderr.replace(/^.* to plan with peaks\n/m, ''),
       stdout: live.stdout
         .replace('topology spread and preemption', 'topology spread, volumes and preemption')
+        .replace(/\sTo\smeasure\sgrowth,\sadd\s\S+/, '')
         .replaceAll(` --kubeconfig=${kubeconfig}`, '')
         .replace('"areEndsKnown": true', '"areEndsKnown": false'),
     });

@@ -59,7 +59,7 @@ test('command, API and metrics have the same dangers in the same order', async (
     const { dangers } = (await api.get('/api/v1/dangers')).body as DangerList;
     const file = session.file('snapshot.json', serializeSnapshot(snapshot, 'test'));
     const printed = await session.run('--snapshot', file, '-o', 'json');
-    expect(JSON.parse(printed.stdout).dangers).toEqual(dangers);
+    expect(JSON.parse(printed.stdout.replaceAll(` --snapshot=${file}`, '')).dangers).toEqual(dangers);
     const rows = dangers.map((one) => [
       one.kind,
       one.subject,

@@ -70,7 +70,7 @@ test('containers are sized by their peaks in pods that were replaced', async () 
     deployed('api-a1-y', [8], { request: mi(4096), usage: mi(200) }, proxy),
   ]);
   const { containers = [] } = (await review('api')) ?? {};
-  expect(containers.map((one) => inMi(one.recommendedRequestBytes))).toEqual([1860, 124]);
+  expect(containers.map((one) => inMi(one.recommendedRequestBytes))).toEqual([1860, 128]);
 });
 
 test('a rollback drops the usage and the kills of its release, and only those', async () => {

@@ -53,7 +53,10 @@ describe.each(releases)('a snapshot of $commit', ({ commit }) => {
       await session.run('snapshot', copy, '--snapshot', file);
       const answer = await session.run(...command.split(' '), '--snapshot', file, '-o', 'json');
       expect(answer.status).toBe(0);
-      expect(await session.run(...command.split(' '), '--snapshot', copy, '-o', 'json')).toEqual(answer);
+      expect(await session.run(...command.split(' '), '--snapshot', copy, '-o', 'json')).toEqual({
+        ...answer,
+        stdout: answer.stdout.replaceAll(file, copy),
+      });
     },
   );
 });

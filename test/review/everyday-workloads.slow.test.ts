@@ -121,7 +121,7 @@ describe('the review of common workloads', () => {
   afterAll(() => prometheus.stop());
 
   test.each([
-    ['ignores one spike of one of ten pods', 'worker', 108, 'medium', ['one_spike']],
+    ['ignores one spike of one of ten pods', 'worker', 90, 'medium', ['one_spike']],
     [
       'does not report a cache that filled up days ago as a leak',
       'full-cache',

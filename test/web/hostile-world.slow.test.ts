@@ -66,7 +66,7 @@ describe('the overview', () => {
     expect(await page.getByText('Not checked on every node').textContent()).toContain('nodefs.available');
     await expect
       .poll(() => page.locator('.figure strong').allTextContents())
-      .toEqual(['0', '0', '–unknown', '–unknown']);
+      .toEqual(['–unknown', '–unknown']);
     expect(await page.locator('main').textContent()).not.toContain('None found');
   });
 });

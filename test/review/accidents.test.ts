@@ -285,3 +285,18 @@ test('a snapshot keeps the amounts and the rare peak', async () => {
     expect(rowOf(name, stored)?.recommendedRequestBytes, name).toBe(rowOf(name)?.recommendedRequestBytes);
   expect(rowOf('runaway-on-two-days', stored)?.findings).toEqual(rowOf('runaway-on-two-days')?.findings);
 });
+
+test('outages of Prometheus hide no leak over several pods, and make none of a warm-up', async () => {
+  const isScraped = (timeMs: number) =>
+    ![20, 40, 70, 90, 120].some((hours) => Math.abs(timeMs - ago(hours)) < 1.5 * hourMs);
+  const store = await startPrometheusWith(
+    Array.from(storySeries(), (series) => ({
+      ...series,
+      timesMs: series.timesMs.filter(isScraped),
+      values: series.values.filter((_value, index) => isScraped(series.timesMs[index] ?? 0)),
+    })),
+  );
+  const withGaps = await runReview(cluster, store.url).finally(() => store.stop());
+  expect(rowOf('evicted-leak', withGaps)?.status).toBe('fix_the_code');
+  expect(rowOf('heap-fills-after-rollouts', withGaps)?.status).toBe('ready');
+});

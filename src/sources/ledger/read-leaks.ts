@@ -131,9 +131,14 @@ function* findGrowingWorkloads(ledger: Ledger, range: HourRange): Steps<GrowingW
 
 /** Counts the first hour with data, each rollout, and each return from zero replicas. */
 function countStarts(hoursOfTemplates: readonly (readonly number[])[]): number {
-  return hoursOfTemplates.flatMap((hours) =>
-    hours.filter((bytes, i) => bytes >= 0 && Number.isNaN(hours[i - 1] ?? Number.NaN)),
-  ).length;
+  return hoursOfTemplates.flatMap((hours) => hours.filter((_bytes, place) => isStart(hours, place))).length;
+}
+
+/** If usage is no lower after empty hours than before them, only the samples were missing. */
+function isStart(hours: readonly number[], place: number): boolean {
+  const lastPlace = hours.slice(0, place).findLastIndex((bytes) => bytes >= 0);
+  const followsGap = place === 0 || lastPlace < place - 1;
+  return followsGap && (hours[place] ?? Number.NaN) < (hours[lastPlace] ?? Infinity);
 }
 
 function prefixKeyOf({ spec: { cluster, namespace, creator } }: Template): string {

@@ -151,7 +151,9 @@ export const workloadFindings = {
   one_spike: {
     title: 'one spike',
     find: (subject) =>
-      subject.usualPeakBytes !== undefined && {
+      subject.usualPeakBytes !== undefined &&
+      (subject.rarePeak !== undefined ||
+        (!subject.recommendation.abstention && subject.recommendation.setBy === 'one_spike')) && {
         numbers: `${rareEventText(subject)}; on other days, it peaks at ${formatAmount(subject.usualPeakBytes)}`,
         remedy: rarePeakRemedy(subject),
       },

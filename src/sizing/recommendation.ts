@@ -122,6 +122,8 @@ type Proposal = Extract<Recommendation, { readonly abstention: undefined }>;
 function proposeForOrdinaryDays(facts: SizingFacts, measured: HourlyPeaks): Proposal | undefined {
   const { usualPeakBytes, requestBytes: fromBytes = 0 } = facts;
   if (usualPeakBytes === undefined) return undefined;
+  // Earlier snapshot files also have a usual peak for a spike that the request covers, or that came with a kill.
+  if (!facts.rarePeak && (measured.peakBytes <= fromBytes || wasKilled(facts))) return undefined;
   const hourly = { ...measured, peakBytes: usualPeakBytes };
   const hasOtherKills = killedNeedBytes(facts) !== undefined;
   const ordinary = { ...facts, hourly, oomKills: hasOtherKills ? facts.oomKills : 0 };

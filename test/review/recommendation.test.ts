@@ -121,6 +121,19 @@ describe('a recommended request', () => {
     expect(recommendRequest(factsOf(facts))).toMatchObject({ requestBytes: bytes, setBy });
   });
 
+  test.each([
+    { name: 'its request covers the spike', requestBytes: mi(4000), oomKills: 0, wantBytes: mi(1150) },
+    { name: 'it was killed', requestBytes: mi(50), oomKills: 1, wantBytes: mi(1300) },
+  ])('ignores the usual peak in an earlier snapshot if $name', ({ requestBytes, oomKills, wantBytes }) => {
+    const facts = factsOf({
+      hours: [...hoursOf(167), mi(1000)],
+      usualPeakBytes: mi(100),
+      requestBytes,
+      oomKills,
+    });
+    expect(recommendRequest(facts)).toMatchObject({ requestBytes: wantBytes, setBy: undefined });
+  });
+
   test.each<[string, Parameters<typeof factsOf>[0], Abstention]>([
     ['static pods', { isStatic: true }, 'static_pods'],
     ['a workload whose containers never started', { hours: hoursOf(168, mi(0.4)) }, 'no_data'],

@@ -146,9 +146,14 @@ export function repeatedSettings(given: SettingOptions): readonly string[] {
     const row = readingSettings.find(({ flag }) => flag === option.name());
     // A cache changes neither the source nor the answer.
     if (row?.flag === 'window.cache') return [];
-    const clean = row?.withoutSecret ?? (row?.value === 'URL' ? urlWithoutSecret : String);
+    const clean = row?.withoutSecret ?? (row?.value === 'URL' ? urlWithoutSecret : withoutPipe);
     return [optionValue(given, option) ?? []].flat().map((text) => `${option.long}=${clean(text)}`);
   });
+}
+
+/** Another command can't read a pipe again. Without the option, it would read the running cluster instead. */
+function withoutPipe(value: string): string {
+  return /^(?:-|\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/\d+)$/.test(value) ? 'FILE' : value;
 }
 
 function urlWithoutSecret(url: string): string {

@@ -129,3 +129,8 @@ test('only commands of evictrank repeat the settings, and none repeats a secret'
   expect(command).toMatch(/audience=metrics.*client_assertion=VALUE/);
   expect(command).toMatch(/Authorization: VALUE.*X-Scope-OrgID: shop.*duration=2d.*high=1 --context=prod$/);
 });
+
+test('a printed command repeats files, and has a placeholder for a pipe', () => {
+  const given = { pods: ['-'], nodes: ['nodes.json'], priorityClasses: ['/dev/fd/63'] };
+  expect(repeatedSettings(given)).toEqual(['--pods=FILE', '--nodes=nodes.json', '--priority-classes=FILE']);
+});

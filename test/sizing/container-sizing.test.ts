@@ -50,11 +50,14 @@ describe('the containers of a pod', () => {
         const request = quantityToNumber(podRequest(applySizing(spec, sizing), 'memory'));
         expect(request).toBeGreaterThanOrEqual(need.neededBytes);
         if (sizing.every(({ recommendedLimitBytes }) => recommendedLimitBytes === undefined)) {
-          // A container that is kept at the minimum, or whose request works, gets more than its share.
+          const highestPeak = Math.max(...[...hours.values()].flat());
+          // A container that is kept at the minimum, or a smaller one whose request covers its peak, gets more than its share.
           const kept = sizing.filter(
-            ({ requestBytes = 0, recommendedRequestBytes }) =>
+            ({ requestBytes = 0, peakBytes = 0, recommendedRequestBytes }) =>
               recommendedRequestBytes === Math.min(requestBytes, mi(16)) ||
-              recommendedRequestBytes === requestBytes,
+              (recommendedRequestBytes === requestBytes &&
+                peakBytes <= requestBytes &&
+                peakBytes < highestPeak),
           );
           const peakOf = (name: string) => Math.max(...(hours.get(name) ?? []));
           const allPeaks = [...hours.keys()].reduce((sum, name) => sum + peakOf(name), 0);

@@ -63,7 +63,7 @@ export interface RarePeak {
   readonly coveringRequestBytes: number;
   /** True if the peak ended in an OOM kill that may have been at a limit. */
   readonly hitLimit: boolean;
-  /** True if the largest container is known to have no memory limit today. */
+  /** True if the series show no memory limit for the largest container. A limit that isn't exported may exist. */
   readonly isUnlimited: boolean;
 }
 

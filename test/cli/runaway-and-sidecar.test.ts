@@ -13,25 +13,36 @@ beforeAll(async () => {
     hours: 80,
     isRemembering: true,
     workloads: [
-      [
-        'reporting/export-worker',
-        2,
-        1024,
-        0,
-        790,
-        { runaway: { peak: 13_000, hoursAgo: [48], isEvicted: true } },
-      ],
-      ['media/transcoder', 2, 1024, 0, 790, { runaway: { peak: 14_000, hoursAgo: [-0.15] } }],
-      ['shop/gateway', 1, 256, 1024, 480, { sidecar: { name: 'istio-proxy', request: 128, usage: 80 } }],
-      [
-        'cart/api',
-        1,
-        2048,
-        2048,
-        600,
-        { pool: 'highmem', sidecar: { name: 'istio-proxy', request: 128, usage: 80 } },
-      ],
-      ['search/index', 1, 8192, 0, 27_000, { pool: 'highmem' }],
+      {
+        path: 'reporting/export-worker',
+        replicas: 2,
+        request: 1024,
+        peak: 790,
+        runaway: { peak: 13_000, hoursAgo: [48], isEvicted: true },
+      },
+      {
+        path: 'media/transcoder',
+        replicas: 2,
+        request: 1024,
+        peak: 790,
+        runaway: { peak: 14_000, hoursAgo: [-0.15] },
+      },
+      {
+        path: 'shop/gateway',
+        request: 256,
+        limit: 1024,
+        peak: 480,
+        sidecar: { name: 'istio-proxy', request: 128, usage: 80 },
+      },
+      {
+        path: 'cart/api',
+        request: 2048,
+        limit: 2048,
+        peak: 600,
+        pool: 'highmem',
+        sidecar: { name: 'istio-proxy', request: 128, usage: 80 },
+      },
+      { path: 'search/index', request: 8192, peak: 27_000, pool: 'highmem' },
     ],
   });
 });
@@ -50,7 +61,7 @@ const podOf = (namespace: string) => store.cluster.pods.find((pod) => pod.namesp
 test('after a runaway, the workload and the review ask why it grew', async () => {
   const own = await screen('reporting/export-worker');
   expect(own).toMatch(
-    /^reporting\/export-worker grew to 12.7Gi once, 2 days ago, and was evicted. It has no limit./,
+    /^reporting\/export-worker grew to 12.7Gi once, 2 days ago, and was evicted. It has no known limit./,
   );
   expect(own).toContain('which its request of 1024Mi covers.');
   expect(own).toContain('do Find out why it grew. A memory limit would stop it before it fills a node.');
@@ -98,7 +109,7 @@ test("a cut that needs a flag has that patch's amount too", async () => {
   expect(await screen('cart/api')).toContain(`Decide whether to set app from 2048Mi to ${amount}.`);
 });
 
-test('a need that no node has room for is told to use larger nodes', async () => {
+test('advises larger nodes if no node has room for the needed request', async () => {
   const shown = await screen('search/index');
   expect(shown).toContain('search/index: No node has room for the request that it needs.');
   expect(shown).toContain('do Use larger nodes.');

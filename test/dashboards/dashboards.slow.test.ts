@@ -70,23 +70,23 @@ describe('the committed dashboards', () => {
 
   // At 1920 × 1080, Grafana's header and the variables leave 24 grid rows.
   test.each([
-    [
-      'cluster.json',
-      ['First 4 dangers', 'Nodes by state', 'First in line on each node', 'Evictions and OOM kills'],
-    ],
-    ['node.json', ['State', 'Cause', 'Next pod', 'Memory by pod']],
-    ['workload.json', ['Step to take', 'Usage of each pod', 'Pods']],
-  ])('%s has its answer on one screen, and all else in collapsed rows', (file, titles) => {
+    {
+      file: 'cluster.json',
+      titles: ['First 4 dangers', 'Nodes by state', 'First in line on each node', 'Evictions and OOM kills'],
+    },
+    { file: 'node.json', titles: ['State', 'Cause', 'Next pod', 'Memory by pod'] },
+    { file: 'workload.json', titles: ['Step to take', 'Usage of each pod', 'Pods'] },
+  ])('$file has its answer on one screen, and all else in collapsed rows', ({ file, titles }) => {
     const open = openPanelsOf(file);
     expect(open.map(({ title }) => title)).toEqual(expect.arrayContaining([...titles, 'Data age']));
     expect(Math.max(...open.map(({ gridPos: { y, h } }) => y + h))).toBeLessThanOrEqual(22);
   });
 
   test.each([
-    ['workloads.json', ['Workloads that may need more', 'Workloads that can free the most']],
-    ['cluster.json', []],
-    ['capacity.json', []],
-  ])('%s fits on a screen of 1,536 × 864 pixels, except for %j', (file, titles) => {
+    { file: 'workloads.json', titles: ['Workloads that may need more', 'Workloads that can free the most'] },
+    { file: 'cluster.json', titles: [] },
+    { file: 'capacity.json', titles: [] },
+  ])('$file fits on a screen of 1,536 × 864 pixels, except for $titles', ({ file, titles }) => {
     const below = openPanelsOf(file).filter(({ gridPos: { y, h } }) => y + h > firstScreenRows);
     expect(below.map(({ title }) => title)).toEqual(titles);
   });
@@ -688,18 +688,18 @@ describe('on a real Prometheus with the demo cluster', () => {
     });
 
     test.each([
-      ['workloads.json', podTableTitle],
-      ['workloads.json', 'Workloads by excess over their request'],
-      ['workloads.json', 'The plan'],
-      ['workloads.json', 'Workloads that may need more'],
-      ['workload.json', 'Pods'],
-      ['cluster.json', 'First in line on each node'],
-      ['cluster.json', 'Nodes'],
-      ['cluster.json', 'Dangers of nodes'],
-      ['cluster.json', 'Dangers of workloads'],
-      ['node.json', 'Next in line'],
-      ['node.json', 'Order for memory'],
-    ])('%s: "%s" has each row once per cluster', async (file, title) => {
+      { file: 'workloads.json', title: podTableTitle },
+      { file: 'workloads.json', title: 'Workloads by excess over their request' },
+      { file: 'workloads.json', title: 'The plan' },
+      { file: 'workloads.json', title: 'Workloads that may need more' },
+      { file: 'workload.json', title: 'Pods' },
+      { file: 'cluster.json', title: 'First in line on each node' },
+      { file: 'cluster.json', title: 'Nodes' },
+      { file: 'cluster.json', title: 'Dangers of nodes' },
+      { file: 'cluster.json', title: 'Dangers of workloads' },
+      { file: 'node.json', title: 'Next in line' },
+      { file: 'node.json', title: 'Order for memory' },
+    ])('$file: $title has each row once per cluster', async ({ file, title }) => {
       const lines = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort(compareText);
       const single = await rowsOf(file, title);
       const expected = ['east', 'west'].flatMap((Cluster) => single.map((row) => ({ Cluster, ...row })));

@@ -10,10 +10,10 @@ const cellsOf = (line: string): string[] => line.slice(2, -2).split(' | ');
 export function guideRows(storeOf: () => Store): void {
   const tables = readFileSync('docs/dashboards.md', 'utf8').match(/(?:^\|.*\n)+/gm) ?? [];
   test.each([
-    [podTableTitle, 'workloads.json', 0],
-    [podTableTitle, 'workloads.json', 1],
-    ['Workloads that may need more', 'workloads.json', 2],
-  ])('are in "%s"', async (title, file, index) => {
+    { title: podTableTitle, file: 'workloads.json', index: 0 },
+    { title: podTableTitle, file: 'workloads.json', index: 1 },
+    { title: 'Workloads that may need more', file: 'workloads.json', index: 2 },
+  ])('are in $title', async ({ title, file, index }) => {
     const [titles = [], , ...examples] = (tables[index] ?? '').trim().split('\n').map(cellsOf);
     const shown = (await rowsAt(storeOf(), { file, title })).map((row) =>
       titles.map((column) => row[column]),

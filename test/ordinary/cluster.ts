@@ -37,43 +37,89 @@ interface Runaway {
   readonly isEvicted?: boolean;
 }
 
-/** Amounts are in MiB, and 0 means that one is not set. */
-export type WorkloadRow = readonly [
-  path: string,
-  replicas: number,
-  request: number,
-  limit: number,
-  peak: number,
-  traits?: Traits,
-];
+/** Amounts are in MiB. */
+export interface WorkloadRow extends Traits {
+  readonly path: string;
+  /** The default is 1. A DaemonSet has a pod on each node. */
+  readonly replicas?: number;
+  readonly request?: number;
+  readonly limit?: number;
+  readonly peak: number;
+}
 
 const agent: Traits = { kind: 'DaemonSet', priorityClass: 'system-node-critical' };
 const database: Traits = { kind: 'StatefulSet', pool: 'highmem' };
 
 export const ordinaryWorkloadRows: readonly WorkloadRow[] = [
-  ['kube-system/fluentbit-gke', 0, 200, 500, 60, agent],
-  ['kube-system/pdcsi-node', 0, 20, 100, 14, agent],
-  ['monitoring/kube-prometheus-stack-prometheus-node-exporter', 0, 0, 0, 18, { kind: 'DaemonSet' }],
-  ['databases/orders-postgresql', 3, 8192, 8192, 6900, database],
-  ['databases/elasticsearch-master', 3, 8192, 8192, 4700, database],
-  ['databases/sessions-redis-master', 1, 1024, 2048, 1350, { kind: 'StatefulSet' }],
-  ['monitoring/prometheus-kube-prometheus-stack-prometheus', 1, 0, 0, 2900, { kind: 'StatefulSet' }],
-  ['storefront-production/product-catalog-service', 6, 3072, 4096, 820],
-  ['storefront-production/recommendation-engine-api', 4, 4096, 6144, 1500],
-  ['storefront-production/storefront-web-frontend', 4, 1024, 2048, 430],
-  ['payments-production/payment-gateway-adapter', 3, 1024, 1024, 860, { priorityClass: 'business-critical' }],
-  ['payments-production/order-fulfillment-worker', 3, 256, 1024, 640],
-  ['payments-production/invoice-pdf-renderer', 2, 256, 512, 380, { killHours: [120, 72, 9] }],
-  ['storefront-staging/product-catalog-service', 1, 3072, 4096, 410],
-  ['ingress-nginx/ingress-nginx-controller', 2, 90, 0, 240],
-  ['kube-system/kube-dns', 2, 110, 210, 45, { priorityClass: 'system-cluster-critical' }],
-  ['monitoring/kube-prometheus-stack-grafana', 1, 0, 0, 310],
-  ['monitoring/kube-prometheus-stack-kube-state-metrics', 1, 0, 0, 45],
-  ['monitoring/kube-prometheus-stack-operator', 1, 0, 0, 38],
-  ['cert-manager/cert-manager', 1, 0, 0, 42],
-  ['cert-manager/cert-manager-cainjector', 1, 0, 0, 80],
-  ['argocd/argocd-repo-server', 1, 0, 0, 220],
-  ['argocd/argocd-server', 1, 0, 0, 70],
+  { path: 'kube-system/fluentbit-gke', request: 200, limit: 500, peak: 60, ...agent },
+  { path: 'kube-system/pdcsi-node', request: 20, limit: 100, peak: 14, ...agent },
+  { path: 'monitoring/kube-prometheus-stack-prometheus-node-exporter', peak: 18, kind: 'DaemonSet' },
+  { path: 'databases/orders-postgresql', replicas: 3, request: 8192, limit: 8192, peak: 6900, ...database },
+  {
+    path: 'databases/elasticsearch-master',
+    replicas: 3,
+    request: 8192,
+    limit: 8192,
+    peak: 4700,
+    ...database,
+  },
+  { path: 'databases/sessions-redis-master', request: 1024, limit: 2048, peak: 1350, kind: 'StatefulSet' },
+  { path: 'monitoring/prometheus-kube-prometheus-stack-prometheus', peak: 2900, kind: 'StatefulSet' },
+  {
+    path: 'storefront-production/product-catalog-service',
+    replicas: 6,
+    request: 3072,
+    limit: 4096,
+    peak: 820,
+  },
+  {
+    path: 'storefront-production/recommendation-engine-api',
+    replicas: 4,
+    request: 4096,
+    limit: 6144,
+    peak: 1500,
+  },
+  {
+    path: 'storefront-production/storefront-web-frontend',
+    replicas: 4,
+    request: 1024,
+    limit: 2048,
+    peak: 430,
+  },
+  {
+    path: 'payments-production/payment-gateway-adapter',
+    replicas: 3,
+    request: 1024,
+    limit: 1024,
+    peak: 860,
+    priorityClass: 'business-critical',
+  },
+  { path: 'payments-production/order-fulfillment-worker', replicas: 3, request: 256, limit: 1024, peak: 640 },
+  {
+    path: 'payments-production/invoice-pdf-renderer',
+    replicas: 2,
+    request: 256,
+    limit: 512,
+    peak: 380,
+    killHours: [120, 72, 9],
+  },
+  { path: 'storefront-staging/product-catalog-service', request: 3072, limit: 4096, peak: 410 },
+  { path: 'ingress-nginx/ingress-nginx-controller', replicas: 2, request: 90, peak: 240 },
+  {
+    path: 'kube-system/kube-dns',
+    replicas: 2,
+    request: 110,
+    limit: 210,
+    peak: 45,
+    priorityClass: 'system-cluster-critical',
+  },
+  { path: 'monitoring/kube-prometheus-stack-grafana', peak: 310 },
+  { path: 'monitoring/kube-prometheus-stack-kube-state-metrics', peak: 45 },
+  { path: 'monitoring/kube-prometheus-stack-operator', peak: 38 },
+  { path: 'cert-manager/cert-manager', peak: 42 },
+  { path: 'cert-manager/cert-manager-cainjector', peak: 80 },
+  { path: 'argocd/argocd-repo-server', peak: 220 },
+  { path: 'argocd/argocd-server', peak: 70 },
 ];
 
 function buildNodes(style: NameStyle): readonly OrdinaryNode[] {
@@ -99,7 +145,7 @@ function runawayBytes({ peak, hoursAgo }: Runaway, fromNowMs: number): number {
 }
 
 function containerOf(row: WorkloadRow, key: string, index: number, nowMs: number): ContainerSpec {
-  const [, , request, limit, peak, { killHours = [], runaway } = {}] = row;
+  const { request = 0, limit = 0, peak, killHours = [], runaway } = row;
   const peakBytes = mi(peak) * (1 - 0.02 * index);
   const calm = daily(0.8 * peakBytes, peakBytes, 18, key);
   const usual = (fromNowMs: number): number =>
@@ -131,8 +177,7 @@ export function buildOrdinaryCluster({
   const daemonNodes = nodes.map(({ name }) => name);
   const loads = nodes.map((node) => ({ node, requested: 0 }));
   const pods = workloads.flatMap((row): readonly DemoPod[] => {
-    const [path, replicas, request, , , { kind, pool = 'default', priorityClass, sidecar, runaway } = {}] =
-      row;
+    const { path, replicas = 1, request, kind, pool = 'default', priorityClass, sidecar, runaway } = row;
     const [namespace = '', name = ''] = path.split('/');
     const emptiest = loads.filter(({ node }) => node.pool === pool).sort((a, b) => a.requested - b.requested);
     const place = (index: number): string | undefined => {

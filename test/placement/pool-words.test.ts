@@ -79,32 +79,32 @@ const underRequested: Change = {
   largestIncrease: { ...workload, changeBytes: gibibyte },
 };
 
-test.each<[string, Change]>([
-  [
-    'that would overload n1, where system services use 9 GiB',
-    { spareNodes: 0, spareLimit: { kind: 'overload', node: 'n1', systemBytes: 9 * gibibyte } },
-  ],
-  [
-    "too little memory for the pods' requests on Tue 14:10 UTC",
-    { spareNodes: 0, spareLimit: { kind: 'memory', atMs } },
-  ],
-  [
-    'Cannot lose a node: that would leave too few devices (gpu)',
-    { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
-  ],
-  ['uncordon or add nodes', { spareNodes: 0, failureRemedy: { kind: 'uncordon' } }],
-  [
-    'Lowering shop/api frees 7 GiB',
-    {
+test.each<{ wantWords: string; change: Change }>([
+  {
+    wantWords: 'that would overload n1, where system services use 9 GiB',
+    change: { spareNodes: 0, spareLimit: { kind: 'overload', node: 'n1', systemBytes: 9 * gibibyte } },
+  },
+  {
+    wantWords: "too little memory for the pods' requests on Tue 14:10 UTC",
+    change: { spareNodes: 0, spareLimit: { kind: 'memory', atMs } },
+  },
+  {
+    wantWords: 'Cannot lose a node: that would leave too few devices (gpu)',
+    change: { spareNodes: 0, spareLimit: { kind: 'device', resource: 'gpu' } },
+  },
+  { wantWords: 'uncordon or add nodes', change: { spareNodes: 0, failureRemedy: { kind: 'uncordon' } } },
+  {
+    wantWords: 'Lowering shop/api frees 7 GiB',
+    change: {
       verdict: 'over_requested',
       plannedBytes: 56 * gibibyte,
       largestDecrease: { ...workload, changeBytes: -7 * gibibyte },
     },
-  ],
-  ["The plan doesn't close that gap", underRequested],
-  ['The plan raises their requests', { ...underRequested, plannedBytes: 75 * gibibyte }],
-])('gives the reason: %s', (words, change) => {
-  expect(answerFor(change)[0]?.pools[0]?.advice).toContain(words);
+  },
+  { wantWords: "The plan doesn't close that gap", change: underRequested },
+  { wantWords: 'The plan raises their requests', change: { ...underRequested, plannedBytes: 75 * gibibyte } },
+])('gives the reason: $wantWords', ({ wantWords, change }) => {
+  expect(answerFor(change)[0]?.pools[0]?.advice).toContain(wantWords);
 });
 
 test('explains only the symbols that the table has, and says which pools are guessed', () => {

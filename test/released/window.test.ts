@@ -60,9 +60,9 @@ it.each([
   const ledger = (await readWindowFile(file, expected)) as Ledger;
   await writeWindowFile(copy, ledger, expected.origin);
   expect(rows.length).toBeGreaterThan(1);
-  for (const one of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
-    expect([...one.summaryHours]).toEqual(covered);
-    expect(rowsOf(one, hours)).toEqual(rows);
+  for (const opened of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
+    expect([...opened.summaryHours]).toEqual(covered);
+    expect(rowsOf(opened, hours)).toEqual(rows);
   }
 });
 
@@ -92,16 +92,16 @@ function factsOf(file: string) {
 }
 
 it.each([
-  ['98e3c84', 'http://127.0.0.1:39090', 1115],
-  ['053e9e0', 'http://127.0.0.1:19090', 1105],
-  ['9e11dd5', 'http://127.0.0.1:19090', 1110],
-  ['a609495', 'http://127.0.0.1:19090', 1119],
-  ['6548ed1', 'http://127.0.0.1:19090', 496],
-  ['7b1f6f5', 'http://127.0.0.1:19090', 497],
-  ['ac31aaf', 'http://127.0.0.1:19090', 498],
+  { release: '98e3c84', url: 'http://127.0.0.1:39090', wantRows: 1115 },
+  { release: '053e9e0', url: 'http://127.0.0.1:19090', wantRows: 1105 },
+  { release: '9e11dd5', url: 'http://127.0.0.1:19090', wantRows: 1110 },
+  { release: 'a609495', url: 'http://127.0.0.1:19090', wantRows: 1119 },
+  { release: '6548ed1', url: 'http://127.0.0.1:19090', wantRows: 496 },
+  { release: '7b1f6f5', url: 'http://127.0.0.1:19090', wantRows: 497 },
+  { release: 'ac31aaf', url: 'http://127.0.0.1:19090', wantRows: 498 },
 ])(
-  'opens the window of %s with every fact and peak, also after saving it again',
-  async (release, url, rowCount) => {
+  'opens the window of $release with every fact and peak, also after saving it again',
+  async ({ release, url, wantRows }) => {
     const [file, copy] = [`${recorded}/${release}/window.bin`, session.file('window', '')];
     const flags = { 'prometheus.url': url, 'window.duration': '1d' };
     const config = loadConfig({ flags, environment: {} });
@@ -109,10 +109,10 @@ it.each([
     const { facts, rows, hours, nodes } = factsOf(file);
     const ledger = (await readWindowFile(file, expected)) as Ledger;
     await writeWindowFile(copy, ledger, expected.origin);
-    expect(rows).toHaveLength(rowCount);
+    expect(rows).toHaveLength(wantRows);
     if (nodes) expect(cutTo(nodes, factsOf(copy).nodes)).toEqual(nodes);
-    for (const one of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
-      const stored = storeLedger(one);
+    for (const opened of [ledger, (await readWindowFile(copy, expected)) as Ledger]) {
+      const stored = storeLedger(opened);
       // A later format may add fields, also at the end of a tuple.
       expect(cutTo(facts, JSON.parse(stored.facts.join('')))).toEqual(facts);
       expect(stored.rows.map((row) => listHours(row, hours))).toEqual(rows);

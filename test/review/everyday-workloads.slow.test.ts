@@ -121,30 +121,72 @@ describe('the review of common workloads', () => {
   afterAll(() => prometheus.stop());
 
   test.each([
-    ['ignores one spike of one of ten pods', 'worker', 90, 'medium', ['one_spike']],
-    [
-      'does not report a cache that filled up days ago as a leak',
-      'full-cache',
-      1344,
-      'high',
-      ['under_requested'],
-    ],
-    ['recommends the limit for a leak', 'leak', 2048, 'medium', ['leak_trend']],
-    ['recommends the limit for a JVM', 'java', 1024, 'high', ['under_requested', 'fills_limit']],
-    [
-      'sizes a new workload over its request at once',
-      'new',
-      480,
-      'low',
-      ['under_requested', 'short_history'],
-    ],
-    ['sizes a workload that runs in office hours', 'office', 240, 'medium', ['under_requested']],
-    ['does not take a peak of all replaced pods for a spike of one', 'weekly', 1280, 'medium', ['spiky']],
-    ['sizes a workload without current pods', 'asleep', 128, 'low', []],
-    ['finds differences between node pools', 'agent', 688, 'high', ['differs_by_node']],
-  ])('%s', (_what, name, recommendedMi, confidence, findings) => {
+    {
+      what: 'ignores one spike of one of ten pods',
+      name: 'worker',
+      wantMi: 90,
+      wantConfidence: 'medium',
+      wantFindings: ['one_spike'],
+    },
+    {
+      what: 'does not report a cache that filled up days ago as a leak',
+      name: 'full-cache',
+      wantMi: 1344,
+      wantConfidence: 'high',
+      wantFindings: ['under_requested'],
+    },
+    {
+      what: 'recommends the limit for a leak',
+      name: 'leak',
+      wantMi: 2048,
+      wantConfidence: 'medium',
+      wantFindings: ['leak_trend'],
+    },
+    {
+      what: 'recommends the limit for a JVM',
+      name: 'java',
+      wantMi: 1024,
+      wantConfidence: 'high',
+      wantFindings: ['under_requested', 'fills_limit'],
+    },
+    {
+      what: 'sizes a new workload over its request at once',
+      name: 'new',
+      wantMi: 480,
+      wantConfidence: 'low',
+      wantFindings: ['under_requested', 'short_history'],
+    },
+    {
+      what: 'sizes a workload that runs in office hours',
+      name: 'office',
+      wantMi: 240,
+      wantConfidence: 'medium',
+      wantFindings: ['under_requested'],
+    },
+    {
+      what: 'does not take a peak of all replaced pods for a spike of one',
+      name: 'weekly',
+      wantMi: 1280,
+      wantConfidence: 'medium',
+      wantFindings: ['spiky'],
+    },
+    {
+      what: 'sizes a workload without current pods',
+      name: 'asleep',
+      wantMi: 128,
+      wantConfidence: 'low',
+      wantFindings: [],
+    },
+    {
+      what: 'finds differences between node pools',
+      name: 'agent',
+      wantMi: 688,
+      wantConfidence: 'high',
+      wantFindings: ['differs_by_node'],
+    },
+  ])('$what', ({ name, wantMi, wantConfidence, wantFindings }) => {
     const found = review.workloads.find(({ workload }) => workload === name);
-    expect(found).toMatchObject({ recommendedRequestBytes: mi(recommendedMi), confidence });
-    expect(found?.findings.map(({ id }) => id)).toEqual(findings);
+    expect(found).toMatchObject({ recommendedRequestBytes: mi(wantMi), confidence: wantConfidence });
+    expect(found?.findings.map(({ id }) => id)).toEqual(wantFindings);
   });
 });

@@ -15,8 +15,15 @@ const nowMs = fixedMoment();
 const cluster = buildOrdinaryCluster({
   nowMs,
   workloads: [
-    ['shop/agent', 0, 100, 200, 70, { kind: 'DaemonSet' }],
-    ['shop/api', 3, 256, 2000, 700, { priorityClass: 'business-critical' }],
+    { path: 'shop/agent', request: 100, limit: 200, peak: 70, kind: 'DaemonSet' },
+    {
+      path: 'shop/api',
+      replicas: 3,
+      request: 256,
+      limit: 2000,
+      peak: 700,
+      priorityClass: 'business-critical',
+    },
   ],
 });
 let prometheus: TestPrometheus;

@@ -127,7 +127,9 @@ function rarePeakLines({ summary, snapshot, evictions = [] }: WorkloadFacts, lay
   );
   const event = `${nameOf(summary)} ${rareEventAt(summary, snapshot)}${wasEvicted && !hitLimit ? ', and was evicted' : ''}.`;
   return [
-    ...wrap(sentences(event, isUnlimited && 'It has no limit.').join(' '), layout).map(layout.colors.bold),
+    ...wrap(sentences(event, isUnlimited && 'It has no known limit.').join(' '), layout).map(
+      layout.colors.bold,
+    ),
     ...wrap(ordinaryDaysText(summary), layout),
   ];
 }

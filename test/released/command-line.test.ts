@@ -86,7 +86,17 @@ describe.each(releases)('the command line of $commit', ({ commit, surface, cases
   });
 });
 
-const withReviews = ['a9cf021', '98e3c84', '053e9e0', '9e11dd5', 'a609495', '6548ed1', '7b1f6f5', 'ac31aaf'];
+const withReviews = [
+  'a9cf021',
+  '98e3c84',
+  '053e9e0',
+  '9e11dd5',
+  'a609495',
+  '6548ed1',
+  '7b1f6f5',
+  'ac31aaf',
+  '4e8971d',
+];
 
 it.each(withReviews)('compares a review with the one that %s wrote', async (commit) => {
   const review = JSON.parse(readFileSync(`${recorded}/${commit}/review.json`, 'utf8'));

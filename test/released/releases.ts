@@ -41,6 +41,7 @@ const commits = [
   '6548ed1',
   '7b1f6f5',
   'ac31aaf',
+  '4e8971d',
 ];
 
 export const releases = commits.map((commit) => ({

@@ -13,6 +13,7 @@ import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { containerChangesText, podTotalText } from '../sizing/container-text.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
+import { type LargeRaise, largeRaiseOf } from '../sizing/large-raise.ts';
 import {
   advisedChange,
   advisedTotalBytes,
@@ -20,7 +21,13 @@ import {
   type PlanEntry,
   planStatuses,
 } from '../sizing/plan-entry.ts';
-import { ordinaryDaysText, rareEventText, rarePeakStep } from '../sizing/rare-peak-text.ts';
+import {
+  largePeakText,
+  largeRaiseStep,
+  ordinaryDaysText,
+  rareEventText,
+  rarePeakStep,
+} from '../sizing/rare-peak-text.ts';
 import { recommendRequest, type requestSetters } from '../sizing/recommendation.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { bytesOrNull, type Unwritten } from './schema.ts';
@@ -47,6 +54,12 @@ export function requestAdviceOf(
   snapshot: Snapshot,
   name?: string,
 ): AdviceInWords | undefined {
+  const large = largeRaiseOf(summary);
+  if (large !== undefined) {
+    const { requestBytes } = large;
+    const step = requestBytes ? decisionStep(requestBytes, summary, name) : planStatuses.needs_decision;
+    return { step, requestBytes, why: largeRaiseEvidence(large), note: largeRaiseStep(large) };
+  }
   const advice = changeAdviceOf(summary, snapshot, name);
   if (!asksAboutRarePeak(summary)) return advice;
   if (advice)
@@ -62,6 +75,16 @@ export function requestAdviceOf(
     why: ordinaryDaysText(summary),
     note: rarePeakStep(summary),
   };
+}
+
+export function largeRaiseEvidence(raise: LargeRaise, evictions = 0): string {
+  const evicted = evictions > 0 ? `, was evicted ${evictions === 1 ? 'once' : `${evictions} times`},` : '';
+  return `It ${largePeakText(raise)}${evicted} and has no known limit.`;
+}
+
+function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: string | undefined): string {
+  const instead = requestBytes ? ` instead of ${formatMebibytes(requestBytes)}` : '';
+  return `Decide whether to request ${formatMebibytes(bytes)}${instead}${name ? ` for ${name}` : ''}`;
 }
 
 export function asksAboutRarePeak({ rarePeak, isStatic, exception }: WorkloadSummary): boolean {
@@ -121,7 +144,7 @@ export function changeAdviceOf(
       ? `Set a request of ${to}${forName}`
       : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request${ofName} from ${from} to ${to}`;
   return {
-    step: isOpen ? `Decide whether to request ${to} instead of ${from}${forName}` : `${step}${limit}`,
+    step: isOpen ? decisionStep(bytes, summary, name) : `${step}${limit}`,
     requestBytes: bytes,
     why,
     note,

@@ -27,6 +27,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { FoundPod, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { largeRaiseOf } from '../sizing/large-raise.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
   type Incident,
@@ -142,6 +143,7 @@ export function planPastRemedies(
         isUsageKnown &&
         !isLeaking &&
         !workload.summary?.rarePeak &&
+        !largeRaiseOf(workload.summary) &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',
       helpful?.change.requestBytes !== undefined &&
         'The request covers only the usage on this node up to this incident. evictrank review covers all replicas until today, so it may name another one.',

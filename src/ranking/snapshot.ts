@@ -129,6 +129,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly peakBytes: number | undefined;
   /** The worst of its pods; undefined = none found. */
   readonly leak: LeakTrend | undefined;
+  /** Set if it peaked over its request, its usage is not steady, and its largest container has no known limit. */
+  readonly isUnbounded?: true | undefined;
   /** The evidence for the cause of its OOM kills. */
   readonly killProof?: KillProof | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */

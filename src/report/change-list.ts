@@ -51,7 +51,7 @@ const groupIds: readonly GroupId[] = [
 ];
 
 const maxPerDirection = 5;
-const maxRarePeaks = 3;
+const maxQuestions = 3;
 /** Changes that are held back get rows only in a list that is shorter than this, because their reasons are long. */
 const shortListRows = 8;
 
@@ -68,10 +68,12 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
   const held = changes.filter(({ entry }) => !isApplicable(entry));
   // The most urgent raise without room always has a row, because its note says what makes room.
   const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
-  // Only its owner can judge a rare peak, so the list asks about it.
-  const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxRarePeaks);
+  // Only its owner can judge a rare peak or a large raise, so the list asks about them.
+  const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxQuestions);
+  const large = held.filter(({ review }) => review.largeRaise).slice(0, maxQuestions);
   const shown = new Set([
     ...rare,
+    ...large,
     ...(isWhole ? changes : applicable),
     ...withoutRoom,
     ...held.slice(0, Math.max(0, shortListRows - applicable.length)),

@@ -47,6 +47,7 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
       set.refusals.length +
       set.missingRoom.length +
       set.leaks.length +
+      set.large.length +
       set.offers.length >
     0;
   if (changed.length === 0)
@@ -80,7 +81,7 @@ export function patchSections(review: ScopedReview, choice: PatchChoice): PatchS
 
 /** What is left out, and the risks of the rest. */
 function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
-  const { tooLarge, crowdedOut, killsUnknown, crowding, displaced, refusals } = set;
+  const { large, tooLarge, crowdedOut, killsUnknown, crowding, displaced, refusals } = set;
   const killing = review.workloads.flatMap((one) => {
     const text = keptLimitText(one);
     return text === undefined ? [] : `${nameOf(one)} (${text})`;
@@ -95,6 +96,8 @@ function withheldNotes(review: ScopedReview, set: PatchSet): readonly string[] {
           limitDoubt && `The limit of ${name} in ${nameOf(one)} stays: ${limitDoubt}.`,
       ),
     ),
+    large.length > 0 &&
+      `Left out, because a large raise without a limit needs a decision (see --include-large): ${listOf(large)}.`,
     tooLarge.length > 0 &&
       `Left out, because the pods would not fit on the nodes that they must run on: ${listOf(tooLarge)}. Use larger nodes, or a DaemonSet for each node pool.`,
     crowdedOut.length > 0 &&

@@ -31,6 +31,8 @@ export interface PatchSet {
   readonly offers: readonly Offer[];
   /** Raises for leaks that save no pod, or have others evicted instead. */
   readonly leaks: readonly ReviewPatch[];
+  /** Workloads whose large raise needs a decision. */
+  readonly large: readonly WorkloadReview[];
   /** Workloads that are left out because their series are in doubt. */
   readonly doubted: readonly WorkloadReview[];
   /** Workloads that are left out because their peak can't be true. */
@@ -63,7 +65,7 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
   const stoppedBy = (kind: Obstacle['kind'] | undefined): ReviewPatch[] =>
     decisions.flatMap(({ change, obstacle }) => (change && obstacle?.kind === kind ? change : []));
   const withheld = (reason: Abstention): WorkloadReview[] =>
-    workloads.filter(({ recommendation }) => recommendation.abstention === reason);
+    workloads.filter(({ recommendation, largeRaise }) => recommendation.abstention === reason && !largeRaise);
   // A limit holds nothing back if the request can stay anyway.
   const due = workloads.filter(
     (workload) => includesSmall || review.includesSmall || whole.get(workload)?.entry,
@@ -87,6 +89,7 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
     held: limited.filter((workload) => !isHeldByGate(workload)),
     offers: decisions.flatMap(({ offer }) => offer ?? []),
     leaks: stoppedBy('leak'),
+    large: workloads.filter(({ largeRaise }) => largeRaise),
     killsUnknown: limited.filter(isHeldByGate),
     doubted: withheld('doubtful_inputs'),
     impossible: withheld('impossible_peak'),

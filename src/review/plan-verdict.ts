@@ -5,7 +5,7 @@ import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { wasKilled } from '../sizing/gate.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';
-import { rarePeakNote } from '../sizing/rare-peak-text.ts';
+import { largeRaiseNote, rarePeakNote } from '../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../sizing/time-over.ts';
 import { containerNeedText, keptLimitText } from './kill-findings.ts';
 import type { Offer } from './offers.ts';
@@ -16,7 +16,7 @@ import type { WorkloadReview } from './review.ts';
 
 /** Why a change is not made. */
 export type Obstacle =
-  | { readonly kind: 'small' | 'too_large' | 'crowded_out' | 'leak' }
+  | { readonly kind: 'small' | 'large' | 'too_large' | 'crowded_out' | 'leak' }
   | { readonly kind: 'no_room'; readonly reason: string; readonly pool: string }
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'crowding'; readonly displaced: readonly RankedPod[] };
@@ -36,6 +36,7 @@ type Verdict = Pick<PlanEntry, 'status' | 'note' | 'ordinary'>;
 /** A rare peak needs its owner's decision, also if the ordinary days get a patch. */
 export function verdictOn(review: WorkloadReview, choice: Choice): Verdict | undefined {
   if (review.isStatic || review.exception?.isIgnored) return undefined;
+  if (review.largeRaise) return { status: 'needs_decision', note: largeRaiseNote(review.largeRaise) };
   const verdict = verdictOnChange(review, choice);
   const rareNote = rarePeakNote(review);
   if (rareNote === undefined) return verdict;
@@ -46,8 +47,9 @@ export function verdictOn(review: WorkloadReview, choice: Choice): Verdict | und
   };
 }
 
-export function outgrowsNodes({ recommendation }: WorkloadReview, obstacle: Obstacle | undefined): boolean {
-  return recommendation.abstention === 'too_large_for_nodes' || obstacle?.kind === 'too_large';
+export function outgrowsNodes(review: WorkloadReview, obstacle: Obstacle | undefined): boolean {
+  if (review.largeRaise) return false;
+  return review.recommendation.abstention === 'too_large_for_nodes' || obstacle?.kind === 'too_large';
 }
 
 /** The workload's status: the first that applies. A workload that needs more than its patch still gets that patch. */

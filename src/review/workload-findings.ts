@@ -7,7 +7,7 @@ import type { RankedPod } from '../ranking/snapshot.ts';
 import { capOf } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { withMargin } from '../sizing/margin.ts';
-import { rareEventText, rarePeakRemedy } from '../sizing/rare-peak-text.ts';
+import { largeRaiseChoices, rareEventText, rarePeakRemedy } from '../sizing/rare-peak-text.ts';
 import { abstentions } from '../sizing/recommendation.ts';
 import { timeOverText } from '../sizing/time-over.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
@@ -45,24 +45,22 @@ export const workloadFindings = {
   },
   no_request: {
     title: 'no request',
-    find: ({ requestBytes, recommendation, hourly, effect }) =>
-      requestBytes === 0 && {
-        numbers: `uses up to ${sizeOf(hourly?.peakBytes)} and requests nothing, so any usage exceeds its request`,
-        remedy: requestText(recommendation, effect),
+    find: (subject) =>
+      subject.requestBytes === 0 && {
+        numbers: `uses up to ${sizeOf(subject.hourly?.peakBytes)} and requests nothing, so any usage exceeds its request`,
+        remedy: requestText(subject),
       },
   },
   oom_killed: {
     title: 'OOM-killed',
     find: (subject) => {
-      const { oomKills = 0, hourly, recommendation, effect, requestBytes } = subject;
+      const { oomKills = 0, hourly, recommendation, requestBytes } = subject;
       if (oomKills === 0 || subject.areKillsFixed) return undefined;
       const { cause, remedy } = explainKills(subject);
       const isKept =
         recommendation.requestBytes !== undefined && recommendation.requestBytes === requestBytes;
       const request =
-        isKept || recommendation.abstention === 'pod_limit'
-          ? 'keep the request'
-          : requestText(recommendation, effect);
+        isKept || recommendation.abstention === 'pod_limit' ? 'keep the request' : requestText(subject);
       return {
         numbers: `killed ${timesText(oomKills)}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
         remedy: `${remedy}${request}`,
@@ -80,7 +78,7 @@ export const workloadFindings = {
       return (
         peakBytes > capBytes && {
           numbers: `peak ${readableBytes(peakBytes)}, but its request is capped at ${formatMebibytes(capBytes)}`,
-          remedy: `${isDue ? `${requestText(recommendation)}; ` : ''}the kubelet evicts pods over their request first: raise the cap, or make it use less`,
+          remedy: `${isDue ? `${requestText({ ...subject, effect: undefined })}; ` : ''}the kubelet evicts pods over their request first: raise the cap, or make it use less`,
         }
       );
     },
@@ -88,7 +86,7 @@ export const workloadFindings = {
   under_requested: {
     title: 'under-requested',
     find: (subject) => {
-      const { requestBytes = 0, hourly, recommendation, effect } = subject;
+      const { requestBytes = 0, hourly } = subject;
       // Hours above an earlier, lower request don't count if today's request covers them.
       const overRatio = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0;
       return (
@@ -96,7 +94,7 @@ export const workloadFindings = {
         (subject.usualPeakBytes ?? hourly?.peakBytes ?? 0) > requestBytes &&
         overRatio >= overRequestTimeRatio && {
           numbers: `over its request of ${readableBytes(requestBytes)} ${hourly?.excessTimeRatio === undefined ? '' : 'for '}${timeOverText({ ...hourly, timeOverRequestRatio: overRatio })}, up to ${sizeOf(hourly?.peakBytes)}`,
-          remedy: requestText(recommendation, effect, limitToRaiseOf(subject)),
+          remedy: requestText(subject, limitToRaiseOf(subject)),
         }
       );
     },
@@ -168,11 +166,13 @@ export const workloadFindings = {
   },
   spiky: {
     title: 'spiky',
-    find: ({ hourly }) =>
+    find: ({ hourly, largeRaise }) =>
       hourly !== undefined &&
       hourly.medianBytes < hourly.peakBytes * spikyRatio && {
         numbers: `half of the hours peak at ${readableBytes(hourly.medianBytes)} or less, the highest at ${readableBytes(hourly.peakBytes)}`,
-        remedy: 'size it by its peak: an average or a low percentile misses its need',
+        remedy: largeRaise
+          ? 'find out why it grew before you size it by its peak'
+          : 'size it by its peak: an average or a low percentile misses its need',
       },
     explainedBy: ['leak_trend', 'oom_killed', 'one_spike', 'short_history'],
   },
@@ -196,11 +196,9 @@ function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
 }
 
-function requestText(
-  { requestBytes: bytes, abstention }: WorkloadSubject['recommendation'],
-  effect?: WorkloadSubject['effect'],
-  limitBytes?: number,
-): string {
+function requestText({ recommendation, effect, largeRaise }: WorkloadSubject, limitBytes?: number): string {
+  const { requestBytes: bytes, abstention } = recommendation;
+  if (largeRaise) return largeRaiseChoices(largeRaise).join('; ');
   if (abstention === 'too_large_for_nodes') return `${abstentions[abstention]}: use larger nodes`;
   if (abstention === 'impossible_peak') return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';

@@ -11,6 +11,7 @@ import type { RankedPod, WorkloadSummary } from '../ranking/snapshot.ts';
 import { type ContainerSizing, sizeSpec } from '../sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../sizing/gate.ts';
 import { noWorkloadHistory } from '../sizing/history.ts';
+import { type LargeRaise, largeRaiseOf } from '../sizing/large-raise.ts';
 import type { Margin } from '../sizing/margin.ts';
 import type { Recommendation } from '../sizing/recommendation.ts';
 import type { RevisionNotes } from '../sizing/rollbacks.ts';
@@ -75,6 +76,7 @@ export interface SizedWorkload extends SummarizedWorkload {
   /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
   readonly patchedRequestBytes: number | undefined;
   readonly recommendation: Recommendation;
+  readonly largeRaise?: LargeRaise | undefined;
   /** The margin setting. `recommendation.margin` is the share that results from it. */
   readonly margin: Margin;
   readonly confidence: Recommendation['confidence'];
@@ -134,6 +136,7 @@ export function sizeWorkload(
         facts,
       ),
   );
+  const { requestBytes: recommendedRequestBytes, abstention } = recommendation;
   const qosBefore = pods[0]?.pod.qosClass;
   return extend(summary, {
     pods,
@@ -142,6 +145,7 @@ export function sizeWorkload(
     podLevel,
     patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
     recommendation,
+    largeRaise: summary.isUnbounded && largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
     margin: settings.margin,
     confidence: recommendation.confidence,
     evictedAfterBytes: distances.length === 0 ? undefined : distances.reduce((a, b) => Math.min(a, b)),

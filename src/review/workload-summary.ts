@@ -20,6 +20,7 @@ import {
 import { exceptionLookup, recommendWithException } from '../sizing/exceptions.ts';
 import type { History, PastFacts } from '../sizing/history.ts';
 import { summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
+import { isSteady } from '../sizing/large-raise.ts';
 import type { Margin } from '../sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../sizing/node-bounds.ts';
 import { findOrdinaryDays } from '../sizing/ordinary-days.ts';
@@ -57,6 +58,8 @@ interface Week
   extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'rarePeak' | 'requestBytes' | 'excess'> {
   /** Hours since the workload last had usage. */
   readonly idleHours: number;
+  /** True if it peaked over its request, and its largest container has no known limit. */
+  readonly isUnlimited: boolean;
   readonly lastNode: string | undefined;
   readonly version: string | undefined;
   readonly facts: PastFacts;
@@ -166,18 +169,20 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
     podPeaks,
   };
   const ordinary = hourly && findOrdinaryDays(past, today, rule.margin);
+  const isOver = peaksOverRequest({ requestBytes, hourly });
   const week = {
     version,
     facts: ordinary?.facts ?? facts,
     requestBytes,
     hourly,
     excess:
-      requestBytes && peaksOverRequest({ requestBytes, hourly })
+      requestBytes && isOver
         ? excessOfHours(
             exceededRequests(past, requestBytes),
             comesInRuns({ workload, family: history.familyOf?.(workload) }),
           )
         : undefined,
+    isUnlimited: isOver && facts.limitBytes === undefined && past.isUnlimited?.() === true,
     lastNode: past.lastNode,
     idleHours: hours ? hours.length - 1 - hours.findLastIndex((bytes) => bytes >= 0) : 0,
     usualPeakBytes: ordinary?.usualPeakBytes,
@@ -227,6 +232,7 @@ function summarize(
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: facts.leak,
     ...(week.rarePeak && { rarePeak: week.rarePeak }),
+    ...(week.isUnlimited && !isSteady(week, tally.podPeaks) && { isUnbounded: true }),
     ...(facts.changedRequests && { changedRequests: facts.changedRequests }),
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes: undefined,

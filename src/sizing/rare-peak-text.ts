@@ -1,8 +1,12 @@
-/** What every view says about a rare peak. */
+/** What every view says about a rare peak or a large raise. Both are questions for the owner. */
+
 import type { SizingFacts } from '../cluster/workload-figures.ts';
 import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
+import type { LargeRaise } from './large-raise.ts';
 import { noteSentence } from './plan-entry.ts';
+
+const findCause = 'find out why it grew';
 
 export type RareFacts = Pick<SizingFacts, 'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes'>;
 
@@ -32,7 +36,6 @@ export function ordinaryDaysText({ usualPeakBytes = 0, requestBytes = 0 }: RareF
 
 /** Returns the owner's choices, each in lowercase and without a period. */
 function choicesOf({ rarePeak }: RareFacts): readonly string[] {
-  const findCause = 'find out why it grew';
   if (rarePeak === undefined) return [findCause];
   const { isUnlimited, coveringRequestBytes } = rarePeak;
   return [
@@ -53,4 +56,22 @@ export function rarePeakStep(facts: RareFacts): string {
 /** Returns the whole advice for a view that has only one paragraph, or undefined without a rare peak. */
 export function rarePeakAdvice(facts: RareFacts): string | undefined {
   return facts.rarePeak && `It ${rareEventText(facts)}. ${ordinaryDaysText(facts)} ${rarePeakStep(facts)}`;
+}
+
+/** Says what was measured, without a subject: "peaked at 10Gi". */
+export function largePeakText({ peakBytes, hasRarePeak }: LargeRaise): string {
+  return `peaked at ${formatAmount(peakBytes)}${hasRarePeak ? ' on ordinary days' : ''}`;
+}
+
+export function largeRaiseChoices({ requestBytes }: LargeRaise): readonly string[] {
+  const step = requestBytes ? `request ${formatMebibytes(requestBytes)} per pod` : 'its nodes are too small';
+  return [findCause, `if it really needs that much, ${step}`];
+}
+
+export function largeRaiseStep(raise: LargeRaise): string {
+  return largeRaiseChoices(raise).map(noteSentence).join(' ');
+}
+
+export function largeRaiseNote(raise: LargeRaise): string {
+  return `it ${largePeakText(raise)} and has no known limit: ${largeRaiseChoices(raise).join('; ')}`;
 }

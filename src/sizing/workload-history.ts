@@ -7,7 +7,6 @@
 
 import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { workloadText } from '../cluster/workload.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
 import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
 import { changedRequests } from '../ledger/changed-requests.ts';
@@ -45,7 +44,7 @@ export interface Circumstances {
   isLate(cluster: string | undefined): boolean;
   /** False if usage was last read at an earlier refresh. */
   readonly hasUsageOfNow: boolean;
-  /** Leaks are keyed by their pod, or by their workload if they show only over several pods. */
+  /** Leaks are keyed by their pod. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
   /** The lookup is undefined if the existence of workloads was not read. */
   readonly stillExists?: ExistenceLookup | undefined;
@@ -110,7 +109,7 @@ function versionOf(
     reading.isLate(workload.cluster),
     reading.unattributed(workload),
     reading.hasMemoryAutoscaler(workload),
-    JSON.stringify(worstLeak(workload, running, reading)),
+    JSON.stringify(worstLeak(running, reading)),
   ].join(' ');
 }
 
@@ -171,7 +170,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         missingEvidence(counted, current, { neededHours: hours, window }),
       changedRequests: changedRequests(templates, running, window),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
-      leak: fix.wasLeak ? undefined : worstLeak(workload, running, reading),
+      leak: fix.wasLeak ? undefined : worstLeak(running, reading),
     },
     firstHour: window.first,
     kills: killed && killsByHour(killed, window, judge),
@@ -294,14 +293,8 @@ function findFix(
   };
 }
 
-function worstLeak(
-  workload: WorkloadKey,
-  running: readonly Pod[],
-  { leaks }: IndexedLedger,
-): LeakTrend | undefined {
+function worstLeak(running: readonly Pod[], { leaks }: IndexedLedger): LeakTrend | undefined {
   if (leaks.size === 0) return undefined;
   const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
-  return (
-    own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0] ?? leaks.get(workloadText(workload))
-  );
+  return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
 }

@@ -5,9 +5,11 @@
  * would undo the one before. A margin is there to be used, so a request stays until the peak comes close to it, or until much of
  * it is unused. docs/evidence.md has the measurements.
  */
+
 import { mebibyte } from '../foundation/byte-units.ts';
 import { capOf, type ExceptedFacts, wasKilled } from './gate.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';
+import { largeRaiseOf, type RaiseFacts } from './large-raise.ts';
 
 /** A request is raised once the peak is above this share of it. */
 const maxPeakShare = 0.9;
@@ -50,12 +52,9 @@ export function isWorthRestart(facts: RestartFacts, change: RequestChange): bool
   return fromBytes > toBytes * maxSurplusFactor || freesNode || isAboveCap;
 }
 
-interface RecommendedFacts extends RestartFacts {
-  readonly recommendedRequestBytes?: number | undefined;
-}
-
 /** Returns the raise for a workload that no plan has judged, if one is due. Only a plan can tell whether a cut is safe. */
-export function dueRaiseBytes(facts: RecommendedFacts): number | undefined {
+export function dueRaiseBytes(facts: RestartFacts & RaiseFacts): number | undefined {
+  if (largeRaiseOf(facts) !== undefined) return undefined;
   const { requestBytes: fromBytes = 0, recommendedRequestBytes: toBytes = 0 } = facts;
   return toBytes > fromBytes && isWorthRestart(facts, { fromBytes, toBytes }) ? toBytes : undefined;
 }

@@ -2,6 +2,7 @@
 
 import { ownerText } from '../../cluster/workload.ts';
 import type { FoundPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { rarePeakAdvice } from '../../sizing/rare-peak-text.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
@@ -35,7 +36,7 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   const bytes = (entry && advisedChange(entry).requestBytes) ?? 0;
   if (entry?.killFix || (bytes > (ranked.pod.requestBytes ?? 0) && !isUndecided))
     return { entry, requestBytes: bytes, refusal: undefined };
-  if (summary.rarePeak && !entry?.ordinary?.note)
+  if (summary.rarePeak && !largeRaiseOf(summary) && !entry?.ordinary?.note)
     return { entry, requestBytes: undefined, refusal: rarePeakAdvice(summary) };
   const reason = snapshot.unplanned?.has(key)
     ? 'its workload changed after the last plan, and the next one will have its request'

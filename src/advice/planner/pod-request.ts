@@ -32,6 +32,7 @@ export const obstacleTexts = {
   node: 'With a request that covers its usage, it would not fit on its node, even if other pods moved away. Use a larger node.',
   peak: 'No request is advised: its peak is above its limit of that time or the memory of its node, so its series are wrong.',
   rare_peak: `No request is advised: ${failedChecks.rare_peak}.`,
+  large_raise: `No request is advised: ${failedChecks.large_raise}.`,
   order:
     'A request that covers its usage is not enough on this node, because too little else would be evicted first. Free memory there, or move the pod.',
 } as const;
@@ -61,7 +62,7 @@ export function planRequest(
   if (summary?.rarePeak && plannedBytes !== undefined) return undefined;
   const failed = failedCheck(summary, requestBytes);
   if (failed === 'impossible_peak') return { obstacle: 'peak' };
-  if (failed === 'rare_peak') return { obstacle: 'rare_peak' };
+  if (failed === 'rare_peak' || failed === 'large_raise') return { obstacle: failed };
   if (requestBytes < highestUsage(ranked)) return { obstacle: 'limit' };
   if (failed !== undefined || outgrowsNode(found, snapshot, requestBytes))
     return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };

@@ -1,11 +1,13 @@
 /** The fix for a container's OOM kills. Alerts, commands and the page all get it from here. */
+
 import type { ShortageCause } from '../../cluster/cluster.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../../kubelet/kill-cause.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import type { Margin } from '../../sizing/margin.ts';
-import { ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
+import { largeRaiseStep, ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
@@ -68,6 +70,8 @@ export function killFix(
 }
 
 function nodeFix(summary: WorkloadSummary | undefined): string {
+  const large = largeRaiseOf(summary);
+  if (large !== undefined) return largeRaiseStep(large);
   const { recommendedRequestBytes = 0, requestBytes = Infinity } = summary ?? {};
   return recommendedRequestBytes > requestBytes
     ? `Request ${formatMebibytes(recommendedRequestBytes)} per pod: the kernel kills pods over their request first. A higher limit does not help.`

@@ -1,7 +1,9 @@
 /** The changes of a workload that are worth a trial. */
+
 import { SYSTEM_CRITICAL_PRIORITY } from '../../kubelet/critical.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { fitsNodes, isPossiblePeak } from '../../sizing/gate.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 
 /** What changes for the pods of a workload; empty = nothing. */
@@ -47,6 +49,7 @@ export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean
 export const failedChecks = {
   impossible_peak: abstentions.impossible_peak,
   rare_peak: 'its peak is far above that of its other days, so find out why it grew',
+  large_raise: 'it has no known limit, and its peak is far above its request, so find out why it grew',
   too_large_for_nodes: abstentions.too_large_for_nodes,
 } as const;
 
@@ -59,6 +62,7 @@ export function failedCheck(
 ): FailedCheck | undefined {
   if (summary === undefined || requestBytes === undefined) return undefined;
   if (!isPossiblePeak(summary, summary.peakBytes ?? 0)) return 'impossible_peak';
+  if (largeRaiseOf(summary) !== undefined) return 'large_raise';
   const { rarePeak, recommendedRequestBytes = 0 } = summary;
   if (rarePeak && requestBytes > recommendedRequestBytes) return 'rare_peak';
   return fitsNodes(summary, requestBytes) ? undefined : 'too_large_for_nodes';

@@ -13,6 +13,7 @@ import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../re
 import { reviewCapacity } from '../../review/review.ts';
 import { workloadFindings } from '../../review/workload-findings.ts';
 import { unusedExceptionText } from '../../sizing/exceptions.ts';
+import { withLargeRaises } from '../../sizing/large-raise.ts';
 import { readTemplates } from '../../sources/review/workload-templates.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
@@ -55,6 +56,7 @@ interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, Rep
   readonly limits?: true;
   readonly keepLimits?: true;
   readonly includeLeaks?: true;
+  readonly includeLarge?: true;
   readonly raiseLimits?: true;
   readonly includeMemoryAutoscaled?: true;
 }
@@ -76,6 +78,7 @@ export function define(command: Command, context: CommandContext): void {
       ).conflicts('limits'),
     )
     .addOption(new Option('--include-leaks').hideHelp())
+    .option('--include-large', 'also patch large raises of workloads without a limit')
     .option('--include-small', 'also patch changes too small to be worth a restart')
     .addOption(
       new Option('--sort <KEY>', 'order of the workloads')
@@ -117,11 +120,13 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
     const choice = choiceOf({ ...given, workload: names });
     const wishes = await reportWishes(given, context);
     const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
-    const { snapshot, facts, week } = await loadReview(source, context, {
+    const loaded = await loadReview(source, context, {
       needsNodeDays: isReport,
       needsWeek: isReport,
       needsMarks: true,
     });
+    const { facts, week } = loaded;
+    const snapshot = given.includeLarge ? withLargeRaises(loaded.snapshot) : loaded.snapshot;
     const seen = [...workloadsIn(snapshot), ...facts.scaledToZeroWorkloads];
     for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
     const families = snapshot.workloads.flatMap(({ family }) => family ?? []);
@@ -212,6 +217,7 @@ function writeCommand(
     given.raiseLimits && '--raise-limits',
     given.keepLimits && '--keep-limits',
     given.includeLeaks && '--include-leaks',
+    given.includeLarge && '--include-large',
     given.includeSmall && '--include-small',
     given.includeMemoryAutoscaled && '--include-memory-autoscaled',
   );

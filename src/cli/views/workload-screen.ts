@@ -9,6 +9,7 @@ import {
   type AdviceInWords,
   asksAboutRarePeak,
   changeAdviceOf,
+  largeRaiseEvidence,
   rareEventAt,
   requestAdviceOf,
 } from '../../answers/request-advice.ts';
@@ -19,10 +20,12 @@ import type { PodVerdict } from '../../dangers/pod-verdict.ts';
 import { runawayOf } from '../../dangers/steps.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { formatAmount } from '../../foundation/byte-text.ts';
+import { isForMemory } from '../../history/evictions.ts';
 import { momentOf } from '../../history/pod-end.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { RankedPod, ScaledToZeroWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { firstPlaces } from '../../review/excess.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
 import { ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../../sizing/time-over.ts';
@@ -58,10 +61,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
   const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
   const needsPodStep =
     summary.leak !== undefined ||
-    (isUrgent &&
-      !endsKills &&
-      !startsWithReview(facts) &&
-      (!isOnlyRarePeak(facts) || podSteps(facts).length > 0));
+    (isUrgent && !endsKills && !startsWithReview(facts) && (!asksOwner(facts) || podSteps(facts).length > 0));
   const screen = [
     isUrgent ? podVerdict : [],
     leadLines(facts, advice, layout),
@@ -72,7 +72,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
       ...field('danger', !isUrgent && dangerText(facts), layout),
       ...field(
         'node',
-        isUrgent && !needsPodStep && !isOnlyRarePeak(facts) && facts.explained.explanation.whyNoRequest,
+        isUrgent && !needsPodStep && !asksOwner(facts) && facts.explained.explanation.whyNoRequest,
         layout,
       ),
       ...evictionLines(facts, layout),
@@ -116,7 +116,13 @@ function adviceOf({ summary, snapshot }: WorkloadFacts): AdviceInWords | undefin
 
 /** If the ordinary days need no change, the rare peak is the verdict. */
 function isOnlyRarePeak({ summary, snapshot }: Omit<WorkloadFacts, 'hours'>): boolean {
-  return asksAboutRarePeak(summary) && changeAdviceOf(summary, snapshot) === undefined;
+  return (
+    asksAboutRarePeak(summary) && !largeRaiseOf(summary) && changeAdviceOf(summary, snapshot) === undefined
+  );
+}
+
+function asksOwner(facts: WorkloadFacts): boolean {
+  return isOnlyRarePeak(facts) || largeRaiseOf(facts.summary) !== undefined;
 }
 
 function rarePeakLines({ summary, snapshot, evictions = [] }: WorkloadFacts, layout: Layout): Block {
@@ -141,7 +147,11 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
   const headline = advice?.requestBytes
     ? advice.step
     : `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`;
-  return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usageText(figures), layout)];
+  const large = largeRaiseOf(summary);
+  const usage = large
+    ? largeRaiseEvidence(large, facts.evictions?.filter(isForMemory).length)
+    : usageText(figures);
+  return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
 }
 
 function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
@@ -155,15 +165,17 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
   return field(spanText(1000 * snapshot.windowSeconds), text, layout);
 }
 
-function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
+/** If no review would patch the workload, the note of its advice is the step. */
+function isNoteTheStep({ summary, snapshot }: WorkloadFacts): boolean {
+  if (largeRaiseOf(summary) !== undefined) return true;
   return snapshot.plan?.get(workloadText(summary.workload))?.needsLargerNodes === true;
 }
 
 function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   const { summary } = facts;
   return [
-    ...field('amount', advice?.why ?? undefined, layout),
-    ...field('note', !summary.leak && !needsLargerNodes(facts) && (advice?.note ?? undefined), layout),
+    ...field('amount', !largeRaiseOf(summary) && (advice?.why ?? undefined), layout),
+    ...field('note', !summary.leak && !isNoteTheStep(facts) && (advice?.note ?? undefined), layout),
     ...field('cache', cacheNote(summary), layout),
   ];
 }
@@ -213,7 +225,7 @@ function lastRunText({
 
 function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   if (isOnlyRarePeak(facts)) return field('do', rarePeakStep(facts.summary), layout);
-  if (needsLargerNodes(facts)) return field('do', advice?.note ?? undefined, layout);
+  if (isNoteTheStep(facts)) return field('do', advice?.note ?? undefined, layout);
   return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
 }
 

@@ -137,7 +137,6 @@ async function askSlices(
 export function askRssPeaks(
   question: HoursQuestion,
   names: readonly string[],
-  matcherOf: (label: string, names: readonly string[]) => string = oneOf,
 ): Promise<readonly HourlySeries[]> {
   const { pod, container } = question.scope.labels.cadvisor;
   const text = (scope: QueryScope, range: string): string => {
@@ -150,7 +149,7 @@ export function askRssPeaks(
   return askByName(names, (some) =>
     askHours(
       { id: 'rss_peak', exporter: 'cadvisor', text },
-      { ...question, scope: narrow(question.scope, [matcherOf(pod, some)]) },
+      { ...question, scope: narrow(question.scope, [oneOf(pod, some)]) },
     ),
   );
 }

@@ -7,6 +7,7 @@ import { mebibyte } from '../../foundation/byte-units.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { podTotalNote } from '../../sizing/container-text.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
@@ -41,9 +42,9 @@ export function plannedWorkloads({
   );
 }
 
-/** Returns the request that alerts advise, or undefined if the workload leaks, or its change is unsafe or must be made elsewhere. */
+/** Returns the request that alerts advise, or undefined if the workload leaks, or its change is a large raise, is unsafe or must be made elsewhere. */
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
-  if (entry?.needsOtherRaise) return undefined;
+  if (entry?.needsOtherRaise || largeRaiseOf(summary)) return undefined;
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const isBetweenRuns = summary.replicas === 0 && entry?.status !== 'unsafe';
   if (isBetweenRuns && entry?.raiseByHandBytes !== undefined) return entry.raiseByHandBytes;
@@ -111,7 +112,7 @@ export const planGauges = {
   }),
   workloadAdvisedRequest: workload({
     name: 'evictrank_workload_advised_request_bytes',
-    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
+    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision, except for a large raise without a limit. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
     samples(planned, add) {
       const bytes = advisedRequest(planned);
       if (bytes !== planned.summary.requestBytes) add(bytes);

@@ -14,6 +14,7 @@ import { reachNotes } from '../../review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import type { History } from '../../sizing/history.ts';
+import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
@@ -158,15 +159,8 @@ function circumstancesOf({ nodes, poolTraits, poolWeek: week, constraints }: Sna
   ].join();
 }
 
-function premiseOf({
-  requestBytes,
-  recommendedRequestBytes,
-  limitBytes,
-  oomKills,
-  leak,
-  rarePeak,
-  replicas,
-}: WorkloadSummary): string {
+function premiseOf(summary: WorkloadSummary): string {
+  const { requestBytes, recommendedRequestBytes, limitBytes, oomKills, leak, rarePeak, replicas } = summary;
   return [
     requestBytes,
     recommendedRequestBytes,
@@ -174,6 +168,7 @@ function premiseOf({
     Boolean(oomKills),
     Boolean(leak),
     Boolean(rarePeak),
+    Boolean(largeRaiseOf(summary)),
     replicas > 0,
   ].join();
 }

@@ -105,6 +105,7 @@ export const sameFields = {
     'requestBytes',
     'limitBytes',
     'usualPeakBytes',
+    'isUnbounded',
     'oomKills',
     'killedAtLimitBytes',
     'isLimitRaised',

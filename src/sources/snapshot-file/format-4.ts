@@ -349,6 +349,7 @@ export interface StoredWorkload {
   readonly limitBytes?: number | undefined;
   readonly usualPeakBytes?: number | undefined;
   readonly rarePeak?: StoredRarePeak | undefined;
+  readonly isUnbounded?: true | undefined;
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;

@@ -16,6 +16,7 @@ export function poolAdvice(
   const { sinceMs } = pool;
   const parts = sentences(
     !pool.removal?.nodes.length && failureText(pool, windowSeconds),
+    isTooLarge(pool) && 'A smaller node would do, as far as memory goes.',
     ...cordonText(pool),
     ...removalAdvice(pool),
     requestsText(pool),
@@ -24,6 +25,14 @@ export function poolAdvice(
       `Its history only begins on ${dayAndTime(sinceMs, windowSeconds)}.`,
   );
   return parts.join(' ') || undefined;
+}
+
+/** Any other lone node may be the room that the pods of other pools need after a failure. */
+function isTooLarge(pool: PoolCapacity): boolean {
+  const { isOversized, spareLimit, busiest, peakAccuracy, unknownRequests } = pool;
+  const isAlone = spareLimit?.kind === 'dedicated_node' || spareLimit?.kind === 'last_node';
+  const isKnown = busiest !== undefined && peakAccuracy !== 'at_least' && unknownRequests === 0;
+  return isOversized === true && isAlone && isKnown;
 }
 
 function cordonText(pool: PoolCapacity): readonly string[] {

@@ -155,7 +155,7 @@ function offerText(
   priceText?: PriceText,
 ): string | undefined {
   const sumOf = (amountOf: (removal: Removal) => number): number =>
-    pools.reduce((sum, { removal }) => sum + (removal ? amountOf(removal) : 0), 0);
+    sumOver(pools, ({ removal }) => (removal ? amountOf(removal) : 0));
   const now = sumOf((removal) => removal.nodes.length);
   const later = sumOf(({ afterPlan }) => afterPlan.length);
   if (later === 0) return undefined;
@@ -183,8 +183,9 @@ function removalLines({ pools, nodes }: ClusterCapacity, offer: string | undefin
   const warning = full.length > 0 && `There is no room for a node failure in ${namesOf(full)}.`;
   const drained = drainedCount(pools);
   const done = drained > 0 && `${drained} of ${nodes} nodes ${drained > 1 ? 'are' : 'is'} drained.`;
-  if (offer !== undefined) return sentences(sentences(done, offer).join(' '), warning);
-  const parts = sentences(done, noOfferText(pools, full.length > 0), warning);
+  const scaling = mostNodesScale(pools) && autoscalerText(pools);
+  if (offer !== undefined) return sentences(sentences(scaling, done, offer).join(' '), warning);
+  const parts = sentences(scaling, done, noOfferText(pools, full.length > 0), warning);
   return parts.length > 0 ? [parts.join(' ')] : [];
 }
 
@@ -195,9 +196,37 @@ function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): stri
   if (unknown.length > 0) return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.`;
   const idle = pools.filter(({ idleMinimum }) => idleMinimum);
   if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.`;
-  if (pools.some(({ spareNodes }) => spareNodes) || hasFullPool)
-    return drainedCount(pools) > 0 ? 'Keep the others.' : 'Keep all nodes.';
+  if (mostNodesScale(pools) || !(hasFullPool || pools.some(({ spareNodes }) => spareNodes))) return undefined;
+  if (drainedCount(pools) > 0) return 'Keep the others.';
   return pools.some(({ isAutoscaled }) => isAutoscaled)
-    ? 'There are no nodes to remove by hand: the autoscaler removes them when pods request less.'
-    : undefined;
+    ? 'Keep the nodes of the fixed pools.'
+    : 'Keep all nodes.';
+}
+
+function sumOver(pools: readonly PoolCapacity[], amountOf: (pool: PoolCapacity) => number): number {
+  return pools.reduce((sum, pool) => sum + amountOf(pool), 0);
+}
+
+/** Reserved and dedicated nodes have no count of spare nodes. Nobody would remove them, so they don't count here. */
+function mostNodesScale(pools: readonly PoolCapacity[]): boolean {
+  const scaling = sumOver(pools, ({ isAutoscaled, nodes }) => (isAutoscaled ? nodes : 0));
+  const fixed = sumOver(pools, ({ spareNodes, nodes }) => (spareNodes === undefined ? 0 : nodes));
+  return scaling > 0 && scaling >= fixed;
+}
+
+/** Converts the net change of the requests into today's average node. It is no forecast of what the autoscaler does. */
+function autoscalerText(pools: readonly PoolCapacity[]): string {
+  const scaling = pools.filter(({ isAutoscaled }) => isAutoscaled);
+  const nodes = sumOver(scaling, (pool) => pool.nodes);
+  const allNodes = sumOver(pools, (pool) => pool.nodes);
+  // Without its label, a pool of Karpenter whose nodes stayed looks fixed.
+  const bound = pools.some(({ isAutoscaled, isGuessed }) => isGuessed && !isAutoscaled) ? 'at least ' : '';
+  const owner = `An autoscaler runs ${nodes === allNodes ? 'all' : `${bound}${nodes} of`} ${allNodes} nodes.`;
+  const addedBytes = sumOver(scaling, (pool) => (pool.plannedBytes ?? Number.NaN) - pool.requestedBytes);
+  const nodeBytes = sumOver(scaling, (pool) => pool.allocatableBytes ?? Number.NaN) / nodes;
+  const inNodes = Math.abs(addedBytes) / nodeBytes;
+  if (!inNodes) return owner;
+  const change = `${addedBytes > 0 ? 'add' : 'free'} a net ${size(Math.abs(addedBytes))} of requests there`;
+  const amount = inNodes < 0.75 ? 'less than 1' : `about as much as ${Math.round(inNodes)}`;
+  return `${owner} The changes ${change}, ${amount} of those nodes ${inNodes < 1.5 ? 'holds' : 'hold'}.`;
 }

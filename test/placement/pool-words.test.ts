@@ -65,11 +65,40 @@ test.each<[Change, string]>([
     { spareNodes: undefined, spareLimit: { kind: 'unknown' }, removal: undefined },
     'removed from general is unknown',
   ],
-  [{ spareNodes: undefined, isAutoscaled: true }, 'the autoscaler removes them'],
+  [{ spareNodes: undefined, isAutoscaled: true }, 'An autoscaler runs all 10 nodes.'],
 ])('does not advise removing nodes with %j', (change, words) => {
   const summary = answerFor(change)[0]?.summary.join(' ');
   expect(summary).toContain(words);
   expect(summary).not.toContain('You can remove');
+});
+
+const fixed: Change = { pool: 'system', nodes: 3, spareNodes: 1 };
+const scaling = (addedGibibytes: number): Change => ({
+  isAutoscaled: true,
+  spareNodes: undefined,
+  plannedBytes: amounts.requestedBytes + addedGibibytes * gibibyte,
+});
+
+test.each<[Change[], string]>([
+  [
+    [scaling(23), { ...fixed, plannedBytes: 0 }],
+    'An autoscaler runs 10 of 13 nodes. The changes add a net 23 GiB of requests there, about as much as 2 of those nodes hold.',
+  ],
+  [
+    [scaling(-2), { ...fixed, isGuessed: true }],
+    'An autoscaler runs at least 10 of 13 nodes. The changes free a net 2 GiB of requests there, less than 1 of those nodes holds.',
+  ],
+  [[{ ...scaling(0), plannedBytes: undefined }, fixed], 'An autoscaler runs 10 of 13 nodes.'],
+  [[scaling(23), { ...fixed, nodes: 11 }], 'Keep the nodes of the fixed pools.'],
+  [
+    [
+      { ...fixed, nodes: 2, removal: { ...none, nodes: ['n'], afterPlan: ['n'], afterPlanBytes: gibibyte } },
+      scaling(0),
+    ],
+    expect.stringMatching(/^An autoscaler runs 10 of 12 nodes\. You can remove 1 of /),
+  ],
+])('says who owns the nodes, and what the plan does to them: %#', (pools, line) => {
+  expect(answerFor(...pools)[0]?.summary.slice(1)).toEqual([line]);
 });
 
 const workload = { namespace: 'shop', workload: 'api' };

@@ -219,7 +219,7 @@ test('counts the nodes that only the plan frees', () => {
 
 test.each([
   { request: 2, wantWords: 'check the minimum size of main' },
-  { request: 7, wantWords: 'the autoscaler removes them' },
+  { request: 7, wantWords: 'An autoscaler runs all 4 nodes' },
 ])(
   'a pool that scales, and stays at four nodes with $request GiB requested on each: $wantWords',
   ({ request, wantWords }) => {

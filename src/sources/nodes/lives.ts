@@ -33,6 +33,8 @@ export async function readPastNodes(question: WeekQuestion, nodes: number): Prom
 /** A taint that a node got within this many hours of its end was meant to empty the node, and names no pool. */
 const leavingHours = 2;
 
+const taintOf = ({ labels }: HourlySeries): string => joinKey(labels.key, labels.value, labels.effect);
+
 async function askLives(question: WeekQuestion, hours: HourRange): Promise<readonly NodeSeries[]> {
   const { week, scope } = question;
   const keys = scope.labels.ksm;
@@ -73,9 +75,12 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
       week.nodes.get(joinKey(life.cluster, life.name))?.life?.firstHour ?? Infinity,
     );
     const settledHour = Math.min(life.lastHour, Math.max(firstHour + 1, life.lastHour - leavingHours));
-    const samples = (rows.get(joinKey(life.cluster, life.name)) ?? []).flatMap((row) => {
+    const own = rows.get(joinKey(life.cluster, life.name)) ?? [];
+    // A series can come in several parts, and the current hour is always a part of its own.
+    const settled = new Set(own.filter((row) => row.hours.some((hour) => hour <= settledHour)).map(taintOf));
+    const samples = own.flatMap((row) => {
       const value = row.values[row.hours.indexOf(life.lastHour)];
-      const isLateTaint = row.labels.trait === 'taint' && !row.hours.some((hour) => hour <= settledHour);
+      const isLateTaint = row.labels.trait === 'taint' && !settled.has(taintOf(row));
       return value === undefined || isLateTaint ? [] : { labels: row.labels, value };
     });
     recordLife(week, {

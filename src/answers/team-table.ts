@@ -46,7 +46,7 @@ export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
     { title: 'Requested', align: 'right', text: (row) => boundSign(row) + amountText(row.requestedBytes) },
     {
       title: 'Too much',
-      plainTitle: 'Can be freed',
+      plainTitle: 'Freed by patches',
       align: 'right',
       text: (row) => amountText(row.freedBytes),
     },

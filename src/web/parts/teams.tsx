@@ -12,7 +12,7 @@ interface TeamsProps<Row> {
 
 /** An unknown amount has no length. */
 const parts = [
-  { name: 'can be freed', style: 'fill-rest', bytesOf: (row: TeamRow) => row.freedBytes ?? 0 },
+  { name: 'freed by patches', style: 'fill-rest', bytesOf: (row: TeamRow) => row.freedBytes ?? 0 },
   {
     name: 'stays',
     style: 'fill-within',
@@ -67,7 +67,8 @@ export function Teams<Row extends TeamRow>({
         ))}
       </ul>
       <p class="minor">
-        Less can be freed than is unused, because each request keeps a margin above its peak.
+        Patches free less than is unused, because each request keeps a margin above its peak, and some
+        reductions need a flag or an edit by hand.
       </p>
     </section>
   );

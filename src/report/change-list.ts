@@ -8,8 +8,14 @@ import { workloadText } from '../cluster/workload.ts';
 import { spanText } from '../dangers/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { sortBy } from '../foundation/sort.ts';
 import { isForMemory } from '../history/evictions.ts';
+import {
+  type ChangeFigures,
+  type GroupId,
+  groupIds,
+  groupOf,
+  mostUrgentFirst,
+} from '../review/change-order.ts';
 import { isNeverEvicted } from '../review/excess.ts';
 import { containerNeedText } from '../review/kill-findings.ts';
 import { entryOf, planOf } from '../review/plan.ts';
@@ -18,7 +24,7 @@ import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { containerShareNote } from '../sizing/container-text.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
-import { advisedChange, type PlanEntry, type PlanStatus, planStatuses } from '../sizing/plan-entry.ts';
+import { advisedChange, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
 import { timeOverText } from '../sizing/time-over.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
@@ -31,8 +37,6 @@ export interface Change {
   readonly evictions: number;
 }
 
-type GroupId = 'raise' | 'lower' | Exclude<PlanStatus, 'ready'>;
-
 export interface ChangeGroup {
   readonly id: GroupId;
   readonly title: string;
@@ -41,14 +45,6 @@ export interface ChangeGroup {
 }
 
 const titles = { ...planStatuses, raise: 'Raise', lower: 'Lower' } as const;
-const groupIds: readonly GroupId[] = [
-  'raise',
-  'lower',
-  'needs_decision',
-  'fix_the_code',
-  'set_elsewhere',
-  'unsafe',
-];
 
 const maxPerDirection = 5;
 const maxQuestions = 3;
@@ -58,7 +54,7 @@ const shortListRows = 8;
 /** Groups without a change are left out. */
 export function changeGroups(report: Report, { isWhole = false } = {}): readonly ChangeGroup[] {
   const folded = new Set(isWhole ? [] : ownerlessPods(report).flat());
-  const changes = mostUrgentFirst(report).filter(
+  const changes = mostUrgentFirst(changesOf(report)).filter(
     ({ review }) => !folded.has(review) && !isQuietAddOn(review, report),
   );
   const groups = groupBy(changes, groupOf);
@@ -124,37 +120,28 @@ function isApplicable({ status, killFix }: PlanEntry): boolean {
   return status === 'ready' || killFix !== undefined;
 }
 
-function groupOf({ entry: { status, killFix, changeBytes } }: Change): GroupId {
-  if (killFix !== undefined) return 'raise';
-  if (status !== 'ready') return status;
-  return changeBytes < 0 ? 'lower' : 'raise';
-}
-
-/** Kills and evictions count first, then an excess that is large and lasts, and then the size of the change. */
-function mostUrgentFirst(report: Report): readonly Change[] {
+function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
   const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
     workloadText(workloadOf(eviction)),
   );
-  const changes = report.workloads.flatMap((review) => {
+  return report.workloads.flatMap((review) => {
     const entry = entryOf(review, report);
-    return entry ? { review, entry, evictions: evicted.get(workloadText(review.workload))?.length ?? 0 } : [];
+    if (entry === undefined) return [];
+    const { workload, hourly, requestBytes = 0, replicas, oomKills = 0, effect } = review;
+    const evictions = evicted.get(workloadText(workload))?.length ?? 0;
+    return {
+      review,
+      entry,
+      evictions,
+      status: entry.status,
+      hasKillFix: entry.killFix !== undefined,
+      patchBytes: entry.changeBytes,
+      advisedBytes: advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
+      ends: oomKills + evictions,
+      timeOverRatio: hourly?.excessTimeRatio ?? hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0,
+      excessBytes: replicas * ((hourly?.peakBytes ?? 0) - requestBytes),
+    };
   });
-  const descending = { isDescending: true };
-  return sortBy(sortBy(sortBy(changes, sizeOf, descending), excessOf, descending), harmOf, descending);
-}
-
-function harmOf({ review, entry, evictions }: Change): number {
-  return entry.changeBytes < 0 ? 0 : (review.oomKills ?? 0) + evictions;
-}
-
-function excessOf({ review: { hourly, requestBytes = 0, replicas }, entry }: Change): number {
-  if (hourly === undefined || entry.changeBytes < 0) return 0;
-  const share = hourly.excessTimeRatio ?? hourly.uncoveredRatio ?? hourly.timeOverRequestRatio ?? 0;
-  return share * replicas * Math.max(0, hourly.peakBytes - requestBytes);
-}
-
-function sizeOf({ review, entry }: Change): number {
-  return Math.abs(advisedChange(entry).changeBytes || (review.effect?.changeBytes ?? 0));
 }
 
 /** Returns the period that a review counts kills and evictions in, such as ` in 7 days`, or '' if it is unknown. */

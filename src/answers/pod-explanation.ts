@@ -4,7 +4,6 @@ import { limitActions } from '../advice/planner/limit-actions.ts';
 import { nearestLimitDanger } from '../advice/threats/near-limit.ts';
 import { limitsOf } from '../advice/threats/own-limits.ts';
 import { podWarnings, pressureWarnings } from '../advice/threats/pod-warnings.ts';
-import { shortHistoryHours } from '../advice/words/ratio-wording.ts';
 import type { MemoryByContainer } from '../cluster/container-memory.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { verdictOf } from '../ranking/worst-signal.ts';
@@ -13,7 +12,7 @@ import { storageLimit } from './disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from './memory-order.ts';
 import { dangerCause, podDangerFacts, podDangerField } from './nearest-threat.ts';
 import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
-import { podHistory, shortHistoryField } from './pod-history.ts';
+import { podHistory, shortHistory, shortHistoryOf } from './pod-history.ts';
 import { podLead } from './pod-lead.ts';
 import {
   answerSchemas,
@@ -152,7 +151,7 @@ export const podExplanation = z
     rankedPodsOnNode: z.int().describe('Pods on the node that have a rank.'),
     timeOverRequestRatio: z.number().nullable(),
     peakRequestRatio: podHistory.shape.peakRequestRatio,
-    shortHistoryHours: shortHistoryField,
+    ...shortHistory.shape,
     now: orderedPod,
     peak: orderedPod,
     storageLimits: z
@@ -221,7 +220,7 @@ export function explainedPod(
     rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined).length,
     timeOverRequestRatio,
     peakRequestRatio: found.ranked.peak.usageRequestRatio,
-    shortHistoryHours: shortHistoryHours(found.ranked.observedHours, snapshot.windowSeconds),
+    ...shortHistoryOf(found.ranked, snapshot),
     now: orderedPodOf(found.ranked, 'now'),
     peak: orderedPodOf(found.ranked, 'peak'),
     storageLimits: pod.diskAndPids?.limits && limitsOf(pod),

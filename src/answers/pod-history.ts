@@ -1,6 +1,9 @@
 /** What the window adds to a row of a pod, in the API and in `evictrank pods`. */
 import { z } from 'zod';
-import type { RankedPod } from '../ranking/snapshot.ts';
+import { summaryOfPod } from '../advice/remedies/covering-request.ts';
+import { shortHistoryHours, workloadRatio } from '../advice/words/ratio-wording.ts';
+import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import { isClearlyHigher } from '../ranking/workload-standings.ts';
 import { bytesOrNull, group, type Unwritten } from './schema.ts';
 
 export const podHistory = z.object({
@@ -16,12 +19,29 @@ export const podHistory = z.object({
 });
 export type PodHistory = z.infer<typeof podHistory>;
 
-export const shortHistoryField = z
-  .int()
-  .nullable()
-  .describe(
-    'The hours of data behind its peak, if they cover less than 90% of the window, as for a young pod.',
-  );
+export const shortHistory = z.object({
+  shortHistoryHours: z
+    .int()
+    .nullable()
+    .describe(
+      'The hours of data behind its peak, if they cover less than 90% of the window, as for a young pod.',
+    ),
+  higherWorkloadRatio: z
+    .number()
+    .optional()
+    .describe("Its workload's ratio, if the pod has a short history and that ratio is clearly higher."),
+});
+
+export function shortHistoryOf(
+  ranked: RankedPod,
+  snapshot: Snapshot,
+): Unwritten<z.infer<typeof shortHistory>> {
+  const hours = shortHistoryHours(ranked.observedHours, snapshot.windowSeconds);
+  const summary = hours === undefined ? undefined : summaryOfPod(ranked, snapshot);
+  const ratio = summary && workloadRatio(summary).ratio;
+  const isHigher = ratio && isClearlyHigher(ratio, ranked.peak.usageRequestRatio ?? Infinity);
+  return { shortHistoryHours: hours, ...(isHigher && { higherWorkloadRatio: ratio }) };
+}
 
 export function podHistoryOf({ peak, timeOverRequestRatio }: RankedPod): Unwritten<PodHistory> {
   return {

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { urgencyLookup } from '../advice/threats/judge-pod.ts';
-import { shortHistoryHours } from '../advice/words/ratio-wording.ts';
 import { podFilter } from '../cluster/pod.ts';
 import { searchMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
@@ -12,7 +11,7 @@ import type { Basis, FoundPod, RankedNode, RankedPod, Snapshot } from '../rankin
 import { kernelRank, orderedPodFields, orderedPodOf } from './memory-order.ts';
 import { podDangerFacts, podDangerField } from './nearest-threat.ts';
 import { indexAfter, type PodCursor, readCursor, type SortKey, writeCursor } from './pod-cursor.ts';
-import { podHistory, podHistoryOf, shortHistoryField } from './pod-history.ts';
+import { podHistory, podHistoryOf, shortHistory, shortHistoryOf } from './pod-history.ts';
 import {
   answerSchemas,
   basis,
@@ -96,7 +95,7 @@ export const podList = z
         ...podHistory.shape,
         kernelRank,
         danger: podDangerField,
-        shortHistoryHours: shortHistoryField,
+        ...shortHistory.shape,
       }),
     ),
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
@@ -116,10 +115,8 @@ export type PodList = z.infer<typeof podList>;
  * Pods with equal values are listed by node in eviction order. Pods that are never evicted come last.
  * @throws UsageError if the cursor is not one of this list.
  */
-export function podListOf(
-  { nodes, evaluatedAtMs, windowSeconds }: Snapshot,
-  query: PodListQuery,
-): Unwritten<PodList> {
+export function podListOf(snapshot: Snapshot, query: PodListQuery): Unwritten<PodList> {
+  const { nodes, evaluatedAtMs } = snapshot;
   const {
     sort,
     limit,
@@ -168,7 +165,7 @@ export function podListOf(
         ...podHistoryOf(ranked),
         kernelRank: kernelRankOf(node, ranked.pod),
         danger: podDangerFacts({ node, ranked }),
-        shortHistoryHours: shortHistoryHours(ranked.observedHours, windowSeconds),
+        ...shortHistoryOf(ranked, snapshot),
       };
     }),
     nextCursor: last && writeCursor(last.pod, sort, keyOf(last)),

@@ -5,19 +5,26 @@ import { ownerNameOf } from '../cluster/role.ts';
 import { teamOf } from '../cluster/teams.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { kindMatcher } from '../cluster/workload-name.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { spreadsheetText } from '../foundation/text.ts';
-import { historyProgress, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../ranking/snapshot.ts';
+import {
+  historyProgress,
+  isHistoryKnown,
+  isRunOfFamily,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../ranking/snapshot.ts';
 import { planTotalsOf } from '../review/plan-totals.ts';
 import { plannedFindings } from '../review/planned-findings.ts';
-import { dangerOf, reviewCapacity } from '../review/review.ts';
-import { totalsOf } from '../review/totals.ts';
+import { dangerOf, reviewCapacity, type WorkloadReview } from '../review/review.ts';
+import { totalsOf, type WorkloadAmounts } from '../review/totals.ts';
 import { amountsOf } from '../review/workload-amounts.ts';
 import { urgencyOf } from '../review/workload-findings.ts';
 import { noFacts } from '../review/workload-sizing.ts';
 import { exceptionText } from '../sizing/exceptions.ts';
 import { limitToRaise } from '../sizing/limit-to-raise.ts';
-import type { PlanEntry } from '../sizing/plan-entry.ts';
+import { advisedTotalBytes, type PlanEntry } from '../sizing/plan-entry.ts';
 import { abstentions, confidences } from '../sizing/recommendation.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { podPeaks } from './pods.ts';
@@ -74,6 +81,9 @@ const workloadRow = z.object({
     .literal(true)
     .optional()
     .describe('Its request changed in the window. Each hour counts with the request of that time.'),
+  advisedRequestBytes: bytesOrNull.describe(
+    'Of one pod after the change that the plan advises, also if that needs a flag or must be made by hand.',
+  ),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -123,19 +133,19 @@ export interface WorkloadChoice {
   readonly kind?: string | undefined;
   readonly team?: string | undefined;
   readonly workload?: string | undefined;
+  readonly include?: 'idle' | undefined;
 }
 
 export function workloadListOf(
   snapshot: Snapshot,
-  { cluster, namespace, kind, team, workload: name }: WorkloadChoice,
+  { cluster, namespace, kind, team, workload: name, include }: WorkloadChoice,
   conditionOf?: ConditionLookup,
 ): Unwritten<WorkloadList> {
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
-  // Only by name, because its alert links here. Lists and their totals have the workloads with pods.
-  const scaledToZero = (snapshot.scaledToZero ?? [])
-    .filter(({ workload }) => workload.name === name)
-    .map((summary) => ({ summary, findings: [], amounts: undefined }));
-  const inScope = [...reviewed, ...scaledToZero].filter(
+  // An alert can link to a workload without pods, so its name finds it. Totals have only the workloads with pods.
+  const idle = (snapshot.scaledToZero ?? []).filter(({ workload }) => include || workload.name === name);
+  const all = [...reviewed, ...idle.map((summary) => ({ summary, findings: [] }))];
+  const inScope = (include ? withFamilies(all) : all).filter(
     ({ summary: { workload } }) =>
       (cluster === undefined || workload.cluster === cluster) &&
       (namespace === undefined || workload.namespace === namespace) &&
@@ -148,7 +158,7 @@ export function workloadListOf(
     named.length > 0 ? named : inScope.filter(({ summary }) => ownerNameOf(summary.workload.name) === name);
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadText(workload));
-  const workloads = chosen.map(({ summary, findings, amounts }) => ({
+  const workloads = chosen.map(({ summary, findings, amounts }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
     findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
     limitToRaiseBytes: limitToRaise(summary),
@@ -176,6 +186,30 @@ export function workloadListOf(
     unusedExceptions: [...unusedExceptions],
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
   };
+}
+
+interface Reviewed {
+  readonly summary: WorkloadSummary;
+  readonly findings: WorkloadReview['findings'];
+  readonly amounts?: WorkloadAmounts | undefined;
+}
+
+/** A family takes the place of its runs. They share its history, so it has their findings, and the sums of their amounts. */
+function withFamilies(all: readonly Reviewed[]): readonly Reviewed[] {
+  const groups = groupBy(all, ({ summary }) => workloadText(summary.family ?? summary.workload));
+  return [...groups.values()].flatMap((members) => {
+    const family = members.find(({ summary }) => summary.family && !isRunOfFamily(summary));
+    if (family === undefined) return members;
+    const { pods, requestedBytes, addedBytes, freedBytes } = totalsOf(
+      members.flatMap(({ amounts }) => amounts ?? []),
+    );
+    const changeBytes = addedBytes === null ? null : addedBytes - (freedBytes ?? 0);
+    return {
+      summary: { ...family.summary, replicas: pods },
+      findings: members[0]?.findings ?? [],
+      amounts: { replicas: pods, requestedBytes, changeBytes },
+    };
+  });
 }
 
 type ReviewedSnapshot = ReturnType<typeof reviewSnapshot>;
@@ -231,6 +265,7 @@ export function workloadFigures(
   | keyof typeof planRow.shape
 > {
   const { workload, hourly, abstention } = summary;
+  const entry = snapshot.plan?.get(workloadText(workload));
   return {
     ...clusterField(workload.cluster),
     namespace: workload.namespace,
@@ -253,7 +288,8 @@ export function workloadFigures(
     confidence: summary.confidence,
     excessTimeRatio: hourly?.excessTimeRatio,
     team: teamOf(snapshot, workload),
-    killFixRequestBytes: snapshot.plan?.get(workloadText(workload))?.killFix?.requestBytes,
+    killFixRequestBytes: entry?.killFix?.requestBytes,
+    advisedRequestBytes: entry && advisedTotalBytes(entry),
     isPlanPending: snapshot.plan === undefined || (snapshot.unplanned?.has(workloadText(workload)) ?? false),
   };
 }

@@ -13,7 +13,7 @@ import { search } from './routes/search.ts';
 import { listShards } from './routes/shards.ts';
 import { simulate } from './routes/simulation.ts';
 import { getStatus } from './routes/status.ts';
-import { getWorkloadPeaks, listWorkloads } from './routes/workloads.ts';
+import { getWorkloadPeaks, listWorkloadRatios, listWorkloads } from './routes/workloads.ts';
 
 /** Every route below `/api/v1`. */
 export const operations: readonly Operation[] = [
@@ -30,6 +30,7 @@ export const operations: readonly Operation[] = [
   getPodPeaks,
   getWorkloadPeaks,
   listWorkloads,
+  listWorkloadRatios,
   getProtection,
   simulate,
   listEvictions,

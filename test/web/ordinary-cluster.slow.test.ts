@@ -15,9 +15,12 @@ test('the first screen has the highest ratios, with class, group and rank', asyn
   await page.getByText('Nothing is in danger now.').waitFor();
   await page.getByText('25 pods use more than they request, so they are evicted first.').waitFor();
   expect(await page.locator('.requests li a').allTextContents()).toEqual(['Pods', 'Workloads', 'Capacity']);
-  const first = page.getByRole('table', { name: 'Pods with the highest ratios' }).locator('tbody tr').first();
+  const first = page
+    .getByRole('table', { name: 'Workloads with the highest ratios' })
+    .locator('tbody tr')
+    .first();
   expect((await first.locator('td').allTextContents()).join('|')).toMatch(
-    /^2\d\d%\|Burstable\|over request\|\d+\|gke-/,
+    /^\d+\|[2-4]\d\d%\|Burstable\|(over|within) request\|\d+$/,
   );
   expect((await first.boundingBox())?.y).toBeLessThan(500);
   expect(await page.locator('main').textContent()).not.toMatch(/pid\.available|critical now|at risk/);

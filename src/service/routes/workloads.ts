@@ -3,6 +3,7 @@ import { summaryOfPod } from '../../advice/remedies/covering-request.ts';
 import { sentences } from '../../advice/words/wording.ts';
 import { type RequestAdvice, requestAdviceOf } from '../../answers/request-advice.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
+import { workloadRatios, workloadRatiosOf } from '../../answers/workload-ratios.ts';
 import {
   type WorkloadRow,
   workloadList,
@@ -21,6 +22,20 @@ import { conditionLookup } from '../metrics/met-conditions.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';
 import { reviewDownload } from './review-download.ts';
 
+export const listWorkloadRatios = operation({
+  id: 'listWorkloadRatios',
+  method: 'get',
+  path: '/api/v1/workload-ratios',
+  summary: 'The workloads with the highest ratios, with QoS class, group and rank',
+  query: z.strictObject({
+    cluster: name.optional(),
+    limit: z.coerce.number().int().min(1).max(1000).default(10),
+  }),
+  answer: workloadRatios,
+  isOfSnapshotAlone: true,
+  answerTo: (query, deps) => workloadRatiosOf(snapshotOf(deps), query),
+});
+
 export const listWorkloads = operation({
   id: 'listWorkloads',
   method: 'get',
@@ -34,6 +49,10 @@ export const listWorkloads = operation({
     workload: name
       .optional()
       .describe('Its name. The answer then has the advice for it. Only for json and csv.'),
+    include: z
+      .literal('idle')
+      .optional()
+      .describe('Also list the workloads that have no pod now, and a family in place of its runs.'),
     format: z
       .enum(['json', 'csv', 'html', 'patch'])
       .default('json')

@@ -1,17 +1,17 @@
-/** The part of the overview that is about requests: a line for each further view, and the pods with the highest ratios. */
+/** The part of the overview that is about requests: a line for each further view, and the workloads with the highest ratios. */
 import type { JSX } from 'preact';
 import { overRequestSentence } from '../../advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
-import type { PodList } from '../../answers/pods.ts';
 import type { PoolList } from '../../answers/pools.ts';
+import type { WorkloadRatioRow, WorkloadRatios } from '../../answers/workload-ratios.ts';
 import { planHeadline } from '../../review/plan-totals.ts';
 import { apiPath, formatAddress } from '../address.ts';
+import { Unknown } from '../parts/amount.tsx';
 import { Absent } from '../parts/layout.tsx';
-import { Table } from '../parts/table.tsx';
-import { type Resource, useHistoryKnown, useResource } from '../service.tsx';
-import { ratioColumns } from './pod-columns.tsx';
-
-const shownPods = 7;
+import { GroupChip, WorkloadLink } from '../parts/names.tsx';
+import { type Column, Table } from '../parts/table.tsx';
+import { type Resource, useResource } from '../service.tsx';
+import { Ratio } from './pod-columns.tsx';
 
 interface RequestsProps {
   readonly cluster: string | null;
@@ -47,28 +47,31 @@ function capacityLine({ data, error }: Resource<PoolList>): string {
   return canShrink ? `${verdict} ${offer}` : verdict;
 }
 
-/** Pods without a request have no ratio, so they only fill the rows that are left. */
+const columns: readonly Column<WorkloadRatioRow>[] = [
+  { label: 'Workload', kind: 'name', cell: (row) => <WorkloadLink {...row} /> },
+  { label: 'Pods', kind: 'number', value: ({ replicas }) => replicas },
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    cell: (row) => <Ratio {...row} isLowerBound={row.isOfRunningPods} />,
+  },
+  { label: 'QoS class', value: ({ qosClass, replicas }) => (replicas > 0 ? qosClass : '') },
+  {
+    label: 'Group now',
+    cell: ({ group, replicas }) => (replicas > 0 ? <GroupChip group={group} /> : 'no pod now'),
+  },
+  { label: 'Earliest rank', kind: 'number', cell: ({ rank }) => rank ?? <Unknown text="no rank" /> },
+];
+
 function HighestRatios({ cluster }: Pick<RequestsProps, 'cluster'>): JSX.Element | null {
-  const isKnown = useHistoryKnown();
-  const query = {
-    cluster,
-    sort: isKnown ? '-peak_request_ratio' : '-over_request',
-    limit: String(shownPods),
-  };
-  const { data, error } = useResource<PodList>(apiPath(['pods'], { ...query, has_request: 'true' }));
-  const evictable = data?.pods.filter(({ group }) => group !== 'protected') ?? [];
-  const hasRoom = data !== undefined && evictable.length < shownPods;
-  const rest = useResource<PodList>(
-    hasRoom ? apiPath(['pods'], { ...query, sort: 'distance', has_request: 'false' }) : undefined,
-  );
-  if (data === undefined) return <Absent error={error} what="pods" />;
-  const rows = [...evictable, ...(rest.data?.pods ?? [])].slice(0, shownPods);
-  if (rows.length === 0) return null;
-  const title = isKnown ? 'Pods with the highest ratios' : 'Pods that are furthest over their request now';
+  const { data, error } = useResource<WorkloadRatios>(apiPath(['workload-ratios'], { cluster }));
+  if (data === undefined) return <Absent error={error} what="workloads" />;
+  if (data.workloads.length === 0) return null;
+  const title = 'Workloads with the highest ratios';
   return (
     <>
       <h2>{title}</h2>
-      <Table label={title} columns={ratioColumns} rows={rows} />
+      <Table label={title} columns={columns} rows={data.workloads} />
     </>
   );
 }

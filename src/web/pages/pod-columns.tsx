@@ -10,13 +10,9 @@ import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
-type PodRow = Omit<
-  PodList['pods'][number],
-  'priorityClass' | 'cluster' | 'kernelRank' | 'danger' | 'shortHistoryHours' | keyof PodHistory
-> &
-  Scope;
-
-type ListedPod = PodRow & PodHistory & Pick<PodList['pods'][number], 'danger' | 'shortHistoryHours'>;
+type ListedField = 'danger' | 'shortHistoryHours' | 'higherWorkloadRatio' | keyof PodHistory;
+type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | 'kernelRank' | ListedField> & Scope;
+type ListedPod = PodRow & Pick<PodList['pods'][number], ListedField>;
 
 const columns = {
   rank: {
@@ -135,28 +131,36 @@ export const replicaColumns: readonly Column<ListedPod>[] = allListColumns
   )
   .map(withoutWidth);
 
-/** A pod on the overview. */
-export const ratioColumns: readonly Column<ListedPod>[] = replicaColumns.filter(
-  ({ order }) => order !== 'usage',
-);
-
 const overClass = 'toned tone-exceeds_request';
+
+interface RatioProps {
+  readonly ratio: number | null;
+  readonly requestBytes: number | null;
+  readonly isLowerBound?: boolean;
+}
+
+export function Ratio({ ratio, requestBytes, isLowerBound }: RatioProps): ComponentChildren {
+  if (requestBytes === 0) return <span class={overClass}>no request</span>;
+  if (ratio === null || !isLowerBound) return percentCell(ratio, 1);
+  return <span title="The peak of replaced pods is not known yet">≥ {percentCell(ratio, 1)}</span>;
+}
 
 function PeakRatio({
   requestBytes,
   peakRequestRatio,
   shortHistoryHours: hours,
+  higherWorkloadRatio,
 }: ListedPod): ComponentChildren {
-  if (requestBytes === 0) return <span class={overClass}>no request</span>;
   return (
     <>
-      {percentCell(peakRequestRatio, 1)}
+      <Ratio ratio={peakRequestRatio} requestBytes={requestBytes} />
       {hours && peakRequestRatio !== null && (
         <span class="minor" title="The pod has only this much history">
           {' '}
           ({hoursText(hours)})
         </span>
       )}
+      {higherWorkloadRatio && <div class="small">workload {percentCell(higherWorkloadRatio, 1)}</div>}
     </>
   );
 }

@@ -6,6 +6,7 @@ import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodLead } from '../../answers/pod-lead.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
 import type { WorkloadList } from '../../answers/workloads.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
@@ -182,6 +183,8 @@ function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
           requestBytes: now.requestBytes,
           hours: pod.shortHistoryHours,
         }),
+        "Its workload's peak / request":
+          pod.higherWorkloadRatio !== undefined && percentText(pod.higherWorkloadRatio),
         'QoS class': now.qosClass,
         Priority: priorityText({ ...now, ...pod }),
         'If it must not be evicted': scope.at === null && now.group !== 'protected' && (

@@ -1,5 +1,6 @@
 import { requestRatioText, workloadRatio } from '../../advice/words/ratio-wording.ts';
 import { count } from '../../advice/words/wording.ts';
+import type { EvictionList } from '../../answers/past.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatAmount, formatMebibytes } from '../../foundation/byte-text.ts';
@@ -25,7 +26,10 @@ import { SortedTable } from '../parts/long-table.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
+import { weekDays } from '../parts/week.ts';
+import { advisedChangeBytes, inReviewOrder } from '../parts/workload-order.ts';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
+import { useResource } from '../service.tsx';
 
 /** Findings and recommended requests, most urgent first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
@@ -34,7 +38,7 @@ export function WorkloadsPage({ address }: { readonly address: Address }) {
   return (
     <>
       <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />
-      <Answer to={apiPath(['workloads'], { cluster })} what="workloads">
+      <Answer to={apiPath(['workloads'], { cluster, include: 'idle' })} what="workloads">
         {(list: WorkloadList) => <Workloads list={list} address={address} />}
       </Answer>
     </>
@@ -49,7 +53,13 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   const teams = valuesOf(list.workloads, 'team');
   const isKind = kindMatcher(kind);
   const isFound = searchMatcher(search);
-  const rows = list.workloads
+  // A week is costly for Prometheus, so it is read once for each hour of data.
+  const evicted = useResource<EvictionList>(
+    apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
+    undefined,
+    list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length),
+  );
+  const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? [])
     .filter((row) => namespace === '' || row.namespace === namespace)
     .filter((row) => team === '' || row.team === team)
     .filter((row) => kind === '' || isKind(row.workloadKind))
@@ -234,7 +244,7 @@ function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly has
   return (
     <>
       {patched === null ? (
-        <span class="minor">{formatMebibytes(bytes)}</span>
+        <span class="minor">{formatMebibytes(row.advisedRequestBytes ?? bytes)}</span>
       ) : (
         <strong class="amount">→ {formatMebibytes(patched)}</strong>
       )}
@@ -246,17 +256,6 @@ function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly has
       )}
     </>
   );
-}
-
-function advisedChangeBytes({
-  killFixRequestBytes,
-  requestBytes,
-  replicas,
-  plannedChangeBytes,
-}: WorkloadRow): number {
-  return killFixRequestBytes === null
-    ? (plannedChangeBytes ?? 0)
-    : replicas * (killFixRequestBytes - (requestBytes ?? 0));
 }
 
 /** The recommended amount is always in the unit of manifests. */

@@ -1,0 +1,48 @@
+/** The API's workloads in the order of the review. */
+import type { EvictionRow } from '../../answers/past.ts';
+import type { WorkloadRow } from '../../answers/workloads.ts';
+import { joinKey } from '../../cluster/keys.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { sortBy } from '../../foundation/sort.ts';
+import { isForMemory } from '../../history/evictions.ts';
+import { groupIds, groupOf, mostUrgentFirst } from '../../review/change-order.ts';
+
+export function advisedChangeBytes({
+  killFixRequestBytes,
+  requestBytes,
+  replicas,
+  plannedChangeBytes,
+}: WorkloadRow): number {
+  return killFixRequestBytes === null
+    ? (plannedChangeBytes ?? 0)
+    : replicas * (killFixRequestBytes - (requestBytes ?? 0));
+}
+
+/** The workloads without a status follow, in the order of the API. */
+export function inReviewOrder(
+  rows: readonly WorkloadRow[],
+  evictions: readonly EvictionRow[],
+): readonly WorkloadRow[] {
+  const evicted = groupBy(
+    evictions.filter(({ signal, possibleSignals = [] }) =>
+      isForMemory({ signal: signal ?? undefined, possibleSignals }),
+    ),
+    ({ cluster, namespace, workload }) => joinKey(cluster, namespace, workload.kind, workload.name),
+  );
+  const changes = rows.flatMap((row) => {
+    if (row.status === null) return [];
+    const key = joinKey(row.cluster, row.namespace, row.workloadKind, row.workload);
+    return {
+      row,
+      status: row.status,
+      hasKillFix: row.killFixRequestBytes !== null,
+      patchBytes: row.plannedChangeBytes ?? 0,
+      advisedBytes: advisedChangeBytes(row) || (row.changeBytes ?? 0),
+      ends: (row.oomKills ?? 0) + (evicted.get(key)?.length ?? 0),
+      timeOverRatio: row.excessTimeRatio ?? row.timeOverRequestRatio ?? 0,
+      excessBytes: row.replicas * ((row.peakBytes ?? 0) - (row.requestBytes ?? 0)),
+    };
+  });
+  const grouped = sortBy(mostUrgentFirst(changes), (change) => groupIds.indexOf(groupOf(change)));
+  return [...grouped.map(({ row }) => row), ...rows.filter(({ status }) => status === null)];
+}

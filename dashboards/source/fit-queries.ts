@@ -3,7 +3,7 @@ import { workloadKey } from '../../src/alerts/promql.ts';
 import { maxBy, select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { withoutRequest } from './look.ts';
-import { inClusters, workloadValue } from './queries.ts';
+import { anyOf, inClusters, workloadValue } from './queries.ts';
 
 /** With today's request, as the review compares them. Infinite without a request. */
 export const peakOverRequest = (matchers: string): string =>
@@ -13,21 +13,19 @@ export const peakOverRequest = (matchers: string): string =>
 export const shownRatio = (matchers: string): string =>
   `clamp_max(${peakOverRequest(matchers)}, ${withoutRequest})`;
 
-/** The advised request of a workload that has no pod now, such as a CronJob between runs. It has no status in the metrics. */
-export function advisedBetweenRuns(matchers: string, at = (selector: string): string => selector): string {
-  const [advised, replicas] = [metrics.workloadAdvisedRequest, metrics.workloadReplicas].map(({ name }) =>
-    at(select(name, matchers)),
-  );
-  return `(${advised} unless on (${workloadKey}) ${replicas} > 0)`;
-}
-
 /**
  * The request that the plan advises: the one that ends OOM kills, that of the patch, or the one to set elsewhere. A refused change has none.
  * @param at moves each selector in time.
  */
 export function plannedRequest(matchers: string, at = (selector: string): string => selector): string {
   const read = ({ name }: { readonly name: string }, matcher = matchers): string => at(select(name, matcher));
-  const advised = `${read(metrics.workloadPlanChange)} or ${read(metrics.workloadPlanStatus, `${matchers},status="set_elsewhere"`)} or ${advisedBetweenRuns(matchers, at)}`;
+  const elsewhere = `${matchers},status="set_elsewhere"`;
+  const advised = [
+    read(metrics.workloadPlanChange),
+    read(metrics.workloadPlanStatus, elsewhere),
+    read(metrics.workloadIdlePlanStatus, elsewhere),
+    `${read(metrics.workloadAdvisedRequest)} unless on (${workloadKey}) ${read(metrics.workloadReplicas)}`,
+  ].join(' or ');
   const amounts = [
     metrics.workloadAdvisedRequest,
     metrics.workloadPlanRequest,
@@ -40,7 +38,7 @@ export function plannedRequest(matchers: string, at = (selector: string): string
 const frees = (matchers: string): string =>
   `on (${workloadKey}) ${select(metrics.workloadPlanChange.name, matchers)} < 0`;
 const statusSeries = (...matchers: readonly string[]): string =>
-  select(metrics.workloadPlanStatus.name, ...matchers);
+  anyOf([metrics.workloadPlanStatus, metrics.workloadIdlePlanStatus], ...matchers);
 
 /** One status for each workload, also while replicas disagree. */
 const onePerWorkload = (vector: string, labels = 'status, note'): string =>

@@ -161,7 +161,7 @@ interface BoardSpec {
   readonly pagePath?: string;
   readonly variables: readonly Builder<VariableModel>[];
   readonly annotations?: readonly AnnotationQueryBuilder[];
-  /** The answer to the dashboard's question, above all rows. It must fit on one screen. */
+  /** The panels above all rows. The answer to the dashboard's question must be on the first screen. */
   readonly answer: readonly Builder<Panel>[];
   /** Title → panels, from the top, left to right. */
   readonly rows?: Rows;
@@ -173,7 +173,7 @@ interface BoardSpec {
 const schemaVersion = 38;
 
 /** A panel id that depends on its title alone, so that links to it survive changes around it (FNV-1a, 30 bits). */
-function idOf({ type, title = '' }: Panel | RowPanel): number {
+export function idOf({ type, title = '' }: Pick<Panel, 'type' | 'title'>): number {
   let hash = 0x811c9dc5;
   for (const char of `${type} ${title}`) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
   return hash >>> 2 || 1;

@@ -5,7 +5,7 @@
 import { podNameKey, workloadKey } from '../../src/alerts/promql.ts';
 import { select } from '../../src/prometheus/promql.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { anyOf, groupOf, inNamespaces, ofChosenWorkloads, workloadMarks } from './queries.ts';
+import { anyOf, inNamespaces, ofChosenWorkloads, workloadMarks } from './queries.ts';
 import { table } from './table.ts';
 
 const inTeams = 'team=~"$team"';
@@ -15,9 +15,15 @@ const inGroups = 'group=~"$group"';
 /** The workload and class of a pod are on its info, or with --metrics.compact on its group. */
 const podsOfClasses = anyOf([metrics.podInfo, metrics.podComparatorGroup], ofChosenWorkloads, inClasses);
 
-/** Keeps the running workloads of the chosen teams. */
-export const ofTeams = (vector: string): string =>
-  `${vector} and on (${workloadKey}) ${anyOf([metrics.workloadTeam, metrics.workloadReplicas], inNamespaces, inTeams)}`;
+/** The series for the rank exists without the sizes of workloads, and the one for replicas also covers runs and static pods. */
+const teams = anyOf(
+  [metrics.workloadTeam, metrics.workloadReplicas, metrics.workloadEarliestRank],
+  inNamespaces,
+  inTeams,
+);
+
+/** Keeps the workloads of the chosen teams. */
+export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) ${teams}`;
 
 /** The pods of the chosen teams, workloads and classes, with their class. */
 export const describedPods = `(${ofTeams(podsOfClasses)})`;
@@ -30,29 +36,22 @@ export const pickedGroups = (matcher = ''): string =>
 export const ofPickedPods = (vector: string, groupMatcher = ''): string =>
   `${vector} and on (${podNameKey}) ${pickedGroups(groupMatcher)} and on (${podNameKey}) ${describedPods}`;
 
-/** A workload is in a class and group if one of its pods is, or may be because its group is unknown. */
-const members = `${podsOfClasses} unless on (${podNameKey}) ${groupOf(`${inNamespaces},group!~"$group"`)}`;
-const membersOrResting = `(${members} or ${select(metrics.workloadMemoryPeak.name, inNamespaces, inClasses, inGroups)})`;
+/** A workload has the class and group of its row. Static pods and the single runs of a family have no row. */
+const pickedRows = `(${ofTeams(select(metrics.workloadEarliestRank.name, ofChosenWorkloads, inClasses, inGroups))})`;
 
-/** Applies team, class and group to running workloads. */
+/** Applies all pickers to workloads. */
 export const ofPickedWorkloads = (vector: string): string =>
-  `${ofTeams(vector)} and on (${workloadKey}) (${members})`;
+  `${vector} and on (${workloadKey}) ${pickedRows}`;
 
-/** The same for alerts. Their workloads may have no pods, and rules can add a label `cluster` that evictrank's series lack. */
-export function ofPickedAlerts(vector: string): string {
-  const join = 'and on (namespace, workload_kind, workload)';
-  return `${vector} ${join} ${anyOf([metrics.workloadTeam, metrics.workloadMemoryPeak], inNamespaces, inTeams)} ${join} ${membersOrResting}`;
-}
+/** The same for alerts, to which rules can add a label `cluster` that evictrank's series lack. */
+export const ofPickedAlerts = (vector: string): string =>
+  `${vector} and on (namespace, workload_kind, workload) ${pickedRows}`;
 
-/** A table of workloads. Two queries mark the rows that the pickers leave out, so that not every column needs the joins. */
+/** A table of workloads. One query marks the rows that the pickers leave out, so that not every column needs the joins. */
 export const pickedTable: typeof table = (spec) =>
   table({
     ...spec,
     hiddenRows: [
-      anyOf([metrics.workloadTeam, ...workloadMarks], inNamespaces, inTeams),
-      membersOrResting,
-    ].map(
-      (picked) =>
-        `group by (${workloadKey}) ${anyOf(workloadMarks, ofChosenWorkloads)} unless on (${workloadKey}) ${picked}`,
-    ),
+      `group by (${workloadKey}) ${anyOf([...workloadMarks, metrics.workloadEarliestRank], ofChosenWorkloads)} unless on (${workloadKey}) ${pickedRows}`,
+    ],
   });

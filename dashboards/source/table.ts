@@ -48,6 +48,8 @@ interface Table extends PanelSpec {
   /** The title of a column, or a query whose values are not shown. */
   readonly sortBy: string | { readonly expr: string };
   readonly descending?: boolean;
+  /** The labels that order rows with equal values, the first one first. */
+  readonly tiesBy?: readonly string[];
 }
 
 const isValue = (column: LabelColumn | ValueColumn): column is ValueColumn => 'expr' in column;
@@ -165,7 +167,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
   const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
   const label = isValue(column) ? '' : column.label;
-  const isOneLine = ['pod', 'node', 'namespace'].includes(label);
+  const isOneLine = ['node', 'namespace'].includes(label);
   // A column of nodes with its own width has room for any name.
   const isNarrowNode = label === 'node' && pixels === undefined;
   return [
@@ -204,6 +206,7 @@ export function table({
   hiddenRows = [],
   sortBy,
   descending = false,
+  tiesBy = [],
   ...spec
 }: Table): PanelBuilder {
   const labels = [...(typeof sortBy === 'string' ? [] : [sortBy.expr]), ...labelQueries, ...hiddenRows];
@@ -236,6 +239,9 @@ export function table({
   if (joinedBy.length > 0) panel.withTransformation(withoutRows(subject, placeholder));
   for (const expr of hiddenRows)
     panel.withTransformation(withoutRows(`Value #${labelsRefId(labels.indexOf(expr))}`, 1));
+  // Grafana sorts by one field at a time, and keeps the order of equal rows.
+  for (const field of tiesBy.toReversed())
+    panel.withTransformation({ id: 'sortBy', options: { sort: [{ field }] } });
   if (typeof sortBy === 'string') {
     panel.sortBy([new TableSortByFieldStateBuilder().displayName(sortBy).desc(descending)]);
   } else {

@@ -4,6 +4,7 @@ import { generateFiles } from '../../dashboards/source/generation.ts';
 import { firstScreenRows, screenPixels } from '../../dashboards/source/layout.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { nodeDanger } from '../../src/answers/nearest-threat.ts';
@@ -83,12 +84,26 @@ describe('the committed dashboards', () => {
   });
 
   test.each([
-    { file: 'workloads.json', titles: ['Workloads that may need more', 'Workloads that can free the most'] },
+    {
+      file: 'workloads.json',
+      titles: [
+        podTableTitle,
+        'Number of pods by 7-day memory peak / request',
+        'Pods by QoS class and group, now',
+        'Pods over their request',
+        'Workloads that can free the most',
+      ],
+    },
     { file: 'cluster.json', titles: [] },
     { file: 'capacity.json', titles: [] },
   ])('$file fits on a screen of 1,536 × 864 pixels, except for $titles', ({ file, titles }) => {
     const below = openPanelsOf(file).filter(({ gridPos: { y, h } }) => y + h > firstScreenRows);
     expect(below.map(({ title }) => title)).toEqual(titles);
+  });
+
+  test('open Workloads with the table of workloads, directly above that of pods', () => {
+    const [first, second] = openPanelsOf('workloads.json').filter(({ type }) => type !== 'stat');
+    expect([first?.title, second?.title]).toEqual([workloadTableTitle, podTableTitle]);
   });
 
   test('list the options of fixed pickers, which Grafana 10 may not derive', () => {
@@ -264,16 +279,6 @@ describe('the committed dashboards', () => {
 const emptyByDesign: Readonly<Record<string, string>> = {
   'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
   'workloads.json, variable team': 'plan-answers.ts has teams',
-  ...Object.fromEntries(
-    Object.entries({
-      'Workloads by excess over their request': [5, 6],
-      'The plan': [3, 4],
-      'Workloads that may need more': [3, 4],
-      'Workloads that can free the most': [2, 3],
-    }).flatMap(([title, ids]) =>
-      ids.map((id) => [`workloads.json, ${title}, Labels${id}`, 'the pickers hide no row']),
-    ),
-  ),
   'workloads.json, Ratio alerts, A': 'no rule is evaluated; first-screens.slow.test.ts has alerts',
   'capacity.json, Can remove, A':
     'a node of the largest pool lacks data; first-screens.slow.test.ts has offers',
@@ -284,7 +289,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workload.json, OOM kills without restart': 'its containers restart',
   'workload.json, Evictions': 'history-answers.ts chooses a workload that was evicted',
   ...Object.fromEntries(
-    ['B', 'C', 'D', 'F', 'G', 'H', 'I', 'J', 'K'].map((id) => [
+    ['B', 'C', 'D', 'F', 'G', 'H', 'I', 'J'].map((id) => [
       `workload.json, Step to take, ${id}`,
       'it has one status; plan-answers.ts has others',
     ]),
@@ -382,29 +387,87 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(new Set(rows.map((row) => row['Peak / request']))).toEqual(new Set(['–']));
   });
 
-  test('each workload has its ratio, class, worst group and rank, and no node is listed as one', async () => {
-    const rows = await rowsOf('workloads.json', 'Workloads by excess over their request');
-    const listed = workloadsWithPods(store.snapshot).filter(
-      ({ summary }) => summary.workload.kind !== 'Node',
-    );
-    expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
-    const scaledToZero = (store.snapshot.scaledToZero ?? []).map(({ workload }) => workload.name);
-    expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(scaledToZero));
-    expect(rows).toHaveLength(listed.length + scaledToZero.length);
-    for (const { summary, pods } of listed) {
-      const { workload, peakBytes, requestBytes } = summary;
-      const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);
-      const ranks = pods.flatMap(({ now }) => now.rank ?? []);
-      const ratio = requestBytes ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%` : 'No request';
-      expect(row, workload.name).toMatchObject({
-        'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
-        'QoS class': pods[0]?.pod.qosClass ?? '–',
-        'Worst rank': ranks.length > 0 ? `${Math.min(...ranks)}` : '–',
-      });
-      expect(row?.['Group now'] === 'Over request').toBe(
-        pods.some(({ now }) => now.group === 'exceeds_request'),
+  test.each([
+    { title: workloadTableTitle, rankColumn: 'Rank' },
+    { title: 'Workloads by excess over their request', rankColumn: 'Worst rank' },
+  ])(
+    '$title has each ratio, class, worst group and rank, and lists no node',
+    async ({ title, rankColumn }) => {
+      const rows = await rowsOf('workloads.json', title);
+      const listed = workloadsWithPods(store.snapshot).filter(
+        ({ summary }) => summary.workload.kind !== 'Node',
       );
-    }
+      expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
+      const scaledToZero = (store.snapshot.scaledToZero ?? []).map(({ workload }) => workload.name);
+      expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(scaledToZero));
+      expect(rows).toHaveLength(listed.length + scaledToZero.length);
+      for (const { summary, pods } of listed) {
+        const { workload, peakBytes, requestBytes } = summary;
+        const row = rows.find(
+          (one) => one.Namespace === workload.namespace && one.Workload === workload.name,
+        );
+        const ranks = pods.flatMap(({ now }) => now.rank ?? []);
+        const ratio = requestBytes
+          ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%`
+          : 'No request';
+        expect(row, workload.name).toMatchObject({
+          'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
+          'QoS class': pods[0]?.pod.qosClass ?? '–',
+          [rankColumn]: ranks.length > 0 ? `${Math.min(...ranks)}` : '–',
+        });
+        expect(row?.['Group now'] === 'Over request').toBe(
+          pods.some(({ now }) => now.group === 'exceeds_request'),
+        );
+      }
+    },
+  );
+
+  test('both first tables keep ratio, class, group and rank without any extra', async () => {
+    const core = { ...store.snapshot, workloads: [], scaledToZero: undefined, plan: undefined };
+    const texts = [...renderSnapshot(core)];
+    const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: store.endSeconds * 1000, texts }]));
+    onTestFinished(() => prometheus.stop());
+    const figures = {
+      'Peak / request': '305%',
+      'QoS class': 'Burstable',
+      'Group now': 'Over request',
+      Rank: '2',
+    };
+    expect(await rowsOf('workloads.json', workloadTableTitle, { ...store, prometheus })).toContainEqual(
+      expect.objectContaining({ Workload: 'ingress', ...figures, Status: 'Running pods only' }),
+    );
+    expect(await rowsOf('workloads.json', podTableTitle, { ...store, prometheus })).toContainEqual(
+      expect.objectContaining({ Pod: 'ingress-nginx', ...figures }),
+    );
+  });
+
+  test('the first table sorts equal ratios by namespace and name, and leaves out single runs', async () => {
+    const seriesOf = (namespace: string, workload: string, peak: number, isRun = false) =>
+      Object.entries({
+        [metrics.workloadMemoryPeak.name]: peak,
+        [metrics.workloadMemoryRequest.name]: 100,
+        [isRun ? metrics.workloadReplicas.name : metrics.workloadEarliestRank.name]: 1,
+      }).map(([__name__, value]) => ({
+        labels: { __name__, namespace, workload_kind: 'Job', workload },
+        timesMs: [1000 * store.endSeconds],
+        values: [value],
+      }));
+    const prometheus = await startPrometheusWith([
+      ...['b/a', 'a/c', 'c/a', 'a/b'].flatMap((name) => seriesOf(name.charAt(0), name.charAt(2), 150)),
+      ...seriesOf('ci', 'runner', 200),
+      ...seriesOf('ci', 'runner-x2kq9', 200, true),
+    ]);
+    onTestFinished(() => prometheus.stop());
+    for (const title of [workloadTableTitle, 'Workloads by excess over their request'])
+      expect(await rowsOf('workloads.json', title, { ...store, prometheus })).toHaveLength(5);
+    const rows = await rowsOf('workloads.json', workloadTableTitle, { ...store, prometheus });
+    expect(rows.map((row) => `${row.Namespace}/${row.Workload}`)).toEqual([
+      'ci/runner',
+      'a/b',
+      'a/c',
+      'b/a',
+      'c/a',
+    ]);
   });
 
   test('Cluster has the first pod of each node, with its ratio and group', async () => {
@@ -691,7 +754,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       { file: 'workloads.json', title: podTableTitle },
       { file: 'workloads.json', title: 'Workloads by excess over their request' },
       { file: 'workloads.json', title: 'The plan' },
-      { file: 'workloads.json', title: 'Workloads that may need more' },
+      { file: 'workloads.json', title: workloadTableTitle },
       { file: 'workload.json', title: 'Pods' },
       { file: 'cluster.json', title: 'First in line on each node' },
       { file: 'cluster.json', title: 'Nodes' },

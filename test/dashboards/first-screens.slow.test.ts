@@ -1,6 +1,7 @@
 /** What the dashboards show as they open, five minutes after an install with compact metrics. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
@@ -49,7 +50,7 @@ const classTable = ['Pods by QoS class and group, now', 'QoS class', 'Over', 'Wi
 describe('the demo', () => {
   installOn((timeMs) => buildShownCluster({ nowMs: timeMs }));
 
-  test('Workloads starts with the evictable pod that is furthest over its request, and says how urgent that is', async () => {
+  test('The table of pods starts with the evictable pod that is furthest over its request, and says how urgent that is', async () => {
     const rows = await rowsAt(store, { file: 'workloads.json', title: podTableTitle });
     expect(rows[0]).toEqual({
       Pod: 'ingress-nginx',
@@ -70,15 +71,17 @@ describe('the demo', () => {
     expect((await linesOf('workloads', unrankedTableTitle, 'Pod'))[0]).toMatch(/^etcd/);
   });
 
-  test('Workloads has the largest changes first, and counts the alerts', async () => {
-    const raised = await linesOf(
-      'workloads',
-      'Workloads that may need more',
+  test('Workloads has the highest ratios and the largest savings first, and counts the alerts', async () => {
+    const columns = [
       'Workload',
+      'Peak / request',
+      'QoS class',
+      'Group now',
+      'Rank',
       'New pod total',
       'Status',
-    );
-    expect(raised.slice(0, 2)).toEqual(['indexer | – | Fix the code', 'ingress | 880 Mi | Raise']);
+    ];
+    expect((await linesOf('workloads', workloadTableTitle, ...columns)).slice(0, 3)).toEqual([]);
     const [lowered] = await linesOf(
       'workloads',
       'Workloads that can free the most',
@@ -135,7 +138,6 @@ describe('three healthy nodes', () => {
     }
     expect(empty).toEqual({
       'Workloads that can free the most': 'None found',
-      'Workloads that may need more': 'None found',
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
       'Ratio alerts': 'None seen',
       'Input problems': 'No problems found',
@@ -156,7 +158,7 @@ describe('three healthy nodes', () => {
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': 'None',
       'Over request': 'None',
-      'To be added': 'None',
+      'Added by patches': 'None',
     });
     expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group now', 'Node state'))[0]).toBe(
       '80% | Within request | Fine',

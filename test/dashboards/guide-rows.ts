@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { rowsAt } from './shown.ts';
 import type { Store } from './store.ts';
 
@@ -10,9 +11,9 @@ const cellsOf = (line: string): string[] => line.slice(2, -2).split(' | ');
 export function guideRows(storeOf: () => Store): void {
   const tables = readFileSync('docs/dashboards.md', 'utf8').match(/(?:^\|.*\n)+/gm) ?? [];
   test.each([
-    { title: podTableTitle, file: 'workloads.json', index: 0 },
+    { title: workloadTableTitle, file: 'workloads.json', index: 0 },
     { title: podTableTitle, file: 'workloads.json', index: 1 },
-    { title: 'Workloads that may need more', file: 'workloads.json', index: 2 },
+    { title: workloadTableTitle, file: 'workloads.json', index: 2 },
   ])('are in $title', async ({ title, file, index }) => {
     const [titles = [], , ...examples] = (tables[index] ?? '').trim().split('\n').map(cellsOf);
     const shown = (await rowsAt(storeOf(), { file, title })).map((row) =>

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
+import { workloadStandings } from '../../src/ranking/workload-standings.ts';
 import { metrics } from '../../src/service/metrics/catalogue.ts';
 import { openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
 import { type Chosen, choices, interpolate, type Store, type Target } from './store.ts';
@@ -12,20 +14,21 @@ export function pickerAnswers(storeOf: () => Store): void {
     { qos: '.*', group: 'exceeds_request' },
     { qos: 'Burstable', group: 'within_request' },
     { qos: 'Guaranteed|BestEffort', group: 'exceeds_request|within_request' },
-  ])('leave the pods of the classes $qos in the groups $group, and their workloads', async (choice) => {
+  ])('leave the pods and workloads of the classes $qos in the groups $group', async (choice) => {
     const ofClasses = storeOf()
       .snapshot.nodes.flatMap((node) => node.pods)
       .filter(({ pod }) => pod.qosClass?.match(choice.qos));
     const pods = ofClasses.filter(({ now }) => now.group?.match(choice.group)).map(({ pod }) => pod);
-    const withoutGroup = ofClasses.filter(({ now }) => now.group === undefined).map(({ pod }) => pod);
     const namesIn = async (title: string, column: string): Promise<string[]> =>
       (await rowsAt(storeOf(), { file, title, choice })).map((row) => `${row.Namespace}/${row[column]}`);
     const listed = await namesIn(podTableTitle, 'Pod');
     expect(listed).toHaveLength(pods.length);
     expect(new Set(listed)).toEqual(new Set(pods.map(({ namespace, name }) => `${namespace}/${name}`)));
-    expect(new Set(await namesIn('Workloads by excess over their request', 'Workload'))).toEqual(
-      new Set([...pods, ...withoutGroup].map(({ namespace, workload }) => `${namespace}/${workload.name}`)),
-    );
+    const workloads = workloadStandings(storeOf().snapshot)
+      .filter(({ qosClass, group }) => qosClass?.match(choice.qos) && group?.match(choice.group))
+      .map(({ workload }) => `${workload.namespace}/${workload.name}`);
+    for (const title of [workloadTableTitle, 'Workloads by excess over their request'])
+      expect(new Set(await namesIn(title, 'Workload'))).toEqual(new Set(workloads));
     const classes = await rowsAt(storeOf(), { file, title: 'Pods by QoS class and group, now', choice });
     expect(classes.reduce((sum, row) => sum + Number(row.Over) + Number(row.Within), 0)).toBe(pods.length);
   });

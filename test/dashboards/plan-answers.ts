@@ -1,6 +1,7 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { statuses } from '../../dashboards/source/look.ts';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
@@ -39,8 +40,8 @@ export function planAnswers(storeOf: () => Store): void {
       return answer?.series[0]?.samples[0]?.[1];
     };
     return {
-      addedBytes: await total('To be added'),
-      freedBytes: await total('Can be freed'),
+      addedBytes: await total('Added by patches'),
+      freedBytes: await total('Freed by patches'),
       counts: await valuesAt(store, {
         file,
         title: 'Workloads to change, in all classes and groups',
@@ -77,17 +78,13 @@ export function planAnswers(storeOf: () => Store): void {
         await rowsAt(storeOf(), { ...place, title: 'Nodes of each pool', choice: { pool } }),
       ).toHaveLength(nodes);
     }
-    const [freed] = await answersOf(storeOf(), panelOf(place.file, 'Can be freed, all pools'));
+    const [freed] = await answersOf(storeOf(), panelOf(place.file, 'Freed by patches, all pools'));
     expect(freed?.series[0]?.samples[0]?.[1]).toBe(review.plan?.freedBytes);
   });
 
   test('has the status and the new request of each workload', async () => {
     const rows = await rowsAt(storeOf(), { file, title: 'Workloads by excess over their request' });
-    const planned = review.workloads.filter(
-      (one) =>
-        one.status !== null &&
-        (one.replicas > 0 || Number(one.recommendedRequestBytes) > Number(one.requestBytes)),
-    );
+    const planned = review.workloads.filter(({ status }) => status !== null);
     expect(
       Object.fromEntries(
         rows
@@ -102,10 +99,7 @@ export function planAnswers(storeOf: () => Store): void {
             status === 'set_elsewhere' || one.replicas === 0
               ? recommendedRequestBytes
               : (one.killFixRequestBytes ?? plannedRequestBytes);
-          return [
-            `${namespace}/${workload}`,
-            [one.replicas > 0 ? wordOf(one) : '–', bytes ? `${bytes / mebibyte} Mi` : '–'],
-          ];
+          return [`${namespace}/${workload}`, [wordOf(one), bytes ? `${bytes / mebibyte} Mi` : '–']];
         }),
       ),
     );
@@ -185,8 +179,8 @@ export function planAnswers(storeOf: () => Store): void {
       'The plan',
       podTableTitle,
       'Over request',
-      'Workloads that may need more',
-      'To be added',
+      workloadTableTitle,
+      'Added by patches',
       'Workloads to change, in all classes and groups',
     ]) {
       const read = async (choice: Record<string, string>) =>
@@ -202,10 +196,16 @@ export function planAnswers(storeOf: () => Store): void {
     const job = review.workloads.find(({ workload }) => workload === 'hourly-etl');
     const amount = `${Number(job?.recommendedRequestBytes) / mebibyte} Mi`;
     expect(job?.replicas).toBe(0);
-    expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
+    expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual([
+      'Needs a decision',
+    ]);
     expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
-    expect(await rowsAt(storeOf(), { file, title: 'Workloads that may need more' })).toContainEqual(
-      expect.objectContaining({ Workload: 'hourly-etl', 'New pod total': amount, Status: 'Raise' }),
+    expect(await rowsAt(storeOf(), { file, title: workloadTableTitle })).toContainEqual(
+      expect.objectContaining({
+        Workload: 'hourly-etl',
+        'New pod total': amount,
+        Status: job && wordOf(job),
+      }),
     );
   });
 

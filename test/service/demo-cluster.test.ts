@@ -117,6 +117,7 @@ describe('the service on the demo cluster', () => {
       metrics.workloadMemoryUnused.name,
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
+      metrics.workloadRunningPodsRatio.name,
       metrics.workloadPlanPending.name,
       metrics.workloadCutNote.name,
       metrics.workloadLeakKills.name,

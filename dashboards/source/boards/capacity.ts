@@ -1,7 +1,7 @@
 import type { PoolVerdict, SpareLimit } from '../../../src/cluster/pool-figures.ts';
 import { maxBy, minBy, select, sumBy } from '../../../src/prometheus/promql.ts';
 import { type MetricFamily, metrics } from '../../../src/service/metrics/catalogue.ts';
-import { choice, layOut } from '../layout.ts';
+import { choice, idOf, layOut } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
 import { sinceInstall } from '../panels.ts';
@@ -28,7 +28,7 @@ const afterMeaning =
 const failureMeaning =
   'The fullest nodes are assumed to fail, at the busiest time of the window, 7 days by default. A pool can often give up more nodes than that, because you choose which.';
 const wasteMeaning =
-  'Unused is what workloads request above their peak. Can be freed is what the plan of `evictrank review` releases. That is less, because each request keeps a margin, and some cannot be lowered safely.';
+  'Unused is what workloads request above their peak. The patches of `evictrank review` free less, because each request keeps a margin. Reductions that need a decision first, or are unsafe, have no patch and are not counted.';
 
 /** In place of a count. */
 const scales = -1;
@@ -68,7 +68,7 @@ const headline = [
     description:
       "The highest shares of the whole cluster's allocatable memory that pods requested and used in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 9,
+    width: 8,
     values: [
       { name: 'Requested', expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})` },
       { name: 'Used', expr: `max(${select(metrics.clusterPeak.name, inClusters)})` },
@@ -76,15 +76,15 @@ const headline = [
     ...share,
   }),
   stat({
-    title: 'Can be freed, all pools',
+    title: 'Freed by patches, all pools',
     description: wasteMeaning,
     shown: zeroIsNone,
     level: 'anyIsWithin',
     noValue: 'No plan yet',
-    width: 5,
+    width: 6,
     expr: `sum(${ofNamespace(metrics.namespaceFreed)})`,
     ...bytes,
-  }),
+  }).id(idOf({ type: 'stat', title: 'Can be freed, all pools' })),
 ].map((panel) => panel.height(3).text(textSizes(14, 26)));
 
 /** Each says what it is about, because "full" and "balanced" would be read as statements about usage. */
@@ -168,7 +168,7 @@ const poolWeek = sinceInstall({
 function wasteColumns(sum: (vector: string) => string): Columns {
   const amount = { ...bytes, shown: zeroIsNone };
   return {
-    'Can be freed': {
+    'Freed by patches': {
       expr: sum(ofNamespace(metrics.namespaceFreed)),
       ...amount,
       level: 'anyIsWithin',
@@ -180,7 +180,7 @@ function wasteColumns(sum: (vector: string) => string): Columns {
   };
 }
 
-const wasteTable = { width: 12, height: 7, sortBy: 'Can be freed', descending: true } as const;
+const wasteTable = { width: 12, height: 7, sortBy: 'Freed by patches', descending: true } as const;
 const columnMeanings = `${wasteMeaning} Over request is what the peaks of workloads exceed their requests by.`;
 
 const teams = table({

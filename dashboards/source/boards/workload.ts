@@ -6,14 +6,7 @@ import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { flagNotePattern } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
-import {
-  advisedBetweenRuns,
-  hasPlan,
-  isReady,
-  plannedRequest,
-  shownRatio,
-  withStatus,
-} from '../fit-queries.ts';
+import { hasPlan, isReady, plannedRequest, shownRatio, withStatus } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
@@ -108,11 +101,6 @@ const step = tileRow({
       name: '{{cluster}} For the reason: kubectl evictrank review -n {{namespace}} {{workload}} --verbose',
       text: 'No recommendation',
       color: colors.neutral,
-    },
-    {
-      expr: maxBy(workloadKey, advisedBetweenRuns(chosen)),
-      name: '{{cluster}} It has no pod now, so set the request by hand, in the template of its runs',
-      ...statuses.raise,
     },
   ],
 }).text(textSizes(15, 24));

@@ -1,10 +1,9 @@
 import { VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
-import { everyPod, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
+import { podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
+import { maxBy, select } from '../../../src/prometheus/promql.ts';
 import { metrics } from '../../../src/service/metrics/catalogue.ts';
 import { commandNote, flagNotePattern } from '../../../src/sizing/plan-entry.ts';
 import { dataAge } from '../age-panel.ts';
-import { changeTables } from '../change-tables.ts';
 import { evictingNodes } from '../danger-panels.ts';
 import {
   orZero,
@@ -17,9 +16,9 @@ import {
   withStatus,
 } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
-import { layOut, variables } from '../layout.ts';
+import { idOf, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, counted, groups, noRequest, statuses, zeroIsNone } from '../look.ts';
+import { colors, counted, noRequest, statuses, zeroIsNone } from '../look.ts';
 import { hoursOfWeek, timeSeries, week } from '../panels.ts';
 import { ofPickedAlerts, ofPickedWorkloads, ofTeams, pickedTable } from '../pickers.ts';
 import {
@@ -33,12 +32,18 @@ import {
   podsIn,
 } from '../pod-names.ts';
 import { overRequestGraph, podCharts, podsOverRequest } from '../pod-panels.ts';
-import { inGroup, rankNow } from '../pod-sets.ts';
 import { podTable, unrankedTable } from '../pod-tables.ts';
-import { atEnd, groupOf, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
+import { atEnd, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { statusHistory } from '../status-history.ts';
 import { inMebibytes, ratioColumns } from '../table.ts';
+import {
+  classAndGroup,
+  earliestRank,
+  savingsTable,
+  standingColumns,
+  workloadTable,
+} from '../workload-tables.ts';
 
 const listed = `${ofChosenWorkloads},${notStatic}`;
 const ofListed = (metric: { readonly name: string }): string => workloadValue(metric, listed);
@@ -48,6 +53,7 @@ const bytes = { unit: 'bytes' } as const;
 const alerts = maxBy(workloadKey, select('ALERTS', `alertname=~"${ratioAlerts}"`, ofChosenWorkloads));
 const planTotal = { noValue: 'No plan yet', width: 4, ...bytes, shown: zeroIsNone } as const;
 
+/** A tile that was renamed keeps the id of its first title, so that links to it still work. */
 const tiles = [
   evictingNodes,
   podsOverRequest,
@@ -63,21 +69,24 @@ const tiles = [
   }),
   stat({
     ...planTotal,
-    title: 'To be added',
-    description: 'What the patches of `evictrank review` add to requests that are too low.',
+    title: 'Added by patches',
+    description:
+      'What the patches of `evictrank review` add to requests that are too low. Raises without a patch are not counted.',
     expr: orZero(`sum(${ofPickedWorkloads(`${change} > 0`)})`),
     level: 'anyIsOver',
-  }),
+  }).id(idOf({ type: 'stat', title: 'To be added' })),
   stat({
     ...planTotal,
-    title: 'Can be freed',
+    title: 'Freed by patches',
     description:
-      'What the patches of `evictrank review` free. Lower requests that would evict pods are left out.',
+      'What the patches of `evictrank review` free. Reductions that need a decision first, or would evict pods, have no patch and are not counted.',
     expr: orZero(`sum(${ofPickedWorkloads(`-${change} > 0`)})`),
     level: 'anyIsWithin',
-  }),
+  }).id(idOf({ type: 'stat', title: 'Can be freed' })),
   dataAge(4),
 ].map((panel) => panel.height(3).text(textSizes(14, 26)));
+
+const running = `on (${workloadKey}) ${select(metrics.workloadReplicas.name, inNamespaces)}`;
 
 const statusCounts = statRow({
   title: 'Workloads to change, in all classes and groups',
@@ -87,14 +96,9 @@ const statusCounts = statRow({
   height: 3,
   values: Object.entries(statuses).map(([id, { text }]) => ({
     name: text,
-    expr: orZero(`count(${ofTeams(withStatus(id, ofChosenWorkloads))})`),
+    expr: orZero(`count(${ofTeams(withStatus(id, ofChosenWorkloads))} and ${running})`),
   })),
 }).text(textSizes(13, 26));
-
-const pods = everyPod(listed);
-const ofPods = (vector: string): string => `${vector} * on (${podNameKey}) group_right () ${pods}`;
-
-const worseGroups = `(2 * ${inGroup('exceeds_request')} or ${groupOf(inNamespaces)}) * on (${podNameKey}) group_left (workload_kind, workload) topk by (${podNameKey}) (1, ${pods})`;
 
 const fit = pickedTable({
   title: 'Workloads by excess over their request',
@@ -105,11 +109,7 @@ const fit = pickedTable({
   height: 9,
   sortBy: { expr: `${ofListed(metrics.workloadMemoryPeak)} - ${ofListed(metrics.workloadMemoryRequest)}` },
   descending: true,
-  labels: [
-    planStatus(listed),
-    `topk by (${workloadKey}) (1, count by (${workloadKey}, qos_class) (${everyPod(listed)}))`,
-    `topk without (group) (1, ${maxBy(`${workloadKey}, group`, worseGroups)}) and on (${workloadKey}) ${select(metrics.workloadReplicas.name, listed)}`,
-  ],
+  labels: [planStatus(listed), classAndGroup],
   columns: {
     Workload: { label: 'workload', links: links.workloadInRange },
     ...ratioColumns(shownRatio(listed), { pixels: 115 }),
@@ -118,16 +118,13 @@ const fit = pickedTable({
     Request: { ...inMebibytes(ofListed(metrics.workloadMemoryRequest)), shown: noRequest, pixels: 80 },
     'Planned request': inMebibytes(plannedRequest(listed)),
     Status: { label: 'status', shown: statuses, pixels: 135 },
-    'QoS class': { label: 'qos_class' },
-    'Group now': { label: 'group', shown: groups },
-    'Worst rank': {
-      expr: minBy(workloadKey, ofPods(minBy(podNameKey, rankNow))),
-    },
+    ...standingColumns,
+    'Worst rank': { expr: earliestRank },
   },
 });
 
 const maxRows = 8;
-const worst = `topk(${maxRows}, ${ofTeams(`${peakOverRequest(listed)} < Inf`)})`;
+const worst = `topk(${maxRows}, ${ofTeams(`${peakOverRequest(listed)} < Inf and ${running} and on (${workloadKey}) ${classAndGroup}`)})`;
 const worstPatterns = namePatterns(worst);
 
 /** They keep the history below from reading the week of any other pod. */
@@ -239,8 +236,8 @@ export const workloads = layOut({
     variables.group,
     ...worstVariables,
   ],
-  answer: [...tiles, ...podCharts, podTable],
-  rows: { 'Requests to change': changeTables },
+  answer: [...tiles, workloadTable, podTable, ...podCharts],
+  rows: { 'Requests to change': [savingsTable] },
   details: {
     'Pods that are never evicted, or not ranked': [unrankedTable],
     'All workloads': [fit],

@@ -21,7 +21,7 @@ import { servedClusterGauges, serviceEvents, serviceGauges } from './service-fam
 import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
 import { podTeamGauges, workloadTeamGauges } from './team-gauges.ts';
 import { nodeDangerGauges, podDangerGauges } from './threat-gauges.ts';
-import { workloadGauges } from './workload-gauges.ts';
+import { standingGauges, workloadGauges } from './workload-gauges.ts';
 
 export type { MetricFamily } from './gauge.ts';
 
@@ -38,6 +38,7 @@ export const metrics = {
   ...waitGauges,
   ...evictionGauges,
   ...workloadGauges,
+  ...standingGauges,
   ...planGauges,
   ...excessGauges,
   ...readinessGauges,

@@ -85,6 +85,13 @@ export const planGauges = {
       summary.replicas > 0 &&
       add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
   }),
+  workloadIdlePlanStatus: workload({
+    name: 'evictrank_workload_idle_plan_status',
+    labels: ['status', 'note'],
+    help: 'The same as evictrank_workload_plan_status, for a workload that has no pod now, and for a family of runs.',
+    samples: ({ entry, summary }, add) =>
+      entry && summary.replicas === 0 && add(1, entry.status, entry.note ?? ''),
+  }),
   workloadPlanPending: workload({
     name: 'evictrank_workload_plan_pending',
     help: '1 if the workload changed after the recommended changes were last computed, so that it has no status yet.',
@@ -92,9 +99,11 @@ export const planGauges = {
   }),
   workloadPlanRequest: workload({
     name: 'evictrank_workload_plan_request_bytes',
-    help: "Request per pod that the review's patch sets. Only if that differs from the recommended request, for example because the limit is lower.",
-    samples: ({ entry, summary }, add) =>
-      add(entry?.requestBytes === summary.recommendedRequestBytes ? undefined : entry?.requestBytes),
+    help: "Request per pod that the review's patch sets, or that must be set elsewhere. Only if that differs from the recommended request, for example because the limit is lower.",
+    samples({ entry, summary }, add) {
+      const bytes = entry?.status === 'set_elsewhere' ? advisedTotalBytes(entry) : entry?.requestBytes;
+      if (bytes !== summary.recommendedRequestBytes) add(bytes);
+    },
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',

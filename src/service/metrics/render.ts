@@ -11,6 +11,7 @@ import type { Labels } from '../../prometheus/client.ts';
 import { kernelOrder } from '../../ranking/kernel-order.ts';
 import { isEvictionOff } from '../../ranking/memory-eviction.ts';
 import { allWorkloads, clustersIn, type RankedNode, type RankedPod } from '../../ranking/snapshot.ts';
+import { workloadStandings } from '../../ranking/workload-standings.ts';
 import type { JudgedWorkload } from '../../review/excess.ts';
 import {
   countdownGauges,
@@ -39,7 +40,7 @@ import { clusterSumGauges, judgedWorkloads, workloadSumGauges } from './sum-gaug
 import { podTeamGauges, podTeams, workloadTeamGauges, workloadTeams } from './team-gauges.ts';
 import { TextWriter } from './text-writer.ts';
 import { exportedPodsInDanger, nodeDangerGauges, podDangerGauges, withDangers } from './threat-gauges.ts';
-import { workloadGaugesFor } from './workload-gauges.ts';
+import { standingGauges, workloadGaugesFor } from './workload-gauges.ts';
 
 /** `renderSnapshot`, compressed. */
 export function packSnapshot(
@@ -141,6 +142,12 @@ export function* renderSnapshot(
   yield* renderGauges(
     enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
     allWorkloads(snapshot),
+    ({ workload }) => labelsOfWorkload(workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(standingGauges, disabled),
+    workloadStandings(snapshot),
     ({ workload }) => labelsOfWorkload(workload),
     text,
   );

@@ -1,5 +1,6 @@
 import { mebibyte } from '../../foundation/byte-units.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
+import type { WorkloadStanding } from '../../ranking/workload-standings.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
@@ -88,5 +89,22 @@ export const workloadGauges = {
     name: 'evictrank_workload_replicas',
     help: 'Current pods of the workload. Absent while it has none.',
     samples: ({ replicas }, add) => add(replicas || undefined),
+  }),
+} as const;
+
+const standing = gaugesOf<WorkloadStanding>('namespace', 'workload_kind', 'workload');
+
+export const standingGauges = {
+  workloadEarliestRank: standing({
+    name: 'evictrank_workload_earliest_rank',
+    labels: ['qos_class', 'group'],
+    help: 'Earliest rank of the pods of the workload, or 0 if none has a rank. The group is exceeds_request if any pod is over its request now, and no_pods while the workload has none. A family of runs has one series in place of its runs.',
+    samples: ({ rank = 0, qosClass = '', group = '', replicas }, add) =>
+      add(rank, qosClass, replicas > 0 ? group : 'no_pods'),
+  }),
+  workloadRunningPodsRatio: standing({
+    name: 'evictrank_workload_running_pods_peak_request_ratio',
+    help: "Highest peak of the current pods, divided by today's request. Only while evictrank_workload_memory_peak_bytes is unknown.",
+    samples: ({ isOfRunningPods, ratio }, add) => isOfRunningPods && add(shortened(ratio)),
   }),
 } as const;

@@ -1,0 +1,119 @@
+/** The open tables of workloads. They read no series of pods, so they are the same with --metrics.compact. */
+import { workloadKey } from '../../src/alerts/promql.ts';
+import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
+import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { peakOverRequest, plannedRequest, planStatus } from './fit-queries.ts';
+import { links } from './links.ts';
+import { colors, groups, noRequest, type Shown, statuses } from './look.ts';
+import { ofPickedWorkloads, pickedTable } from './pickers.ts';
+import { labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
+import { type Columns, inMebibytes, ratioColumns, table } from './table.ts';
+
+const change = workloadValue(metrics.workloadPlanChange);
+const request = workloadValue(metrics.workloadMemoryRequest);
+const advised = workloadValue(metrics.workloadAdvisedRequest);
+const ofRunningPods = workloadValue(metrics.workloadRunningPodsRatio);
+const standings = select(metrics.workloadEarliestRank.name, ofChosenWorkloads);
+
+const among = (rows: string, vector: string): string => `(${vector}) and on (${workloadKey}) ${rows}`;
+
+/** One class and group for each workload, also while replicas disagree. */
+export const classAndGroup = `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, qos_class, group`, standings)})`;
+export const earliestRank = minBy(workloadKey, `${standings} > 0`);
+
+const unknown: Shown = { '': { text: '–', color: 'text' } };
+export const standingColumns: Columns = {
+  'QoS class': { label: 'qos_class', shown: unknown },
+  'Group now': {
+    label: 'group',
+    shown: { ...groups, ...unknown, no_pods: { text: 'No pod now', color: colors.neutral } },
+  },
+};
+
+function requestColumns(rows: string): Columns {
+  return {
+    'Pod request': { ...inMebibytes(among(rows, request)), shown: noRequest, pixels: 100 },
+    'New pod total': {
+      ...inMebibytes(among(rows, `${advised} or ${plannedRequest(ofChosenWorkloads)}`)),
+      pixels: 115,
+    },
+  };
+}
+
+const workload = { label: 'workload', links: links.workloadInRange } as const;
+const source =
+  "Requests are the pod's total, including sidecars. The new one and the status are those of `evictrank review`, and are missing in the minutes after evictrank starts.";
+
+const maxWorkloads = 1000;
+
+/** These values stand for a missing ratio, and sort it after all real ratios. */
+const [withoutRequest, notKnown] = [-1, -2];
+
+const ratios = [
+  `${peakOverRequest(ofChosenWorkloads)} < Inf`,
+  ofRunningPods,
+  `${withoutRequest} * group by (${workloadKey}) (${request} == 0 or ${select(metrics.workloadEarliestRank.name, ofChosenWorkloads, 'qos_class="BestEffort"')})`,
+  `${notKnown} * group by (${workloadKey}) (${standings})`,
+].join(' or ');
+const highest = `topk(${maxWorkloads}, ${ofPickedWorkloads(`(${ratios})`)})`;
+
+export const workloadTableTitle = `Workloads by 7-day memory peak / request (the first ${maxWorkloads.toLocaleString('en-US')})`;
+
+export const workloadTable = table({
+  title: workloadTableTitle,
+  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only". The group is Over request if any pod is over it now, and the rank is the earliest of its pods. Click a name for the step to take. ${source}`,
+  noValue: 'No workload matches the choices at the top',
+  width: 24,
+  height: 9,
+  sortBy: 'Peak / request',
+  descending: true,
+  tiesBy: ['namespace', 'workload'],
+  labels: [
+    among(highest, classAndGroup),
+    among(
+      highest,
+      `${planStatus(ofChosenWorkloads)} or on (${workloadKey}) ${labeled(ofRunningPods, 'status', 'running_pods')}`,
+    ),
+  ],
+  columns: {
+    Workload: workload,
+    ...ratioColumns(highest, {
+      shown: {
+        [withoutRequest]: { text: 'No request', color: colors.over },
+        [notKnown]: { text: '–', color: 'text' },
+      },
+      fullBar: 4,
+      pixels: 131,
+    }),
+    Namespace: { label: 'namespace' },
+    ...standingColumns,
+    Rank: { expr: among(highest, earliestRank), pixels: 56 },
+    ...requestColumns(highest),
+    Status: {
+      label: 'status',
+      shown: { ...statuses, running_pods: { text: 'Running pods only', color: colors.neutral } },
+      pixels: 140,
+    },
+  },
+});
+
+/** A cut that needs a decision has no patch, but its alert names this amount. */
+const freed = `((-${change} or (${request} - ${advised}) * ${workloadValue(metrics.workloadReplicas)}) > 0)`;
+
+export const savingsTable = pickedTable({
+  title: 'Workloads that can free the most',
+  description: `Can be freed is the sum over all pods of the workload. It includes the reductions that need a decision, which "Freed by patches" leaves out. ${source}`,
+  noValue: 'None found',
+  width: 24,
+  height: 8,
+  sortBy: 'Can be freed',
+  descending: true,
+  labels: [among(freed, planStatus(ofChosenWorkloads))],
+  columns: {
+    Workload: workload,
+    Namespace: { label: 'namespace' },
+    ...requestColumns(freed),
+    'Can be freed': { expr: freed, unit: 'bytes', level: 'anyIsWithin', pixels: 130 },
+    Status: { label: 'status', shown: statuses, pixels: 135 },
+  },
+});

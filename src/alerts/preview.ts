@@ -48,6 +48,8 @@ export interface PreviewedAlert extends PreviewedWorkload, Firing {
   readonly lastingRatio: number | undefined;
   /** It is true if that share is of the last five hours, because each peaked at twice the request or more. */
   readonly isLargeExcess: boolean;
+  /** It is true if that share is of the last seven days, and counts those that reached twice the request. */
+  readonly isRecurringExcess: boolean;
   readonly threshold: number;
   readonly excessTimeRatio: number | undefined;
   readonly timeOverRequestRatio: number | undefined;
@@ -123,6 +125,7 @@ function previewed(
     timeOverRequestRatio: hourly?.timeOverRequestRatio,
     lastingRatio: (firing.reason === 'hours' ? excess?.byHours : excess?.byTime)?.ratio,
     isLargeExcess: firing.reason === 'time' && excess?.byTime?.isLarge === true,
+    isRecurringExcess: firing.reason === 'time' && excess?.byTime?.isRecurring === true,
     priority:
       firing.reason === 'priority'
         ? highestPriority(candidate)

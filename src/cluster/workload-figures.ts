@@ -33,6 +33,8 @@ export interface LastingShare {
   readonly heldRatio: number;
   /** True if `ratio` covers only the last hours, because their excess is large. */
   readonly isLarge?: true;
+  /** True if `ratio` is the share of the last seven days on which a large excess returned. */
+  readonly isRecurring?: true;
 }
 
 /** How long a workload has been over its request. */

@@ -1,5 +1,6 @@
 /** What the receiver of a ratio alert must know in addition to the amounts. */
 import { sentences } from '../advice/words/wording.ts';
+import type { LastingShare } from '../cluster/workload-figures.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
 import { podTotalNote } from '../sizing/container-text.ts';
 import { wholeDayShare } from '../sizing/lasting-excess.ts';
@@ -40,9 +41,15 @@ function causeNote(summary: WorkloadSummary): string | undefined {
   if (requestBytes === 0) return 'It requests no memory at all.';
   if (hasMemoryAutoscaler)
     return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
-  const isRecent = (excess?.byTime?.ratio ?? 0) > wholeDayShare && (hourly?.excessTimeRatio ?? 1) < 0.5;
-  const recent = excess?.byTime?.isLarge
-    ? 'In each of the last five hours, it reached twice its request.'
-    : 'In the last day, it was almost always over its request.';
-  return cacheNote(summary) ?? (isRecent ? recent : undefined);
+  // A share of the window of less than half may not be the reason for the alert.
+  return (
+    cacheNote(summary) ?? ((hourly?.excessTimeRatio ?? 1) < 0.5 ? lastingNote(excess?.byTime) : undefined)
+  );
+}
+
+function lastingNote(lasting: LastingShare | undefined): string | undefined {
+  if (lasting?.isRecurring) return 'In the last week, it reached twice its request on at least three days.';
+  if (lasting?.isLarge) return 'In each of the last five hours, it reached twice its request.';
+  const isWholeDay = (lasting?.ratio ?? 0) > wholeDayShare;
+  return isWholeDay ? 'In the last day, it was almost always over its request.' : undefined;
 }

@@ -87,6 +87,13 @@ export function largeHours(peaks: readonly number[], requests: readonly number[]
   return Uint8Array.from(requests, (bytes, i) => Number((peaks[i] ?? 0) >= largeRatio * bytes));
 }
 
+/** Besides the hours with a peak over the request, those are sampled in which the workload may have run only for a part. */
+export function isSampled(requests: readonly number[], i: number, isInRuns: boolean): boolean {
+  if (requests[i] !== Infinity) return Number.isFinite(requests[i]);
+  const neighbors = [requests[i - 1], requests[i + 1]];
+  return isInRuns || (neighbors.some(Number.isNaN) && neighbors.some(Number.isFinite));
+}
+
 export interface TimeOver {
   /** Of the time in which the workload ran. */
   readonly share: number;
@@ -107,15 +114,14 @@ export function timeOverOf(
   const read = sumsOf(isExceeded.map((is, i) => Number(is && Boolean(samples[i]))));
   const overSteps = sumsOf(isExceeded.map((is, i) => (is && over[i]) || 0));
   const readSteps = sumsOf(isExceeded.map((is, i) => (is && samples[i]) || 0));
-  const otherSteps = sumsOf(
-    requests.map((bytes, i) => (bytes === Infinity ? samples[i] || hourMs / usageStepMs : 0)),
-  );
+  const sampled = requests.map((_, i) => isSampled(requests, i, isInRuns));
+  const sampledSteps = sumsOf(sampled.map((is, i) => (is && samples[i]) || 0));
+  const otherHours = sumsOf(requests.map((bytes, i) => Number(bytes === Infinity && !sampled[i])));
   function measured(from: number, to: number, leastSteps = 0): number | undefined {
     const readShare = read(from, to) / exceeded(from, to);
     if (!(readShare >= 0.5)) return undefined;
-    return (
-      Math.max(leastSteps, overSteps(from, to)) / (readSteps(from, to) + readShare * otherSteps(from, to))
-    );
+    const otherSteps = (readShare * otherHours(from, to) * hourMs) / usageStepMs;
+    return Math.max(leastSteps, overSteps(from, to)) / (sampledSteps(from, to) + otherSteps);
   }
   // There was a peak, even if it fell between two samples.
   const share = measured(0, requests.length, 0.5);
@@ -128,6 +134,7 @@ export function timeOverOf(
     lasting: lastingShare({
       ...hours,
       large: sumsOf(requests.map((_, i) => (samples[i] && large[i]) || 0)),
+      minutesOver: (from, to) => (overSteps(from, to) * usageStepMs) / 60_000,
       provenFrom: isInRuns
         ? endOfExceedingRun(hours, overSteps, (from, to) => measured(from, to) ?? 0)
         : undefined,

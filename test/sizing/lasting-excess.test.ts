@@ -128,3 +128,70 @@ it.each([
   const time = timeOverOf(requests, { ...counts, large: largeHours(peaks, requests) });
   expect(time && time.lasting.ratio > 0.2).toBe(fires);
 });
+
+interface Episode {
+  /** Hours since the start of the week. */
+  readonly start: number;
+  readonly minutes: number;
+  readonly ratio?: number;
+}
+
+/** Samples the week before `end` every seven minutes, as the service does. */
+function lastingWith(episodes: readonly Episode[], end = week) {
+  const ratioAt = (minute: number) => {
+    const own = episodes.find(({ start, minutes }) => minute >= 60 * start && minute < 60 * start + minutes);
+    return own ? (own.ratio ?? 4) : 0.5;
+  };
+  const hours = hoursFrom(end - week, week).map((hour) => hoursFrom(60 * hour, 60));
+  const peaks = hours.map((minutes) => 100 * Math.max(...minutes.map(ratioAt)));
+  const requests = peaks.map((bytes) => (bytes > 100 ? 100 : Infinity));
+  const sampled = hours.map((minutes) => minutes.filter((minute) => minute % 7 === 0).map(ratioAt));
+  return timeOverOf(requests, {
+    samples: sampled.map(({ length }) => length),
+    over: sampled.map((ratios) => ratios.filter((ratio) => ratio > 1).length),
+    large: largeHours(peaks, requests),
+  })?.lasting;
+}
+
+const nights = (days: readonly number[], minutes: number, ratio = 4): Episode[] =>
+  days.map((day) => ({ start: 24 * day + 2.75, minutes, ratio }));
+const everyDay = hoursFrom(0, 7);
+
+it.each([
+  ['an hour at four times the request each night', nights(everyDay, 60), 7],
+  ['half an hour at twice the request on three nights', nights([0, 2, 4], 30, 2), 3],
+  ['three peaks that each come an hour earlier', [100, 123, 146].map((start) => ({ start, minutes: 40 })), 3],
+])('counts the days of %s', (_, episodes, days) => {
+  expect(lastingWith(episodes)).toMatchObject({ ratio: days / 7, isRecurring: true });
+});
+
+it.each([
+  ['a start or a spike of 20 minutes each day', nights(everyDay, 20)],
+  ['nightly peaks below twice the request', nights(everyDay, 120, 1.9)],
+  ['nightly peaks that ended over three days ago', nights([0, 1, 2, 3], 60)],
+  ['an excess without a break that ended two days ago', [{ start: 0, minutes: 60 * 120 }]],
+])('does not fire for %s', (_, episodes) => {
+  expect(lastingWith(episodes)?.ratio).toBeLessThan(0.2);
+});
+
+it('does not take two nights for three, at whichever hour it is asked', () => {
+  const ratios = hoursFrom(week - 24, 48).map((end) => lastingWith(nights([4, 5], 180), end)?.heldRatio ?? 1);
+  expect(Math.max(...ratios)).toBeLessThan(0.2);
+});
+
+it('has no pause over the weekend for a peak on Monday, Wednesday and Friday', () => {
+  const episodes = nights([0, 2, 4, 7, 9, 11], 60);
+  const pauses = hoursFrom(week, week).filter((end) => !lastingWith(episodes, end)?.isRecurring);
+  expect(pauses).toEqual([]);
+});
+
+it.each([
+  ['a CronJob', true],
+  ['any other workload', false],
+])('does not count the minutes in which %s started as a whole hour', (_, isInRuns) => {
+  // Each run starts at :55, and is over its request from :01 to :20. Some have no sample before the hour.
+  const requests = [0, 1, 2].flatMap(() => [Number.NaN, Infinity, 100, Number.NaN]);
+  const samples = [0, 1, 0].flatMap((before) => [0, before, 3, 0]);
+  const over = [3, 2, 3].flatMap((ofRun) => [0, 0, ofRun, 0]);
+  expect(timeOverOf(requests, { samples, over }, isInRuns)?.share).toBe(0.8);
+});

@@ -60,16 +60,21 @@ export const alertInvariants: Readonly<Record<string, Invariant>> = {
       );
     }),
 
-  'an alert lasts until the fix, and ends within three days of it': (seen) =>
+  'an alert lasts until the fix, and ends within three days of it, or four if a large peak kept returning': (
+    seen,
+  ) =>
     alerting(seen).map((workload) => {
-      const { untilMs } = workload.excess;
+      const { untilMs, isRecurring } = workload.excess;
+      // The last peak is still recent at the refresh three days after the fix, which is served until the next.
+      const endsWithinMs = isRecurring ? 4 * dayMs + seen.week.refreshMs : 3 * dayMs;
       const lastMs = Math.max(...workload.firings.map((firing) => firing.lastMs));
       return (
-        (lastMs >= Math.min(untilMs, seen.week.endMs) && lastMs < untilMs + 3 * dayMs) || firingText(workload)
+        (lastMs >= Math.min(untilMs, seen.week.endMs) && lastMs < untilMs + endsWithinMs) ||
+        firingText(workload)
       );
     }),
 
-  'brief spikes, starts and usage within the request never fire': (seen) =>
+  'brief spikes, rare peaks, starts and usage within the request never fire': (seen) =>
     watched(seen)
       .filter(({ excess }) => excess === undefined)
       .map((workload) => workload.firings.length === 0 || firingText(workload)),

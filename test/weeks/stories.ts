@@ -17,9 +17,12 @@ import {
 
 const requests: Resources = { memory: mi(500), cpu: 0.1, gpu: 0 };
 const calmBytes = mi(350);
+/** Only the last of them is twice the request. */
+const [smallBytes, mediumBytes, largeBytes] = [mi(650), mi(900), mi(1400)];
 
 interface Story extends Partial<Workload> {
   readonly fix?: (typeof fixes)[number];
+  readonly highBytes?: number;
   isHigh(...moment: Parameters<Workload['usageAt']>): boolean;
 }
 
@@ -42,6 +45,11 @@ function withFix({ random }: Draw, excess: Excess, isBusy: (atMs: number) => boo
 
 /** Changes at the time of the daily release. */
 const dayOf = (atMs: number): number => Math.floor((atMs - 10 * hourMs) / dayMs);
+
+function nightly({ random }: Draw, minutes: number): (atMs: number) => boolean {
+  const fromMs = random.between(0, 48) * stepMs;
+  return (atMs) => isDuring({ fromMs, untilMs: fromMs + minutes * minuteMs }, atMs % dayMs);
+}
 
 /** In office hours, builds start every two hours. Each has an owner with a generated name. */
 function builds({ random }: Draw): Partial<Workload> {
@@ -69,7 +77,29 @@ export const stories = {
     const period = draw.random.chance(0.7)
       ? { fromMs: afterRefresh(draw, -7, -1), untilMs: Infinity }
       : { fromMs: draw.firstMs, untilMs: afterRefresh(draw, 2, 3) };
-    return withFix(draw, { ...period, firesWithinMs: weekMs }, isOfficeTime);
+    const highBytes = draw.random.pick([smallBytes, mediumBytes, largeBytes]);
+    const excess = { ...period, firesWithinMs: weekMs, isRecurring: highBytes === largeBytes };
+    return { ...withFix(draw, excess, isOfficeTime), highBytes };
+  },
+  'nightly-peak'(draw) {
+    const untilMs = draw.random.chance(0.5) ? afterRefresh(draw, 0, 1) : Infinity;
+    const excess = { fromMs: draw.firstMs, untilMs, firesWithinMs: dayMs, isRecurring: true };
+    const isBusy = nightly(draw, draw.random.pick([30, 60, 120]));
+    return { ...withFix(draw, excess, isBusy), highBytes: largeBytes };
+  },
+  /** Each lacks one of the conditions: half an hour, twice the request, or a third day. */
+  'harmless-peak'(draw) {
+    const [minutes, highBytes, nights] = draw.random.pick([
+      [15, largeBytes, Infinity],
+      [120, mediumBytes, Infinity],
+      [120, largeBytes, 2],
+    ] as const);
+    const isBusy = nightly(draw, minutes);
+    const firstDay = nights === Infinity ? 0 : Math.ceil(draw.startMs / dayMs);
+    return {
+      highBytes,
+      isHigh: (atMs) => isBusy(atMs) && atMs >= firstDay * dayMs && atMs < (firstDay + nights) * dayMs,
+    };
   },
   'short-job'({ random, firstMs }) {
     const [everyMs, lastsMs] = [random.pick([4, 8, 24]) * hourMs, random.pick([15, 25]) * minuteMs];
@@ -85,6 +115,8 @@ export const stories = {
     const [replicas, everySteps] = [random.pick([1, 3, 5, 12]), random.pick([12, 12, 36])];
     return {
       replicasAt: () => replicas,
+      // They add up to half an hour a day, so at twice the request they would be an excess that keeps returning.
+      highBytes: random.pick([smallBytes, mediumBytes]),
       isHigh: (atMs, pod) => (atMs / stepMs) % everySteps === pod.replica,
     };
   },
@@ -121,7 +153,8 @@ export function storyPool(draw: Draw): PoolPlan {
     .filter(() => random.chance(0.6))
     .map(([name, tell]): Story & Workload => {
       const story: Story = tell(draw);
-      const [replicas, highBytes] = [random.pick([1, 1, 2]), mi(random.pick([650, 900, 1400]))];
+      const replicas = random.pick([1, 1, 2]);
+      const highBytes = story.highBytes ?? random.pick([smallBytes, mediumBytes, largeBytes]);
       return {
         ...always,
         kind: 'Deployment',

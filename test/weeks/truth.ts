@@ -14,6 +14,8 @@ export const nodeSize: Resources = { memory: gi(15), cpu: 8, gpu: 0 };
 /** A time in which a workload is over its request. It ends with the fix. */
 export interface Excess extends Period {
   readonly firesWithinMs: number;
+  /** It reaches twice the request, and has breaks. */
+  readonly isRecurring?: boolean;
 }
 
 export interface Workload extends Period {

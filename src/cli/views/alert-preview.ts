@@ -12,10 +12,12 @@ import type { Layout } from '../terminal/terminal.ts';
 type Row = PreviewedAlert & Pick<TeamPreview, 'team'>;
 
 const reasons: Readonly<Record<Row['reason'], (row: Row, over: string) => string>> = {
-  time: ({ lastingRatio = 0, excessTimeRatio = 0, isLargeExcess }, over) =>
-    lastingRatio > 2 * excessTimeRatio
-      ? `${over} ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`
-      : `${over} ${timeOverText({ excessTimeRatio })}`,
+  time: ({ lastingRatio = 0, excessTimeRatio = 0, isLargeExcess, isRecurringExcess }, over) => {
+    if (lastingRatio <= 2 * excessTimeRatio) return `${over} ${timeOverText({ excessTimeRatio })}`;
+    return isRecurringExcess
+      ? 'reached 200% on 3 or more days'
+      : `${over} ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`;
+  },
   hours: ({ timeOverRequestRatio }, over) => `${over} ${timeOverText({ timeOverRequestRatio })}`,
   priority: ({ priority }, over) => `${over} with priority ${priority}`,
   no_request: () => 'exposed without a request',

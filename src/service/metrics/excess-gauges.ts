@@ -54,7 +54,7 @@ export const excessGauges = {
   }),
   workloadLastingTime: workload({
     name: 'evictrank_workload_lasting_time_ratio',
-    help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full, and so do the last five hours if each peaked at twice the request or more. It is 0 with less than five hours of data, unless a finished run was mostly over the request. For work that comes in runs, the days count back from the last run.',
+    help: 'The share of time over the request that the alert judges: that of the window, but at most three times that of the last two days. A last day above 90% counts in full, and so do the last five hours if each peaked at twice the request or more. If that peak returned on three of the last seven days, each such day counts as a seventh. It is 0 with less than five hours of data, unless a finished run was mostly over the request. For work that comes in runs, the days count back from the last run.',
     samples: ({ summary }, add) => add(shortened(summary.excess?.byTime?.ratio)),
   }),
   workloadLastingPeaks: workload({
@@ -66,7 +66,7 @@ export const excessGauges = {
   workloadExcessNote: workload({
     name: 'evictrank_workload_excess_info',
     labels: ['note'],
-    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, requests nothing, is autoscaled on memory, holds mostly page cache, or has got worse in the last day. It also says why a raise is held back, or what must come with it.',
+    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, requests nothing, is autoscaled on memory, holds mostly page cache, has got worse in the last day, or keeps returning to twice its request. It also says why a raise is held back, or what must come with it.',
     samples({ summary, entry }, add) {
       const note = excessNote(summary, entry);
       if (note !== undefined) add(1, note);

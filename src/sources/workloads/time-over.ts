@@ -24,6 +24,7 @@ import type { History } from '../../sizing/history.ts';
 import {
   comesInRuns,
   exceededRequests,
+  isSampled,
   largeHours,
   type TimeOver,
   timeOverOf,
@@ -141,11 +142,10 @@ function* subjectsOf(
       before?.share === undefined || dayOf(before.lastHour) < dayOf(lastHour)
         ? 0
         : before.lastHour - retriedHours;
-    // The other hours of a job are read too, because it runs only for a part of them.
-    const isNeeded = comesInRuns(summary) ? (bytes: number) => bytes > 0 : Number.isFinite;
     const unreadHours = requests
-      .flatMap((bytes, i) =>
-        isNeeded(bytes) && (counts.samples[i] ?? 0) < stepsIn(counts.firstHour + i)
+      .flatMap((_, i) =>
+        isSampled(requests, i, comesInRuns(summary)) &&
+        (counts.samples[i] ?? 0) < stepsIn(counts.firstHour + i)
           ? counts.firstHour + i
           : [],
       )

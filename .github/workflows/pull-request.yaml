@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
         script: [test, "test:slow"]
         shard: [1/2, 2/2]
         runner: [ubuntu-24.04]

@@ -1,5 +1,7 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import { isIP } from 'node:net';
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { headersWithTenant } from '../config/tenant.ts';
 import { readOptional } from './credential-files.ts';
@@ -55,7 +57,7 @@ export function createConnection(settings: PrometheusSettings, socketPath?: stri
       agent = new HttpsAgent({
         ...options,
         ...files,
-        servername: settings.prometheusServerName,
+        ...identityOptions(settings.prometheusServerName),
         rejectUnauthorized: !settings.prometheusInsecureSkipVerify,
       });
     }
@@ -81,6 +83,13 @@ export function createConnection(settings: PrometheusSettings, socketPath?: stri
     },
     close: () => agent.destroy(),
   };
+}
+
+/** TLS allows no IP address as the server name, so an address is only compared with the certificate. */
+function identityOptions(name: string | undefined): ConnectionOptions {
+  if (name === undefined) return {};
+  if (!isIP(name)) return { servername: name };
+  return { servername: '', checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate) };
 }
 
 async function readHeaders(settings: PrometheusSettings): Promise<Record<string, string>> {

@@ -1,9 +1,13 @@
-import type { Agent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
+import { once } from 'node:events';
+import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { isIP, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import axios, { type AxiosResponse } from 'axios';
 import { QueryFailure, requestFailure } from './failures.ts';
+import { portOf } from './no-proxy.ts';
 import type { HttpProxy } from './proxy.ts';
+import { base64 } from './redaction.ts';
 
 export type HeaderValues = Readonly<Record<string, string>>;
 
@@ -47,7 +51,15 @@ const http = axios.create({
 export async function send({ method, url, headers, body }: HttpRequest, route: Route): Promise<HttpResponse> {
   const { proxy, signal, socketPath = null } = route;
   const isTls = url.protocol === 'https:';
-  const isTunnel = isTls && proxy !== undefined;
+  const fail = (error: unknown): never => {
+    const failure = requestFailure(error);
+    if (proxy === undefined || failure === error) throw failure;
+    throw new QueryFailure(failure.kind, `${failure.message}, with the proxy ${proxy.origin}`);
+  };
+  const tunnel = isTls && proxy ? await openTunnel(url, proxy, route).catch(fail) : undefined;
+  const agent = tunnel
+    ? new HttpsAgent({ ...tlsOptions(route), keepAlive: false, socket: tunnel })
+    : route.agent;
   const response: AxiosResponse<Readable> = await http
     .request({
       method,
@@ -56,20 +68,17 @@ export async function send({ method, url, headers, body }: HttpRequest, route: R
       data: body,
       signal,
       socketPath,
-      proxy: proxy?.config ?? false,
-      [isTls ? 'httpsAgent' : 'httpAgent']: isTunnel ? tunnelAgent(route) : route.agent,
+      proxy: (!isTls && proxy?.config) || false,
+      [isTls ? 'httpsAgent' : 'httpAgent']: agent,
     })
     .catch((error: unknown) => {
-      const failure = requestFailure(error);
-      if (proxy === undefined) throw failure;
-      throw new QueryFailure(failure.kind, `${failure.message}, with the proxy ${proxy.origin}`);
+      tunnel?.destroy();
+      return fail(error);
     });
   const { status, data } = response;
-  // If the proxy refuses a tunnel, axios returns the proxy's response as the server's.
-  if (proxy !== undefined && (status === 407 || (isTunnel && response.request.socket?.encrypted !== true))) {
+  if (proxy !== undefined && status === 407) {
     data.destroy();
-    const kind = status >= 500 ? 'unavailable' : 'proxy_failed';
-    throw new QueryFailure(kind, `the proxy ${proxy.origin} answered ${status}`);
+    throw refusal(proxy, status);
   }
   return {
     status,
@@ -80,8 +89,37 @@ export async function send({ method, url, headers, body }: HttpRequest, route: R
   };
 }
 
-/** axios opens the tunnel with the options of the agent. Without the signal, a silent proxy would keep the socket open. */
-function tunnelAgent({ agent, signal }: Route): HttpsAgent {
-  const options = { ...(agent instanceof HttpsAgent && agent.options), signal };
-  return new HttpsAgent(options);
+function refusal({ origin }: HttpProxy, status: number): QueryFailure {
+  return new QueryFailure(
+    status >= 500 ? 'unavailable' : 'proxy_failed',
+    `the proxy ${origin} answered ${status}`,
+  );
+}
+
+const tlsOptions = ({ agent }: Route): HttpsAgent['options'] =>
+  agent instanceof HttpsAgent ? agent.options : {};
+
+/** The tunnel of axios sends an IP address as the TLS server name, which Node.js 26 refuses. */
+async function openTunnel(url: URL, proxy: HttpProxy, route: Route): Promise<Socket> {
+  const { protocol, host, port, auth } = proxy.config;
+  const { ca, cert, key, rejectUnauthorized = true } = tlsOptions(route);
+  const trust = { ca, cert, key, rejectUnauthorized };
+  const path = `${url.hostname}:${portOf(url)}`;
+  const login = auth && { 'Proxy-Authorization': `Basic ${base64(`${auth.username}:${auth.password}`)}` };
+  const request = (protocol === 'https:' ? httpsRequest : httpRequest)({
+    method: 'CONNECT',
+    host,
+    port,
+    path,
+    headers: { Host: path, ...login },
+    signal: route.signal,
+    agent: false,
+    // Node.js would check the proxy's certificate against the header Host.
+    servername: isIP(host) ? '' : host,
+    ...trust,
+  });
+  const [{ statusCode = 0 }, socket] = (await once(request.end(), 'connect')) as [IncomingMessage, Socket];
+  if (statusCode === 200) return socket;
+  socket.destroy();
+  throw refusal(proxy, statusCode);
 }

@@ -1,12 +1,16 @@
-import { createServer, type IncomingMessage, request } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, request } from 'node:http';
+import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 
 /** An HTTP proxy that connects only to loopback. `decide` returns a status; undefined = it never answers a tunnel. */
-export async function startProxy(decide: (request: IncomingMessage) => number | undefined = () => 200) {
+export async function startProxy(
+  decide: (request: IncomingMessage) => number | undefined = () => 200,
+  tls?: ServerOptions,
+) {
   const seen: string[] = [];
   const sockets = new Set<Socket>();
-  const server = createServer((incoming, response) => {
+  const forward: RequestListener = (incoming, response) => {
     const { host, port, pathname, search } = new URL(incoming.url ?? '');
     const { method, headers } = incoming;
     seen.push(`${method} ${host}`);
@@ -18,8 +22,9 @@ export async function startProxy(decide: (request: IncomingMessage) => number | 
         response.destroy(),
       ),
     );
-  });
-  server.on('connection', (socket) => {
+  };
+  const server = tls ? createTlsServer(tls, forward) : createServer(forward);
+  server.on('connection', (socket: Socket) => {
     sockets.add(socket);
     socket
       .on('error', () => undefined)
@@ -32,7 +37,7 @@ export async function startProxy(decide: (request: IncomingMessage) => number | 
     if (status === undefined) return void socket.resume();
     socket.write(`HTTP/1.1 ${status} Status\r\n\r\n`);
     if (status !== 200) return void socket.end();
-    const target = connect(Number(incoming.url?.split(':')[1]), '127.0.0.1').on('error', () =>
+    const target = connect(Number(incoming.url?.split(':').at(-1)), '127.0.0.1').on('error', () =>
       socket.destroy(),
     );
     socket.pipe(target).pipe(socket);
@@ -42,5 +47,9 @@ export async function startProxy(decide: (request: IncomingMessage) => number | 
     server.close();
     for (const socket of sockets) socket.destroy();
   });
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen, sockets };
+  return {
+    url: `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    seen,
+    sockets,
+  };
 }

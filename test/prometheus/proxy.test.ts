@@ -1,8 +1,10 @@
+import type { TLSSocket } from 'node:tls';
 import { expect, test } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
 import { isExcluded } from '../../src/prometheus/no-proxy.ts';
 import { proxyFor } from '../../src/prometheus/proxy.ts';
 import { until } from '../support/until.ts';
+import { issueCertificate } from './certificates.ts';
 import { startProxy } from './forward-proxy.ts';
 import { authority, tls } from './login-mocks.ts';
 import { clientFor, failureOf, QUERY, temporaryFile } from './settings.ts';
@@ -39,6 +41,49 @@ test.each([
   });
   expect((await failureOf(client.instant(QUERY))).kind).toBe(kind);
   await until(() => expect(proxy.sockets.size).toBe(0));
+});
+
+test.each([
+  { host: '127.0.0.1', certified: '127.0.0.1', wantSent: [false] },
+  { host: '127.0.0.1', certified: 'localhost', wantSent: [] },
+  { host: '127.0.0.2', certified: '127.0.0.1', wantSent: [] },
+  { host: '[::1]', certified: '127.0.0.1', wantSent: [] },
+  { host: 'localhost', certified: 'localhost', wantSent: ['localhost'] },
+  { host: 'localhost', certified: '127.0.0.1', wantSent: [] },
+  { host: '127.0.0.1', certified: 'a.test', serverName: 'a.test', wantSent: ['a.test'] },
+  { host: 'localhost', certified: '127.0.0.1', serverName: '127.0.0.1', wantSent: [false] },
+  { host: '127.0.0.1', certified: '127.0.0.1', serverName: '127.0.0.2', wantSent: [] },
+])(
+  'checks a certificate for $certified behind a proxy against $host or the server name $serverName',
+  async ({ host, certified, serverName, wantSent }) => {
+    const { cert, private: key } = await issueCertificate(certified, authority);
+    const sentNames: TLSSocket['servername'][] = [];
+    const { port } = await startWireServer(
+      (response) => {
+        sentNames.push((response.socket as TLSSocket).servername);
+        sendJson(response, ONE_SAMPLE);
+      },
+      { cert, key },
+    );
+    for (const proxy of [await startProxy(), await startProxy(undefined, tls)]) {
+      const query = clientFor(`https://${host}:${port}`, {
+        prometheusProxyUrl: proxy.url,
+        prometheusCaFile: temporaryFile(authority.cert),
+        prometheusServerName: serverName,
+      }).instant(QUERY);
+      if (wantSent.length > 0) await query;
+      else expect((await failureOf(query)).message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
+      expect([sentNames.splice(0), proxy.seen]).toEqual([wantSent, [`CONNECT ${host}:${port}`]]);
+      await until(() => expect(proxy.sockets.size).toBe(0));
+    }
+  },
+);
+
+test('asks a proxy with an unknown certificate for no tunnel', async () => {
+  const proxy = await startProxy(undefined, tls);
+  const { url } = await startWireServer(ok, tls);
+  const { kind } = await failureOf(clientFor(url, { prometheusProxyUrl: proxy.url }).instant(QUERY));
+  expect([kind, proxy.seen]).toEqual(['tls', []]);
 });
 
 test('chooses a proxy from the environment only on request', async () => {

@@ -111,8 +111,11 @@ const failureTexts: readonly (readonly [RegExp, FailureKind])[] = [
   [/err-mimir-max-/, 'too_large'],
   [/err-mimir-tenant-max-request-rate/, 'rate_limited'],
   [/err-mimir-(store-consistency-check-failed|bucket-index-too-old|ingester-max-inflight)/, 'unavailable'],
-  // Cortex has no codes (`pkg/util/limiter/query_limiter.go`, `pkg/util/validation`).
-  [/the query (hit|exceeded) the max|query hit the max|the query time range exceeds the limit/, 'too_large'],
+  // Cortex has no codes (`pkg/util/limiter`, `pkg/util/validation`).
+  [
+    /query (hit|exceeded) the (max|aggregated)|query (time range|response size) exceeds (the )?limit/,
+    'too_large',
+  ],
   // VictoriaMetrics includes the name of the flag.
   [
     /-search\.max(SamplesPer|PointsPer|PointsSubqueryPer|UniqueTimeseries|Series|ResponseSeries|QueryLen|MemoryPer|\*)/,

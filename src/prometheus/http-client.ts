@@ -35,7 +35,7 @@ export interface ClientOptions {
   readonly socketPath?: string | undefined;
   /** Names the backend in errors, instead of its URL. */
   readonly shownAs?: string | undefined;
-  /** Delay before each retry. */
+  /** Delay before each retry. After a 429, longer delays follow the last. */
   readonly retryDelaysMs?: readonly number[];
 }
 

@@ -9,6 +9,8 @@ export interface Retrying {
   onRetry(failure: QueryFailure, delayMs: number): void;
 }
 
+const longestDelayMs = 4000;
+
 /** Repeats a request if that can help, but never sooner than the backend allows. @throws QueryFailure */
 export async function withRetries<Result>(
   request: () => Promise<Result>,
@@ -23,7 +25,7 @@ export async function withRetries<Result>(
     } catch (error) {
       // If a retry times out, the error also includes the first failure.
       const failure = signal.aborted ? endedBy(retrying, before) : requestFailure(error);
-      const ownDelayMs = delaysMs[attempt];
+      const ownDelayMs = delaysMs[attempt] ?? throttledDelayMs(failure, delaysMs, attempt, deadlineMs);
       if (ownDelayMs === undefined || !isRetryable(failure)) throw failure;
       const delayMs = Math.max(ownDelayMs, requestedWaitMs(failure, deadlineMs));
       onRetry(failure, delayMs);
@@ -32,6 +34,20 @@ export async function withRetries<Result>(
       await delay(delayMs, undefined, { signal }).catch(() => undefined);
     }
   }
+}
+
+/** A shared backend can throttle for many seconds, so the last delay keeps doubling while the timeout allows it. */
+function throttledDelayMs(
+  { kind }: QueryFailure,
+  delaysMs: readonly number[],
+  attempt: number,
+  deadlineMs: number,
+): number | undefined {
+  const lastMs = delaysMs.at(-1);
+  if (kind !== 'rate_limited' || lastMs === undefined) return undefined;
+  const delayMs = Math.min(longestDelayMs, lastMs * 2 ** (attempt + 1 - delaysMs.length));
+  // The query needs time too.
+  return performance.now() + 1.5 * delayMs < deadlineMs ? delayMs : undefined;
 }
 
 /** Throws if the wait would end in a timeout, because callers answer a timeout with more, smaller queries. */

@@ -88,6 +88,29 @@ test.each([
   expect(requests).toHaveLength(1);
 });
 
+test('keeps backing off after a 429 without Retry-After', async () => {
+  const timesMs: number[] = [];
+  const { url } = await startWireServer((response) => {
+    if (timesMs.push(performance.now()) <= 6) response.writeHead(429).end('too many outstanding requests');
+    else sendJson(response, ONE_SAMPLE);
+  });
+  await clientFor(url, {}, { retryDelaysMs: [5, 10] }).instant(QUERY);
+  expect(Number(timesMs[6]) - Number(timesMs[5])).toBeGreaterThan(150);
+});
+
+test.each([
+  { status: 429, wantKind: 'rate_limited', wantRequests: 3 },
+  { status: 503, wantKind: 'unavailable', wantRequests: 2 },
+])(
+  'reports a $status that never ends as such, not as a timeout',
+  async ({ status, wantKind, wantRequests }) => {
+    const { url, requests } = await startWireServer((response) => response.writeHead(status).end());
+    const client = clientFor(url, { prometheusTimeoutMs: 2250 }, { retryDelaysMs: [250] });
+    const { kind } = await failureOf(client.instant(QUERY));
+    expect([kind, requests.length]).toEqual([wantKind, wantRequests]);
+  },
+);
+
 test('restores the case of known label values only', async () => {
   const given = [
     { pod: 'running', phase: 'running' },

@@ -51,7 +51,7 @@ test('sends a range query with start, end and step in seconds', async () => {
 });
 
 test.each([
-  ['thanos', { dedup: 'true', partial_response: 'false', max_source_resolution: '0s' }],
+  ['thanos', { dedup: 'true', partial_response: 'false', max_source_resolution: '1s' }],
   ['mimir', { stats: 'all' }],
   ['victoriametrics', { nocache: '1' }],
 ] as const)('%s is queried with its own parameters', async (prometheusDialect, own) => {

@@ -85,7 +85,8 @@ describe('the service with a faulty backend', () => {
     ],
   ])('that %s reports the failed query, exports source_up 0 and no ranks', async (name, listener, error) => {
     const backend = await startWireBackend(listener);
-    const flags = name === 'is too slow' ? ['--prometheus.timeout=1s'] : [];
+    const flags =
+      { 'is too slow': ['--prometheus.timeout=1s'], 'answers 429': ['--prometheus.timeout=3s'] }[name] ?? [];
     const service = await startQuickService(backend.url, flags, hasEnded);
     const status = await service.statusWhen(hasEnded);
     expect(status).toMatchObject({ ready: false, lastRefresh: { outcome: 'failed' }, data: null });

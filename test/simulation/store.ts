@@ -1,8 +1,10 @@
 /** The store of one seed: its part of a real Prometheus, with the faults of queries in front of it. */
+
 import { Agent } from 'node:http';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeRequest, type RequestSeries } from '../../demo/write-request.ts';
+import { parseDurationMs } from '../../src/foundation/time.ts';
 import { targetsOf } from './exporters.ts';
 import { errors, type Query, type TargetName } from './faults.ts';
 import { type Plan, perCluster } from './plan.ts';
@@ -91,7 +93,8 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
       const [status, errorType, error] = failure[1];
       return [status, JSON.stringify({ status: 'error', errorType, error })];
     }
-    const takesDownsampled = isThanos && !/^0s?$/.test(form.get('max_source_resolution') ?? '0');
+    const takesDownsampled =
+      isThanos && (parseDurationMs(form.get('max_source_resolution') ?? '') ?? 0) >= 300_000;
     const view = answers.includes('empty') ? nothing : takesDownsampled ? allResolutions : raw;
     form.set('query', text.replaceAll(`"${raw}"`, `"${view}"`));
     // Statistics would double the size of most answers.

@@ -47,24 +47,25 @@ export interface ConstraintObjects {
   readonly closedBudgets?: readonly ClosedBudget[] | undefined;
 }
 
-export function podRulesOf(pod: KubernetesPod): PodRules {
+export function podRulesOf(pod: KubernetesPod, nowMs: number): PodRules {
   const { namespace, name, node, labels, rules, volumes } = pod;
   const claims = volumes.flatMap(({ persistentVolumeClaim: claim }) =>
     claim?.claimName ? `${namespace}/${claim.claimName}` : [],
   );
-  return { namespace, name, node, labels, rules, claims, keepReason: keepReasonOf(pod) };
+  return { namespace, name, node, labels, rules, claims, keepReason: keepReasonOf(pod, nowMs) };
 }
 
-function keepReasonOf({ owner, isOwnedByNode, annotations, volumes }: KubernetesPod): PodRules['keepReason'] {
+function keepReasonOf(pod: KubernetesPod, nowMs: number): PodRules['keepReason'] {
+  const { owner, isOwnedByNode, annotations, volumes, startedAtMs = nowMs } = pod;
   if (isOwnedByNode || owner?.kind === 'DaemonSet') return undefined;
-  const needed = volumes.filter((volume) => !isDisposable(volume.name, annotations));
+  const needed = volumes.filter((volume) => !isDisposable(volume, annotations));
   if (needed.some(({ hostPath }) => hostPath)) return 'host_path';
   // Next to a claim, or in any other kind of workload, an emptyDir is taken to be scratch space.
   const hasOnlyEmptyDir =
     needed.some(({ emptyDir }) => emptyDir) && !volumes.some((volume) => volume.persistentVolumeClaim);
   const isStateful = owner?.kind === 'StatefulSet' || owner?.kind === 'StrimziPodSet';
   if (isStateful && hasOnlyEmptyDir) return 'empty_dir';
-  return forbidsScaleDown(annotations) ? 'protected_pod' : undefined;
+  return forbidsScaleDown(annotations, Math.max(0, nowMs - startedAtMs)) ? 'protected_pod' : undefined;
 }
 
 /** Apart from these fields, the only object in a volume's spec is its source, such as `nfs` or `rbd`. */
@@ -130,11 +131,11 @@ const budgetKind = {
 };
 
 /** Replicas are listed in a row, and share their labels and rules, which keeps a large cluster small. */
-function podKind(): ObjectKind<z.ZodType<PodRules[]>> {
+function podKind(nowMs: number): ObjectKind<z.ZodType<PodRules[]>> {
   let last: PodRules | undefined;
   const shared = <Part>(own: Part, earlier = own): Part => (isDeepStrictEqual(own, earlier) ? earlier : own);
   const schema = kinds.pods.schema.transform((object): PodRules[] => {
-    const pod = podRulesOf(object);
+    const pod = podRulesOf(object, nowMs);
     const hasEnded = object.phase === 'Succeeded' || object.phase === 'Failed';
     // Between the runs of a job, only a finished pod shows the folder that it writes to.
     const showsFolder = object.owner?.kind === 'Job' && pod.keepReason === 'host_path';
@@ -171,10 +172,11 @@ export function listVolumes(api: KubernetesApi, onFailure: OnFailure): Promise<C
 export async function listConstraintObjects(
   api: KubernetesApi,
   onFailure: OnFailure,
+  nowMs: number,
 ): Promise<ConstraintObjects> {
   const [nodes, pods, volumes, budgets] = await Promise.all([
     listAll(api, kinds.nodes, onFailure),
-    listAll(api, podKind(), onFailure),
+    listAll(api, podKind(nowMs), onFailure),
     listVolumes(api, onFailure),
     listAll(api, budgetKind, onFailure),
   ]);

@@ -1,18 +1,31 @@
 /** The annotations with which the owner of a pod or a node tells the cluster autoscaler and Karpenter whether they may remove the node. */
+import type { VolumeSpec } from '../kubelet/disk-usage.ts';
 import type { LabelMap } from './scheduling-rules.ts';
 
-export function forbidsScaleDown(annotations: LabelMap = {}): boolean {
+/** @param ageMs of a pod. On a node, Karpenter accepts no duration. */
+export function forbidsScaleDown(annotations: LabelMap = {}, ageMs = Infinity): boolean {
+  const safeToEvict = annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'];
   return (
-    annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'false' ||
+    safeToEvict === 'false' ||
+    safeToEvict === 'on-completion' ||
     annotations['cluster-autoscaler.kubernetes.io/scale-down-disabled'] === 'true' ||
     annotations['karpenter.sh/do-not-disrupt'] === 'true' ||
+    ageMs < goDurationMs(annotations['karpenter.sh/do-not-disrupt']) ||
     annotations['karpenter.sh/do-not-evict'] === 'true'
   );
 }
 
+/** Reads a duration such as `1.5h` or `1h30m`. Like Karpenter (`pkg/utils/pod/scheduling.go`), it takes other texts for none. */
+function goDurationMs(text = ''): number {
+  const [, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:([\d.]+)h)?(?:([\d.]+)m)?(?:([\d.]+)s)?$/.exec(text) ?? [];
+  return 1000 * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+}
+
 /** Returns true if a pod's annotations say that this `hostPath` or `emptyDir` volume may be lost. */
-export function isDisposable(volume: string, annotations: LabelMap): boolean {
-  const listed =
-    annotations['cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes']?.split(',') ?? [];
-  return annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'true' || listed.includes(volume);
+export function isDisposable({ name, emptyDir }: VolumeSpec, annotations: LabelMap): boolean {
+  if (annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'true') return true;
+  const listed = annotations['cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes']?.split(',');
+  // The autoscaler ignores an emptyDir in memory, so owners don't list it.
+  return listed !== undefined && (listed.includes(name) || emptyDir?.medium === 'Memory');
 }

@@ -9,6 +9,7 @@ import { withConstraintObjects, withConstraints } from '../../src/placement/volu
 import { plainScope } from '../support/plain-scope.ts';
 import { nodesOf, type SampleNode, sample } from './sample-pools.ts';
 
+const nowMs = Date.parse('2026-03-09T12:00:00Z');
 const api = { name: 'api', request: 1 };
 const db = { name: 'db', request: 0.5 };
 /** The database runs alone on n0, which is the emptiest node. */
@@ -171,6 +172,7 @@ async function inApi(
         : Promise.resolve({ kind: 'List', items: items ?? [] });
     },
     ({ message }) => failures.push(message),
+    nowMs,
   );
   return { ...review(nodes, withConstraintObjects(series, objects, offNodeDrivers)), failures };
 }
@@ -357,6 +359,7 @@ test.each<Record<string, string>>([
 
 const hostPath = { name: 'host', hostPath: { path: '/data' } };
 const emptyDir = { name: 'scratch', emptyDir: {} };
+const inMemory = { name: 'config', emptyDir: { medium: 'Memory' } };
 const safePod = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
 const safeVolumes = (names: string) => ({
   'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': names,
@@ -378,6 +381,19 @@ test.each<{ kind: string; volumes: object[]; annotations: object; wantReason: st
     annotations: { 'karpenter.sh/do-not-disrupt': 'true' },
     wantReason: 'protected_pod',
   },
+  {
+    kind: 'Job',
+    volumes: [],
+    annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'on-completion' },
+    wantReason: 'protected_pod',
+  },
+  {
+    kind: 'StatefulSet',
+    volumes: [emptyDir, inMemory],
+    annotations: safeVolumes('scratch'),
+    wantReason: undefined,
+  },
+  { kind: 'StatefulSet', volumes: [inMemory], annotations: {}, wantReason: 'empty_dir' },
   { kind: 'StatefulSet', volumes: [hostPath, emptyDir], annotations: safePod, wantReason: undefined },
   {
     kind: 'StatefulSet',
@@ -414,6 +430,26 @@ test.each<{ kind: string; volumes: object[]; annotations: object; wantReason: st
       wantReason ? [{ node: 'n0', holder: 'shop/db-0-0', reason: wantReason }] : [],
     );
     expect(pool?.removableNodes).toHaveLength(4);
+  },
+);
+
+test.each([
+  { duration: '2000h', ageMinutes: 600, wantKept: ['n0'] },
+  { duration: '1.5h', ageMinutes: 89, wantKept: ['n0'] },
+  { duration: '1h30m', ageMinutes: 91, wantKept: [] },
+  { duration: '30m', ageMinutes: undefined, wantKept: ['n0'] },
+  { duration: 'false', ageMinutes: -1, wantKept: [] },
+])(
+  'do-not-disrupt: $duration on a pod of $ageMinutes minutes keeps $wantKept',
+  async ({ duration, ageMinutes, wantKept }) => {
+    const annotations = { 'karpenter.sh/do-not-disrupt': duration };
+    const metadata = { namespace: 'shop', name: 'db-0-0', annotations };
+    const startTime = ageMinutes && new Date(nowMs - ageMinutes * 60_000).toISOString();
+    const { pool } = await inApi(
+      {},
+      { pods: [{ metadata, spec: { nodeName: 'n0' }, status: { startTime } }] },
+    );
+    expect(pool?.keptNodes.map(({ node }) => node)).toEqual(wantKept);
   },
 );
 

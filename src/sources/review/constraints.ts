@@ -34,7 +34,7 @@ export async function withClusterConstraints(
   }
   const failures = new Set<string>();
   const objects = await withClusterApi(source, context, (api) =>
-    listConstraintObjects(api, ({ message }) => failures.add(message)),
+    listConstraintObjects(api, ({ message }) => failures.add(message), snapshot.evaluatedAtMs),
   );
   const names = new Set(objects.nodes?.map(({ name }) => name));
   const isOtherCluster = objects.nodes && !snapshot.nodes.some(({ node }) => names.has(node.name));
@@ -56,7 +56,9 @@ export async function withVolumes(
   context: SourceContext,
 ): Promise<SchedulingFacts> {
   if (kubernetes !== undefined) {
-    const pods = [...kubernetes.resources.values()].flat().map(({ object }) => podRulesOf(object));
+    const pods = [...kubernetes.resources.values()]
+      .flat()
+      .map(({ object }) => podRulesOf(object, snapshot.evaluatedAtMs));
     const listed =
       source.kind === 'live' && pods.some(({ claims }) => claims.length > 0)
         ? await withLiveApi(source.flags, context, (api) =>

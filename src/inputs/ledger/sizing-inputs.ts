@@ -13,8 +13,8 @@ import { highest } from '../queries/source.ts';
 export const oomEventsMetric = 'container_oom_events_total';
 
 /**
- * Whether a container without a sign of a kill was not killed. The reasons have no series until a container restarts, so none
- * is missing if there was no restart in the window.
+ * Whether a container without a sign of a kill was not killed. The reasons have no series until a container restarts, and
+ * lose it with the pod. So none is missing if the window has one, or had no restart.
  * @throws PrometheusError
  */
 export async function askAreKillsExported(question: Question, windowMs: number): Promise<boolean> {
@@ -23,8 +23,10 @@ export async function askAreKillsExported(question: Question, windowMs: number):
   const exported = `count(${reasons}) and count(${restarts}) or max(${restarts}) == 0`;
   const [now] = await askSamples('termination_reasons', exported, question);
   if (now?.value !== 0) return now !== undefined;
-  const never = `max(max_over_time(${restarts}[${formatDuration(windowMs)}])) == 0`;
-  return (await askSamples('no_restarts', never, question)).length > 0;
+  const inWindow = (selector: string): string =>
+    `max(max_over_time(${selector}[${formatDuration(windowMs)}]))`;
+  const explained = `${inWindow(reasons)} or ${inWindow(restarts)} == 0`;
+  return (await askSamples('no_restarts', explained, question)).length > 0;
 }
 
 /**

@@ -25,8 +25,8 @@ import { standingGauges, workloadGauges } from './workload-gauges.ts';
 
 export type { MetricFamily } from './gauge.ts';
 
-/** Every exported metric, one row each. Alerts, dashboards and docs take the names from here. */
-export const metrics = {
+/** The metrics about pods, nodes and workloads, which `--metrics.disable` can omit. */
+export const snapshotGauges = {
   ...podGauges,
   ...kernelGauges,
   ...containerGauges,
@@ -54,6 +54,11 @@ export const metrics = {
   ...totalGauges,
   ...progressGauges,
   ...compactGauges,
+} as const;
+
+/** Every exported metric, one row each. Alerts, dashboards and docs take the names from here. */
+export const metrics = {
+  ...snapshotGauges,
   ...servedClusterGauges,
   ...serviceGauges,
   ...serviceEvents,

@@ -35,6 +35,12 @@ describe('--metrics.disable', () => {
     expect(omittedBy('evictrank_node_complete')).toEqual(['evictrank_node_complete{node="n1"} 1']);
   });
 
+  it('warns of no name that it omits, but of those about the service itself', () => {
+    const names = series().map((line) => line.replace(/[{ ].*/, ''));
+    expect(disabledMetricWarnings([...names, 'evictrank_workload_plan_change_bytes'])).toEqual([]);
+    expect(disabledMetricWarnings(['evictrank_source_up'])).toHaveLength(1);
+  });
+
   it('warns of names without effect', () => {
     expect(disabledMetricWarnings(['classic', 'evictrank_pod_info', 'pod_info'])).toEqual([
       expect.stringContaining('=pod_info has no effect'),

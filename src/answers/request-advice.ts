@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { noteFor } from '../advice/remedies/review-step.ts';
 import { peakName } from '../advice/words/peak-name.ts';
-import { sentences } from '../advice/words/wording.ts';
+import { sentences, timesText } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { spanText } from '../dangers/wording.ts';
 import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
@@ -13,7 +13,7 @@ import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { containerChangesText, podTotalText } from '../sizing/container-text.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
-import { type LargeRaise, largeRaiseOf } from '../sizing/large-raise.ts';
+import { largeRaiseOf } from '../sizing/large-raise.ts';
 import {
   advisedChange,
   advisedTotalBytes,
@@ -54,54 +54,66 @@ export function requestAdviceOf(
   snapshot: Snapshot,
   name?: string,
 ): AdviceInWords | undefined {
+  const question = ownerQuestionOf(summary, snapshot, name);
+  if (question !== undefined) return question;
+  const advice = changeAdviceOf(summary, snapshot, name);
+  if (advice === undefined || !asksAboutRarePeak(summary)) return advice;
+  const notes = sentences(advice.note ?? undefined, `It ${rareEventText(summary)}.`, rarePeakStep(summary));
+  return { ...advice, note: notes.join(' ') };
+}
+
+/**
+ * Returns the advice if it is only a question for the owner: about a large raise, or about a rare peak if the ordinary days need no change.
+ * @param evictedHours has the hour of each eviction for memory.
+ */
+export function ownerQuestionOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name?: string,
+  evictedHours: readonly number[] = [],
+): AdviceInWords | undefined {
   const large = largeRaiseOf(summary);
   if (large !== undefined) {
     const { requestBytes } = large;
-    const step = requestBytes ? decisionStep(requestBytes, summary, name) : planStatuses.needs_decision;
-    return { step, requestBytes, why: largeRaiseEvidence(large), note: largeRaiseStep(large) };
-  }
-  const advice = changeAdviceOf(summary, snapshot, name);
-  if (!asksAboutRarePeak(summary)) return advice;
-  if (advice)
+    const evicted = evictedHours.length > 0 ? `, was evicted ${timesText(evictedHours.length)},` : '';
     return {
-      ...advice,
-      note: sentences(advice.note ?? undefined, `It ${rareEventText(summary)}.`, rarePeakStep(summary)).join(
-        ' ',
-      ),
+      step: decisionStep(requestBytes, summary, name),
+      requestBytes,
+      why: `It ${largePeakText(large)}${evicted} and has no known limit.`,
+      note: largeRaiseStep(large),
     };
+  }
+  if (!asksAboutRarePeak(summary) || changeAdviceOf(summary, snapshot) !== undefined) return undefined;
+  const { peakHours = [], isUnlimited, hitLimit } = summary.rarePeak ?? {};
+  const peakHour = Math.max(...peakHours);
+  const hoursAgo = hourAt(snapshot.evaluatedAtMs) - peakHour;
+  const when = hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
+  // The last sample can be from the hour before the eviction.
+  const wasEvicted = !hitLimit && evictedHours.some((hour) => [0, 1].includes(hour - peakHour));
   return {
-    step: `It ${rareEventAt(summary, snapshot)}`,
+    step: `${name ?? 'It'} ${rareEventText(summary, when)}${wasEvicted ? ', and was evicted' : ''}`,
     requestBytes: undefined,
-    why: ordinaryDaysText(summary),
+    why: sentences(isUnlimited && 'It has no known limit.', ordinaryDaysText(summary)).join(' '),
     note: rarePeakStep(summary),
   };
 }
 
-export function largeRaiseEvidence(raise: LargeRaise, evictions = 0): string {
-  const evicted = evictions > 0 ? `, was evicted ${evictions === 1 ? 'once' : `${evictions} times`},` : '';
-  return `It ${largePeakText(raise)}${evicted} and has no known limit.`;
-}
-
-function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: string | undefined): string {
+function decisionStep(
+  bytes: number | undefined,
+  { requestBytes }: WorkloadSummary,
+  name: string | undefined,
+): string {
   const instead = requestBytes ? ` instead of ${formatMebibytes(requestBytes)}` : '';
-  return `Decide whether to request ${formatMebibytes(bytes)}${instead}${name ? ` for ${name}` : ''}`;
+  const amount = bytes ? `${formatMebibytes(bytes)}${instead}` : 'more than its nodes have room for';
+  return `Decide whether to request ${amount}${name ? ` for ${name}` : ''}`;
 }
 
-export function asksAboutRarePeak({ rarePeak, isStatic, exception }: WorkloadSummary): boolean {
+function asksAboutRarePeak({ rarePeak, isStatic, exception }: WorkloadSummary): boolean {
   return rarePeak !== undefined && !isStatic && !exception?.isIgnored;
 }
 
-/** Says what happened and when, without a subject. */
-export function rareEventAt(summary: WorkloadSummary, { evaluatedAtMs }: Snapshot): string {
-  const hoursAgo = hourAt(evaluatedAtMs) - Math.max(...(summary.rarePeak?.peakHours ?? []));
-  return rareEventText(
-    summary,
-    hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours',
-  );
-}
-
 /** Returns the advice, leaving out the part about a rare peak. */
-export function changeAdviceOf(
+function changeAdviceOf(
   summary: WorkloadSummary,
   snapshot: Snapshot,
   name?: string,

@@ -30,6 +30,10 @@ export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
+export function timesText(times: number): string {
+  return times === 1 ? 'once' : `${times} times`;
+}
+
 /** A size to read; the sign is left to the sentence. */
 export function size(bytes: number): string {
   return readableBytes(Math.abs(bytes));

@@ -5,14 +5,7 @@ import { killsStep, reviewStep } from '../../advice/remedies/review-step.ts';
 import { uncertainRankText } from '../../advice/words/uncertain-rank.ts';
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { podSteps } from '../../answers/pod-lead.ts';
-import {
-  type AdviceInWords,
-  asksAboutRarePeak,
-  changeAdviceOf,
-  largeRaiseEvidence,
-  rareEventAt,
-  requestAdviceOf,
-} from '../../answers/request-advice.ts';
+import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
 import { noStepText, usageText } from '../../answers/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads.ts';
 import { workloadText } from '../../cluster/workload.ts';
@@ -25,9 +18,7 @@ import { momentOf } from '../../history/pod-end.ts';
 import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { RankedPod, ScaledToZeroWorkload, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { firstPlaces } from '../../review/excess.ts';
-import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';
-import { ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../../sizing/time-over.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
@@ -61,7 +52,10 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
   const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
   const needsPodStep =
     summary.leak !== undefined ||
-    (isUrgent && !endsKills && !startsWithReview(facts) && (!asksOwner(facts) || podSteps(facts).length > 0));
+    (isUrgent &&
+      !endsKills &&
+      !startsWithReview(facts) &&
+      (!questionOf(facts) || podSteps(facts).length > 0));
   const screen = [
     isUrgent ? podVerdict : [],
     leadLines(facts, advice, layout),
@@ -72,7 +66,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
       ...field('danger', !isUrgent && dangerText(facts), layout),
       ...field(
         'node',
-        isUrgent && !needsPodStep && !asksOwner(facts) && facts.explained.explanation.whyNoRequest,
+        isUrgent && !needsPodStep && !questionOf(facts) && facts.explained.explanation.whyNoRequest,
         layout,
       ),
       ...evictionLines(facts, layout),
@@ -108,49 +102,24 @@ function isBeingEnded({ level, danger }: PodVerdict): boolean {
 
 const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
 
-function adviceOf({ summary, snapshot }: WorkloadFacts): AdviceInWords | undefined {
-  return isOnlyRarePeak({ summary, snapshot })
-    ? undefined
-    : requestAdviceOf(summary, snapshot, nameOf(summary));
+function adviceOf(facts: WorkloadFacts): AdviceInWords | undefined {
+  return questionOf(facts) ?? requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary));
 }
 
-/** If the ordinary days need no change, the rare peak is the verdict. */
-function isOnlyRarePeak({ summary, snapshot }: Omit<WorkloadFacts, 'hours'>): boolean {
-  return (
-    asksAboutRarePeak(summary) && !largeRaiseOf(summary) && changeAdviceOf(summary, snapshot) === undefined
-  );
-}
-
-function asksOwner(facts: WorkloadFacts): boolean {
-  return isOnlyRarePeak(facts) || largeRaiseOf(facts.summary) !== undefined;
-}
-
-function rarePeakLines({ summary, snapshot, evictions = [] }: WorkloadFacts, layout: Layout): Block {
-  const { peakHours = [], isUnlimited, hitLimit } = summary.rarePeak ?? {};
-  // The last sample can be from the hour before the eviction.
-  const wasEvicted = evictions.some((end) =>
-    [0, 1].includes(hourAt(momentOf(end) ?? 0) - Math.max(...peakHours)),
-  );
-  const event = `${nameOf(summary)} ${rareEventAt(summary, snapshot)}${wasEvicted && !hitLimit ? ', and was evicted' : ''}.`;
-  return [
-    ...wrap(sentences(event, isUnlimited && 'It has no known limit.').join(' '), layout).map(
-      layout.colors.bold,
-    ),
-    ...wrap(ordinaryDaysText(summary), layout),
-  ];
+/** If there is a question for the owner, it is the verdict, and its note is the step. */
+function questionOf({ summary, snapshot, evictions = [] }: WorkloadFacts): AdviceInWords | undefined {
+  const evictedHours = evictions.filter(isForMemory).map((end) => hourAt(momentOf(end) ?? 0));
+  return ownerQuestionOf(summary, snapshot, nameOf(summary), evictedHours);
 }
 
 function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
-  if (isOnlyRarePeak(facts)) return rarePeakLines(facts, layout);
   const { summary, snapshot } = facts;
   const figures = workloadFigures(summary, snapshot);
+  const question = questionOf(facts);
   const headline = advice?.requestBytes
     ? advice.step
-    : `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`;
-  const large = largeRaiseOf(summary);
-  const usage = large
-    ? largeRaiseEvidence(large, facts.evictions?.filter(isForMemory).length)
-    : usageText(figures);
+    : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
+  const usage = question?.why ?? usageText(figures);
   return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
 }
 
@@ -165,17 +134,16 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
   return field(spanText(1000 * snapshot.windowSeconds), text, layout);
 }
 
-/** If no review would patch the workload, the note of its advice is the step. */
-function isNoteTheStep({ summary, snapshot }: WorkloadFacts): boolean {
-  if (largeRaiseOf(summary) !== undefined) return true;
+function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
   return snapshot.plan?.get(workloadText(summary.workload))?.needsLargerNodes === true;
 }
 
 function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   const { summary } = facts;
+  const { why, note } = questionOf(facts) || !advice ? {} : advice;
   return [
-    ...field('amount', !largeRaiseOf(summary) && (advice?.why ?? undefined), layout),
-    ...field('note', !summary.leak && !isNoteTheStep(facts) && (advice?.note ?? undefined), layout),
+    ...field('amount', why ?? undefined, layout),
+    ...field('note', !summary.leak && !needsLargerNodes(facts) && (note ?? undefined), layout),
     ...field('cache', cacheNote(summary), layout),
   ];
 }
@@ -224,8 +192,7 @@ function lastRunText({
 }
 
 function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
-  if (isOnlyRarePeak(facts)) return field('do', rarePeakStep(facts.summary), layout);
-  if (isNoteTheStep(facts)) return field('do', advice?.note ?? undefined, layout);
+  if (questionOf(facts) || needsLargerNodes(facts)) return field('do', advice?.note ?? undefined, layout);
   return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
 }
 

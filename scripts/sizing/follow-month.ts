@@ -1,5 +1,6 @@
 /** Follows weekly advice for four weeks of a trace. scripts/sizing/README.md describes the method. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
+import { isSteady, largeRaiseOf } from '../../src/sizing/large-raise.ts';
 import { recommendRequest } from '../../src/sizing/recommendation.ts';
 import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
 import { factsOfOnePod } from './one-pod.ts';
@@ -12,12 +13,14 @@ const guesses = [0.7, 1.2, 2, 4];
 /** Smaller series would swing by their rounding. */
 const minPeakBytes = 30 * mebibyte;
 
-/** Returns the request for the coming week. */
-type Advisor = (pastHours: readonly number[], requestBytes: number) => number;
+/** Returns the request for the coming week, or undefined if a large raise waits for the workload's owner. */
+type Advisor = (pastHours: readonly number[], requestBytes: number) => number | undefined;
 
 const evictrank: Advisor = (pastHours, requestBytes) => {
   const facts = factsOfOnePod(pastHours.slice(-weekHours), requestBytes);
   const toBytes = recommendRequest(facts).requestBytes ?? requestBytes;
+  const isUnbounded = !isSteady(facts, []) || undefined;
+  if (largeRaiseOf({ ...facts, isUnbounded, recommendedRequestBytes: toBytes })) return undefined;
   return isWorthRestart(facts, { fromBytes: requestBytes, toBytes }) ? toBytes : requestBytes;
 };
 
@@ -55,19 +58,21 @@ function workloadsOf(series: readonly number[]): readonly TracedWorkload[] {
 }
 
 /** All are percentages: of the workloads in an average week after the first review, and for memory, of the first requests. */
-export type MonthScore = Readonly<Record<'changed' | 'reversed' | 'exceeded' | 'memory', number>>;
+export type MonthScore = Readonly<Record<'changed' | 'reversed' | 'asked' | 'exceeded' | 'memory', number>>;
 
 function follow(workloads: readonly TracedWorkload[], advise: Advisor): MonthScore {
-  const sums = { changed: 0, reversed: 0, exceeded: 0, bytes: 0, firstBytes: 0 };
+  const sums = { changed: 0, reversed: 0, asked: 0, exceeded: 0, bytes: 0, firstBytes: 0 };
   for (const { hours, firstRequestBytes } of workloads) {
-    let requestBytes = advise(hours.slice(0, weekHours), firstRequestBytes);
+    let requestBytes = advise(hours.slice(0, weekHours), firstRequestBytes) ?? firstRequestBytes;
     let lastChange = requestBytes - firstRequestBytes;
     for (let week = 2; week <= weeks; week++) {
       const past = hours.slice(0, week * weekHours);
       if (Math.max(...past.slice(-weekHours)) > requestBytes) sums.exceeded++;
       sums.bytes += requestBytes;
       sums.firstBytes += firstRequestBytes;
-      const change = advise(past, requestBytes) - requestBytes;
+      const advisedBytes = advise(past, requestBytes);
+      if (advisedBytes === undefined) sums.asked++;
+      const change = (advisedBytes ?? requestBytes) - requestBytes;
       if (change === 0) continue;
       sums.changed++;
       if (change * lastChange < 0) sums.reversed++;
@@ -80,6 +85,7 @@ function follow(workloads: readonly TracedWorkload[], advise: Advisor): MonthSco
   return {
     changed: share(sums.changed),
     reversed: share(sums.reversed),
+    asked: share(sums.asked),
     exceeded: share(sums.exceeded),
     memory: share(sums.bytes, sums.firstBytes),
   };

@@ -6,7 +6,7 @@ import { groupBy } from '../foundation/maps.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';
-import { namesOf, type PatchChoice, type PatchSet, planPatchSet } from '../review/patch-set.ts';
+import { namesOf, type PatchSet, planPatchSet } from '../review/patch-set.ts';
 import {
   correctionNotes,
   needsHigherLimit,
@@ -26,8 +26,8 @@ import { patchReason } from './patch-reason.ts';
 import { exceptionNotes, sumsOf } from './text.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
-export function reviewPatches(review: ScopedReview, choice: PatchChoice = {}): string {
-  const { head, sections } = patchSections(review, choice);
+export function reviewPatches(review: ScopedReview): string {
+  const { head, sections } = patchSections(review);
   return patchFile(head, sections);
 }
 
@@ -36,8 +36,8 @@ export interface PatchSections {
   readonly sections: readonly PatchSection[];
 }
 
-export function patchSections(review: ScopedReview, choice: PatchChoice): PatchSections {
-  const set = planPatchSet(review, choice);
+export function patchSections(review: ScopedReview): PatchSections {
+  const set = planPatchSet(review);
   const { accepted: changed, doubted, impossible, tooLarge } = set;
   const notes = withheldNotes(review, set);
   const isWithheld =

@@ -11,7 +11,7 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { clustersIn, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { tryNewRequests } from '../review/new-requests.ts';
-import { type PatchChoice, planPatchSet } from '../review/patch-set.ts';
+import { planPatchSet } from '../review/patch-set.ts';
 
 export interface TradeOff {
   /** The answer of `protect` for the pods of the report. */
@@ -41,11 +41,7 @@ interface TriedPod extends PodPlace {
 const maxPods = 20_000;
 
 /** Undefined for a whole cluster, several clusters, too many pods, or if no chosen pod can be evicted. */
-export function* tradeOffInSteps(
-  review: ScopedReview,
-  snapshot: Snapshot,
-  choice: PatchChoice = {},
-): Steps<TradeOff | undefined> {
+export function* tradeOffInSteps(review: ScopedReview, snapshot: Snapshot): Steps<TradeOff | undefined> {
   const { filters, workloads, matching = workloads } = review;
   if (filters === undefined || clustersIn(snapshot.nodes).length > 1) return undefined;
   const chosen = new Set(matching.map(({ workload }) => workloadText(workload)));
@@ -58,7 +54,7 @@ export function* tradeOffInSteps(
     snapshot,
     isChosen,
   );
-  const { accepted } = planPatchSet({ ...review, workloads: matching }, choice);
+  const { accepted } = planPatchSet({ ...review, workloads: matching });
   const plan = tryNewRequests(accepted, review.rankedNodes);
   const tried = (all: readonly RankedPod[]): readonly TriedPod[] =>
     all

@@ -16,11 +16,6 @@ import { isRaise, type RolloutNeeds } from './plan-room.ts';
 import type { Obstacle } from './plan-verdict.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
-export interface PatchChoice {
-  /** If true, changes that are not worth a restart are included. */
-  readonly includesSmall?: boolean;
-}
-
 export interface PatchSet {
   readonly accepted: readonly ReviewPatch[];
   /** Accepted patches that lower a limit. */
@@ -57,9 +52,9 @@ export interface PatchSet {
 }
 
 /** @throws UsageError if patches for several clusters would overwrite each other */
-export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}): PatchSet {
+export function planPatchSet(review: Review): PatchSet {
   const { workloads } = review;
-  const whole = planOf(includesSmall && !review.includesSmall ? { ...review, includesSmall } : review);
+  const whole = planOf(review);
   const decisions = workloads.flatMap((workload) => whole.get(workload) ?? []);
   const obstacles = decisions.flatMap(({ obstacle }) => obstacle ?? []);
   const stoppedBy = (kind: Obstacle['kind'] | undefined): ReviewPatch[] =>
@@ -67,9 +62,7 @@ export function planPatchSet(review: Review, { includesSmall }: PatchChoice = {}
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation, largeRaise }) => recommendation.abstention === reason && !largeRaise);
   // A limit holds nothing back if the request can stay anyway.
-  const due = workloads.filter(
-    (workload) => includesSmall || review.includesSmall || whole.get(workload)?.entry,
-  );
+  const due = workloads.filter((workload) => review.includesSmall || whole.get(workload)?.entry);
   const limited = due.filter((workload) =>
     sizedParts(workload).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
   );

@@ -26,7 +26,8 @@ function patchesOf(
     historyOf: () => ({ facts: {}, isStartSeen: true }),
   };
   const workloads = snapshot.workloads.map((one) => ({ ...one, oomKills }));
-  return reviewPatches(reviewCapacity({ ...snapshot, workloads }, facts, { ...settings, ...limits }), {
+  return reviewPatches({
+    ...reviewCapacity({ ...snapshot, workloads }, facts, { ...settings, ...limits }),
     includesSmall,
   });
 }

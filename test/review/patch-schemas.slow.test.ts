@@ -67,7 +67,7 @@ test('every kind of patch is valid in every Kubernetes version, and changes only
       { name: 'api', requestBytes: mi(400), usageBytes: mi(90), workload: { kind, name: 'api' } },
       spec,
     );
-    const documents = parseAllDocuments(reviewPatches(review, { includesSmall: true }));
+    const documents = parseAllDocuments(reviewPatches({ ...review, includesSmall: true }));
     expect(documents).toHaveLength(1);
     const patch = documents[0]?.toJS() as Fields;
     const merged = mergeStrategically({ metadata: { name: 'api' }, ...object }, patch) as Fields;

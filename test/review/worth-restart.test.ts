@@ -42,7 +42,7 @@ test('a request that stays keeps its recommended amount, which --include-small p
   expect(reviewDocument(report, 0).workloads).toMatchObject([
     { recommendedRequestBytes: mi(4600), status: null },
   ]);
-  expect(reviewPatches(report, { includesSmall: true })).toContain('memory: 4600Mi');
+  expect(reviewPatches({ ...report, includesSmall: true })).toContain('memory: 4600Mi');
 });
 
 test('a peak that differs by a tenth from week to week causes no later change', () => {
@@ -51,5 +51,5 @@ test('a peak that differs by a tenth from week to week causes no later change', 
   );
   const scores = scoreMonth([hours]);
   expect(scores.get('evictrank')).toMatchObject({ changed: 0, reversed: 0, exceeded: 0 });
-  expect(scores.get('no changes')).toEqual({ changed: 0, reversed: 0, exceeded: 25, memory: 100 });
+  expect(scores.get('no changes')).toEqual({ changed: 0, reversed: 0, asked: 0, exceeded: 25, memory: 100 });
 });

@@ -73,7 +73,7 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
 
 /** The request and limit in Mi of each patched container. */
 function patched(review: ReturnType<typeof reviewOf>) {
-  const own = planPatchSet(review, { includesSmall: true }).accepted.flatMap(({ own }) => own);
+  const own = planPatchSet({ ...review, includesSmall: true }).accepted.flatMap(({ own }) => own);
   return Object.fromEntries(
     own.map(({ name, recommendedRequestBytes = 0, limitBytes = 0, recommendedLimitBytes = limitBytes }) => [
       name,

@@ -57,6 +57,7 @@ interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, Rep
   readonly keepLimits?: true;
   readonly includeLeaks?: true;
   readonly includeLarge?: true;
+  readonly includeSmall?: true;
   readonly raiseLimits?: true;
   readonly includeMemoryAutoscaled?: true;
 }

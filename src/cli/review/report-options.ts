@@ -29,7 +29,6 @@ export interface ReportOptions {
   readonly team?: readonly string[];
   readonly compare?: string;
   readonly pricePerGib?: string;
-  readonly includeSmall?: true;
 }
 
 export function addReportOptions(command: Command): void {
@@ -40,7 +39,7 @@ export function addReportOptions(command: Command): void {
     .option('--price-per-gib <PRICE>', 'also show money, at this price a month, such as 4.50EUR');
 }
 
-export interface ReportWishes extends Pick<ReportOptions, 'includeSmall'> {
+export interface ReportWishes {
   readonly teamLabel: string | undefined;
   readonly teams: readonly string[];
   readonly price: Price | undefined;
@@ -49,7 +48,7 @@ export interface ReportWishes extends Pick<ReportOptions, 'includeSmall'> {
 
 /** Checks the options before the history is read, which can take minutes. @throws UsageError, FileError */
 export async function reportWishes(given: ReportOptions, { clock }: CommandContext): Promise<ReportWishes> {
-  const { teamLabel, team: teams = [], compare, pricePerGib, includeSmall } = given;
+  const { teamLabel, team: teams = [], compare, pricePerGib } = given;
   if (teamLabel === undefined && teams.length > 0)
     throw new UsageError('--team needs the name of its label', {
       remedy: 'add --team-label, such as --team-label team',
@@ -58,7 +57,6 @@ export async function reportWishes(given: ReportOptions, { clock }: CommandConte
     teamLabelKey.min(1, 'must not be empty').optional().safeParse(teamLabel).error?.issues ?? [];
   if (issue !== undefined) throw new UsageError(`--team-label ${issue.message}`);
   return {
-    ...(includeSmall && { includeSmall }),
     teamLabel,
     teams,
     price: pricePerGib === undefined ? undefined : parsePrice(pricePerGib),
@@ -94,7 +92,7 @@ export async function loadTeams(
 /** @throws PrometheusError */
 export async function loadReport(
   review: ScopedReview,
-  { teamLabel, price, earlier, includeSmall }: ReportWishes,
+  { teamLabel, price, earlier }: ReportWishes,
   { snapshot, week, source, context }: ReviewedSource,
 ): Promise<Report> {
   const facts =
@@ -111,7 +109,7 @@ export async function loadReport(
     teamLabel,
     price,
     trend: earlier && trendOf(review, earlier),
-    tradeOff: finishAtOnce(tradeOffInSteps(review, snapshot, { includesSmall: includeSmall === true })),
+    tradeOff: finishAtOnce(tradeOffInSteps(review, snapshot)),
   };
 }
 

@@ -22,7 +22,7 @@ import { diffOf, saveEdits } from '../../repository/save.ts';
 import { openWorkingTree } from '../../repository/working-tree.ts';
 import { runningWorkload } from '../../repository/workload.ts';
 import type { ScopedReview } from '../../review/choice.ts';
-import { type PatchChoice, type PatchSet, planPatchSet } from '../../review/patch-set.ts';
+import { type PatchSet, planPatchSet } from '../../review/patch-set.ts';
 import { entryOf } from '../../review/plan.ts';
 import { nameOf, type Review, type WorkloadReview } from '../../review/review.ts';
 import type { ReviewFacts } from '../../review/workload-sizing.ts';
@@ -43,7 +43,6 @@ export interface WriteOptions extends OutputOptions {
   readonly charts?: string;
   readonly dryRun?: true;
   readonly patchDir?: string;
-  readonly includeSmall?: true;
 }
 
 interface Reviewed {
@@ -92,20 +91,17 @@ export async function writeFiles(
   reviewed: Reviewed,
   context: CommandContext,
 ): Promise<void> {
-  const choice = { includesSmall: given.includeSmall === true };
-  if (given.patchDir === undefined)
-    await writeEdits(given, reviewed, planPatchSet(reviewed.chosen, choice), context);
-  else await writePatches(given.patchDir, reviewed, choice, context);
+  if (given.patchDir === undefined) await writeEdits(given, reviewed, planPatchSet(reviewed.chosen), context);
+  else await writePatches(given.patchDir, reviewed, context);
 }
 
 async function writePatches(
   folder: string,
   { review, chosen }: Reviewed,
-  choice: PatchChoice,
   context: CommandContext,
 ): Promise<void> {
   const workloads = review.workloads.map(({ workload }) => workload);
-  const { files, needNamespace } = patchFolder(patchSections(chosen, choice), workloads);
+  const { files, needNamespace } = patchFolder(patchSections(chosen), workloads);
   await writeFolder(folder, files);
   context.note(
     `Wrote ${count(files.size - 1, 'patch file')}. List ${folder} under components in your kustomization.yaml.`,

@@ -64,7 +64,127 @@ function growingPods({
   });
 }
 
+const evictedAt = (hours: number): Partial<PodSpec> => ({
+  end: { atMs: ago(hours), phase: 'Failed', reason: 'Evicted' },
+});
+
+/** A pod without a limit that leaks 10,500 MiB in two days. */
+function leakingPod(fromHours: number, rest: Partial<StoryPod> = {}): StoryPod {
+  const usage = (timeMs: number) =>
+    mi(Math.round(500 + (10_500 * (timeMs - ago(fromHours))) / (48 * hourMs)));
+  return { containers: [{ request: gi(1), usage }], createdMs: ago(fromHours), ...rest };
+}
+
+/** The first of the replicas has the peaks. */
+function replicas(count: number, first: NonNullable<Parameters<typeof app>[0]>): StoryPod[] {
+  return Array.from({ length: count }, (_, index) => ({
+    containers: [app(index === 0 ? first : { ...first, peakHours: [] })],
+  }));
+}
+
 const stories = [
+  {
+    name: 'kills-since-this-morning',
+    pods: onePod(
+      app({ limit: 2048, usual: 700, peak: 2000, peakHours: [11.5, 9, 6.5, 4, 1.5], isKilled: true }),
+    ),
+    wantStatus: 'needs_decision',
+    wantPatched: 2048,
+    wantKillFix: 2944,
+  },
+  {
+    name: 'every-start-peaks',
+    pods: [0, 1].flatMap(() => [
+      { release: 0, containers: [app({ usual: 800 })], deletedMs: ago(72.5) },
+      { release: 1, containers: [app({ usual: 800, peak: 3000, peakHours: [72] })], createdMs: ago(72.5) },
+    ]),
+    wantStatus: 'ready',
+    wantPatched: 3520,
+  },
+  {
+    name: 'query-kills-both-replicas',
+    pods: [0, 1].flatMap(() => onePod(app({ limit: 6144, peak: 6140, peakHours: [48], isKilled: true }))),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'one-of-five-spikes',
+    pods: replicas(5, { request: 512, limit: 2048, usual: 410, peak: 1150, peakHours: [48] }),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'one-of-five-spikes-twice',
+    pods: replicas(5, { request: 256, usual: 200, peak: 2500, peakHours: [120, 48] }),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'one-of-five-is-killed',
+    pods: replicas(5, { request: 256, limit: 512, usual: 89, peak: 510, peakHours: [48], isKilled: true }),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'leak-and-hotfixes',
+    pods: [
+      leakingPod(172, evictedAt(124)),
+      leakingPod(124, { release: 1, deletedMs: ago(120) }),
+      leakingPod(120, { release: 2, deletedMs: ago(117) }),
+      leakingPod(117, { release: 3, ...evictedAt(69) }),
+      leakingPod(69, { release: 3, ...evictedAt(21) }),
+      leakingPod(21, { release: 3 }),
+    ],
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'replicas-leak-in-turn',
+    pods: Array.from({ length: 17 }, (_, index) =>
+      leakingPod(5 + 12 * index, index < 3 ? {} : evictedAt(12 * index - 31)),
+    ),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'runaway-takes-a-day',
+    pods: [
+      {
+        containers: [
+          {
+            request: gi(1),
+            usage: (timeMs: number) =>
+              mi(600 + Math.round(Math.max(0, (10_000 * (timeMs - ago(36))) / (24 * hourMs)))),
+          },
+        ],
+        ...evictedAt(12),
+      },
+      { containers: [app({ usual: 600 })], createdMs: ago(12) },
+    ],
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'grows-on-its-first-day',
+    pods: [
+      { containers: [app({ peak: 6600, peakHours: [0.6] })], createdMs: ago(5), ...evictedAt(0.6) },
+      { containers: [app({})], createdMs: ago(0.6) },
+    ],
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'fills-its-node-daily',
+    pods: onePod(app({ peak: 19_500, peakHours: [153, 129, 105, 81, 57, 33, 9] })),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'large-but-steady',
+    pods: onePod(app({ usual: 6000 })),
+    wantStatus: 'ready',
+    wantPatched: 6656,
+  },
+  {
+    name: 'large-below-a-limit',
+    pods: onePod(
+      app({ limit: 8192, peak: 6000, peakHours: [120, 72, 24] }),
+      app({ name: 'logs', request: 128, usual: 80 }),
+    ),
+    wantStatus: 'ready',
+    wantPatched: 6823,
+  },
   {
     name: 'bad-release',
     pods: [
@@ -138,7 +258,7 @@ const stories = [
     wantPatched: 3584,
   },
   {
-    name: 'refilling-cache',
+    name: 'cache-on-replaced-nodes',
     pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: false }),
     wantStatus: 'ready',
     wantPatched: 3584,
@@ -194,7 +314,7 @@ const stories = [
 const cluster = clusterOf({
   nowMs,
   priorityClasses: { standard: 1 },
-  nodes: [0, 1, 2, 3, 4].map((index) => ({ name: `node-${index}`, capacityBytes: gi(20) })),
+  nodes: stories.map((_story, index) => ({ name: `node-${index}`, capacityBytes: gi(20) })),
   pods: stories.flatMap(({ name, kind = 'Deployment', pods }, place) =>
     pods.map(({ release = 0, ...pod }: StoryPod, index) => {
       const owner =
@@ -202,8 +322,8 @@ const cluster = clusterOf({
       return {
         ...pod,
         namespace: 'apps',
-        name: `${owner.name}-bcdf${index}`,
-        node: `node-${place % 5}`,
+        name: `${owner.name}-bcdf${'bcdfghjklmnpqrstvwxz'[index]}`,
+        node: `node-${place}`,
         owner,
         workload: { kind, name },
       };
@@ -219,12 +339,14 @@ function* storySeries() {
 let prometheus: TestPrometheus;
 let review: ReviewJson;
 const session = startSession({ nowMs });
+const terminal = startSession({ nowMs, isTerminal: true, columns: 200, environment: { NO_COLOR: '1' } });
 beforeAll(async () => {
   prometheus = await startPrometheusWith(storySeries());
   review = await runReview(cluster, prometheus.url);
 });
 afterAll(() => {
   session.end();
+  terminal.end();
   return prometheus.stop();
 });
 
@@ -262,7 +384,41 @@ test('a floor that covers the peak is the decision', async () => {
   });
 });
 
-test('a snapshot keeps the amounts and the rare peak', async () => {
+async function output(...args: string[]): Promise<string> {
+  const { stdout } = await terminal.run(...args, `--prometheus.url=${prometheus.url}`);
+  return stdout.replace(/\s+/g, ' ');
+}
+
+test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
+  const question = 'find out why it grew; if it really needs that much, request 12032Mi per pod';
+  const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-hotfixes') ?? {};
+  expect(recommendedRequestBytes).toBe(mi(12_032));
+  expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
+});
+
+test('the screen of a large raise asks its owner', async () => {
+  const shown = await output('apps/leak-and-hotfixes');
+  expect(shown).toContain(
+    'Decide whether to request 12032Mi instead of 1024Mi for apps/leak-and-hotfixes. It peaked at 10.7Gi, was evicted 3 times, and has no known limit.',
+  );
+  expect(shown).toContain('do Find out why it grew. If it really needs that much, request 12032Mi per pod.');
+});
+
+test('the review lists large raises, and asks for no nodes', async () => {
+  const shown = await output('review');
+  expect(shown).toMatch(/apps\/replicas-leak-in-turn [^:]* has no known limit: find out why it grew/);
+  expect(shown).not.toMatch(/add (a|\d+) node|larger nodes|Memory is short/);
+});
+
+test('only --include-large patches a large raise', async () => {
+  const patch = (...flags: string[]) => output('review', 'leak-and-hotfixes', '--patch', ...flags);
+  expect(await patch()).toBe(
+    '# Left out, because a large raise without a limit needs a decision (see --include-large): apps/Deployment/leak-and-hotfixes. ',
+  );
+  expect(await patch('--include-large')).toContain('memory: 12032Mi');
+});
+
+test('a snapshot keeps the amounts, the rare peak and the large raise', async () => {
   const { stdout: snapshot } = await session.run('snapshot', '-', `--prometheus.url=${prometheus.url}`);
   const { stdout } = await session.run(
     'review',
@@ -274,5 +430,6 @@ test('a snapshot keeps the amounts and the rare peak', async () => {
   const stored = JSON.parse(stdout);
   for (const { name } of stories)
     expect(rowOf(name, stored)?.recommendedRequestBytes, name).toBe(rowOf(name)?.recommendedRequestBytes);
-  expect(rowOf('runaway-on-two-days', stored)?.findings).toEqual(rowOf('runaway-on-two-days')?.findings);
+  for (const name of ['runaway-on-two-days', 'leak-and-hotfixes'])
+    expect(rowOf(name, stored)?.findings).toEqual(rowOf(name)?.findings);
 });

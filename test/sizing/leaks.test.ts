@@ -16,6 +16,7 @@ describe('a leak', () => {
       0,
     ],
     ['is found behind spikes', week((hour) => 1000 + hour * 6 + (hour % 8 === 0 ? 5000 : 0)), 0],
+    ['is found in the last two days alone', week((hour) => 600 + (hour < 120 ? 0 : hour % 12) * 300), 3],
     ['is found despite gaps', week((hour) => (hour % 7 === 0 ? Number.NaN : 1000 + hour * 50)), 0],
   ])('%s', (_what, hours, resets) => {
     expect(findLeak(hours)).toMatchObject({ resets });

@@ -22,6 +22,22 @@ test.each([
   },
   { name: 'it is a need in two of five pods', peaks: { 50: 1535 }, podPeaks: [1535, 1500, 500, 500, 500] },
   {
+    name: 'a lone peak is rare from 1.5 times',
+    peaks: { 50: 750 },
+    podPeaks: [750, 500, 500, 500, 500],
+    wantHours: [50],
+  },
+  { name: 'a lower lone peak is a need', peaks: { 50: 749 }, podPeaks: [749, 400, 400, 400, 400] },
+  { name: 'one of four pods is not lone', peaks: { 50: 750 }, podPeaks: [750, 500, 500, 500] },
+  {
+    name: 'a lone peak is rare on two days',
+    peaks: { 50: 900, 99: 900 },
+    podPeaks: [900, 500, 500, 500, 500],
+    wantHours: [50, 99],
+  },
+  { name: 'a peak that all replicas survived is a need', peaks: { 50: 4000 }, podPeaks: [4000, 3000] },
+  { name: 'it is rare if one lacked it', peaks: { 50: 4000 }, podPeaks: [4000, 4000, 500], wantHours: [50] },
+  {
     name: 'a raise for ordinary days keeps it rare',
     peaks: { 50: 1535 },
     earlierRequest: 256,

@@ -1,9 +1,8 @@
 /** Follows weekly advice for four weeks of a trace. scripts/sizing/README.md describes the method. */
 import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { isSteady, largeRaiseOf } from '../../src/sizing/large-raise.ts';
 import { recommendRequest } from '../../src/sizing/recommendation.ts';
 import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
-import { factsOfOnePod } from './one-pod.ts';
+import { factsOfOnePod, isLargeRaise } from './one-pod.ts';
 
 const weekHours = 168;
 const weeks = 4;
@@ -19,8 +18,7 @@ type Advisor = (pastHours: readonly number[], requestBytes: number) => number | 
 const evictrank: Advisor = (pastHours, requestBytes) => {
   const facts = factsOfOnePod(pastHours.slice(-weekHours), requestBytes);
   const toBytes = recommendRequest(facts).requestBytes ?? requestBytes;
-  const isUnbounded = !isSteady(facts, []) || undefined;
-  if (largeRaiseOf({ ...facts, isUnbounded, recommendedRequestBytes: toBytes })) return undefined;
+  if (isLargeRaise(facts, toBytes)) return undefined;
   return isWorthRestart(facts, { fromBytes: requestBytes, toBytes }) ? toBytes : requestBytes;
 };
 

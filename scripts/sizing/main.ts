@@ -2,7 +2,7 @@
 import { describeError } from '../../src/foundation/errors.ts';
 import { fileLimits } from '../../src/foundation/file-limits.ts';
 import { readText } from '../../src/foundation/files.ts';
-import { scoreLeaks, scoreRequests, weeksOf } from './score.ts';
+import { scoreLeaks, scoreRaises, scoreRequests, weeksOf } from './score.ts';
 import { parseTrace, TraceError } from './trace.ts';
 
 const [file, ...rest] = process.argv.slice(2);
@@ -16,6 +16,7 @@ try {
   if (weeks.length === 0) throw new TraceError('no series has ten days of data');
   console.table(scoreRequests(trace));
   console.table({ 'reported as a leak': scoreLeaks(weeks) });
+  console.table({ 'without a limit': scoreRaises(weeks) });
 } catch (error) {
   console.error(describeError(error));
   process.exitCode = 1;

@@ -1,4 +1,5 @@
 import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
+import { isSteady, largeRaiseOf } from '../../src/sizing/large-raise.ts';
 import { findLeak } from '../../src/sizing/leaks.ts';
 import { findOrdinaryDays } from '../../src/sizing/ordinary-days.ts';
 import type { SizingFacts } from '../../src/sizing/recommendation.ts';
@@ -17,4 +18,10 @@ export function factsOfOnePod(hours: readonly number[], requestBytes: number | u
     usualPeakBytes: ordinary?.usualPeakBytes,
     margin: 'auto',
   };
+}
+
+/** Returns whether the plan would ask the owner about this request. A trace has no limits. */
+export function isLargeRaise(facts: SizingFacts, recommendedRequestBytes: number): boolean {
+  const isUnbounded = !isSteady(facts, []) || undefined;
+  return largeRaiseOf({ ...facts, isUnbounded, recommendedRequestBytes }) !== undefined;
 }

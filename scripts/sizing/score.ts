@@ -3,7 +3,8 @@ import { mebibyte } from '../../src/foundation/byte-units.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
 import { findLeak } from '../../src/sizing/leaks.ts';
 import { type Recommendation, recommendRequest } from '../../src/sizing/recommendation.ts';
-import { factsOfOnePod } from './one-pod.ts';
+import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
+import { factsOfOnePod, isLargeRaise } from './one-pod.ts';
 
 const WEEK_HOURS = 168;
 const minLaterHours = 72;
@@ -113,4 +114,29 @@ export function scoreLeaks(weeks: readonly Week[]): Record<string, string> {
     return percent(grown.filter((hours) => findLeak(hours) !== undefined).length, weeks.length);
   };
   return { unchanged: reported(0), 'grows by 40%': reported(0.4), doubles: reported(1) };
+}
+
+/** A trace has no requests, so each week is tried with these multiples of its median hour. */
+const requestFactors = [0.8, 1, 1.25, 1.5, 2];
+
+interface RaiseScore {
+  readonly raises: number;
+  readonly large: string;
+}
+
+/** Counts the raises that are due, and the share of them that would wait for their owner. */
+export function scoreRaises(weeks: readonly Week[]): RaiseScore {
+  const raises = weeks.flatMap(({ hours, hourly }) =>
+    requestFactors.flatMap((factor) => {
+      const fromBytes = factor * hourly.medianBytes;
+      const facts = factsOfOnePod(hours, fromBytes);
+      const toBytes = recommendRequest(facts).requestBytes ?? fromBytes;
+      const isDue = toBytes > fromBytes && isWorthRestart(facts, { fromBytes, toBytes });
+      return isDue ? { isLarge: isLargeRaise(facts, toBytes) } : [];
+    }),
+  );
+  return {
+    raises: raises.length,
+    large: percent(raises.filter(({ isLarge }) => isLarge).length, raises.length),
+  };
 }

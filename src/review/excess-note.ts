@@ -1,17 +1,21 @@
 /** What the receiver of a ratio alert must know in addition to the amounts. */
+
 import { sentences } from '../advice/words/wording.ts';
 import type { LastingShare } from '../cluster/workload-figures.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
 import { podTotalNote } from '../sizing/container-text.ts';
+import { largeRaiseOf } from '../sizing/large-raise.ts';
 import { wholeDayShare } from '../sizing/lasting-excess.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { advisedChange, noteSentence, ordinaryEntry, type PlanEntry } from '../sizing/plan-entry.ts';
-import { rarePeakNote } from '../sizing/rare-peak-text.ts';
+import { largeRaiseNote, rarePeakNote } from '../sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../sizing/time-over.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return 'It grows like a leak.';
+  const large = largeRaiseOf(summary);
+  if (large !== undefined) return noteSentence(largeRaiseNote(large));
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const total = hasAmount && podTotalNote(advisedChange(entry).containers);
   const rare = rarePeakNote(summary);

@@ -32,7 +32,7 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
       // Otherwise, replicas of one Prometheus would count twice.
       dedup: 'true',
       partial_response: 'false',
-      // The query frontend drops a zero, and the querier may then downsample (`pkg/queryfrontend/queryrange_codec.go`).
+      // The query frontend drops a zero, and the querier may then downsample (`EncodeRequest` in its codecs).
       max_source_resolution: allowsDownsampled ? '5m' : '1s',
     }),
     // Some components return partial data anyway, and if no store matches, only a warning says so ("No StoreAPIs matched

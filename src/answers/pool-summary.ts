@@ -207,7 +207,7 @@ function sumOver(pools: readonly PoolCapacity[], amountOf: (pool: PoolCapacity) 
   return pools.reduce((sum, pool) => sum + amountOf(pool), 0);
 }
 
-/** Reserved and dedicated nodes have no count of spare nodes. Nobody would remove them, so they don't count here. */
+/** Reserved and dedicated nodes are never removed. They have no count of spare nodes, and are left out here. */
 function mostNodesScale(pools: readonly PoolCapacity[]): boolean {
   const scaling = sumOver(pools, ({ isAutoscaled, nodes }) => (isAutoscaled ? nodes : 0));
   const fixed = sumOver(pools, ({ spareNodes, nodes }) => (spareNodes === undefined ? 0 : nodes));
@@ -227,6 +227,9 @@ function autoscalerText(pools: readonly PoolCapacity[]): string {
   const inNodes = Math.abs(addedBytes) / nodeBytes;
   if (!inNodes) return owner;
   const change = `${addedBytes > 0 ? 'add' : 'free'} a net ${size(Math.abs(addedBytes))} of requests there`;
-  const amount = inNodes < 0.75 ? 'less than 1' : `about as much as ${Math.round(inNodes)}`;
-  return `${owner} The changes ${change}, ${amount} of those nodes ${inNodes < 1.5 ? 'holds' : 'hold'}.`;
+  const amount =
+    inNodes < 1.5
+      ? `${inNodes < 0.75 ? 'less than' : 'about as much as'} one of those nodes holds`
+      : `about as much as ${Math.round(inNodes)} of those nodes hold`;
+  return `${owner} The changes ${change}, ${amount}.`;
 }

@@ -17,6 +17,7 @@ import {
   mostUrgentFirst,
 } from '../review/change-order.ts';
 import { isNeverEvicted } from '../review/excess.ts';
+import { type FlaggedCut, flaggedCutOf } from '../review/flagged-cut.ts';
 import { containerNeedText } from '../review/kill-findings.ts';
 import { entryOf, planOf } from '../review/plan.ts';
 import { correctionNotes } from '../review/plan-notes.ts';
@@ -28,13 +29,14 @@ import { advisedChange, type PlanEntry, planStatuses } from '../sizing/plan-entr
 import { timeOverText } from '../sizing/time-over.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
-import { shortNameOf } from './text.ts';
+import { shortNameOf, withoutFurtherRuns } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';
 
 export interface Change {
   readonly review: WorkloadReview;
   readonly entry: PlanEntry;
   readonly evictions: number;
+  readonly cut: FlaggedCut | undefined;
 }
 
 export interface ChangeGroup {
@@ -58,15 +60,16 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
     ({ review }) => !folded.has(review) && !isQuietAddOn(review, report),
   );
   const groups = groupBy(changes, groupOf);
-  const applicable = (['raise', 'lower'] as const).flatMap(
-    (id) => groups.get(id)?.slice(0, maxPerDirection) ?? [],
-  );
-  const held = changes.filter(({ entry }) => !isApplicable(entry));
+  const held = changes.filter((change) => !['raise', 'lower'].includes(groupOf(change)));
   // The most urgent raise without room always has a row, because its note says what makes room.
   const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
   // Only its owner can judge a rare peak or a large raise, so the list asks about them.
   const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxQuestions);
   const large = held.filter(({ review }) => review.largeRaise).slice(0, maxQuestions);
+  const applicable = [
+    ...(groups.get('raise') ?? []).slice(0, maxPerDirection - large.length),
+    ...(groups.get('lower') ?? []).slice(0, maxPerDirection),
+  ];
   const shown = new Set([
     ...rare,
     ...large,
@@ -116,27 +119,26 @@ export function ownerlessRemarks(report: Report): readonly string[] {
   );
 }
 
-function isApplicable({ status, killFix }: PlanEntry): boolean {
-  return status === 'ready' || killFix !== undefined;
-}
-
 function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
   const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
     workloadText(workloadOf(eviction)),
   );
-  return report.workloads.flatMap((review) => {
+  return withoutFurtherRuns(report.workloads).flatMap((review) => {
     const entry = entryOf(review, report);
     if (entry === undefined) return [];
     const { workload, hourly, requestBytes = 0, replicas, oomKills = 0, effect } = review;
     const evictions = evicted.get(workloadText(workload))?.length ?? 0;
+    const cut = flaggedCutOf(review, report);
     return {
       review,
       entry,
       evictions,
+      cut,
+      hasFlaggedCut: cut !== undefined,
       status: entry.status,
       hasKillFix: entry.killFix !== undefined,
       patchBytes: entry.changeBytes,
-      advisedBytes: advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
+      advisedBytes: cut ? -cut.freedBytes : advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
       ends: oomKills + evictions,
       timeOverRatio: hourly?.excessTimeRatio ?? hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0,
       excessBytes: replicas * ((hourly?.peakBytes ?? 0) - requestBytes),
@@ -151,7 +153,7 @@ export function inWindow({ windowSeconds }: Report): string {
 
 /** Says why the change is made or held back, and what else it takes. */
 export function reasonText(change: Change, report: Report): string {
-  const { containers, requestBytes } = advisedChange(change.entry);
+  const { containers, requestBytes = change.cut?.requestBytes } = advisedChange(change.entry);
   const cause = causeText(change, report);
   return containers && requestBytes && !containerNeedText(change.review)
     ? `${cause}; ${containerShareNote(containers)}`
@@ -159,26 +161,31 @@ export function reasonText(change: Change, report: Report): string {
 }
 
 function causeText(change: Change, report: Report): string {
-  const { entry, review } = change;
+  const { entry, review, cut } = change;
   // If only some containers are killed, the plan's note names them and the flag.
   if (entry.killFix && !review.rarePeak && containerNeedText(review) === undefined)
     return `${count(review.oomKills ?? 0, 'OOM kill')}; needs --raise-limits`;
   const cache = cacheNote(review)
     ?.replace(/^./, (letter) => letter.toLowerCase())
     .replace(/\.$/, '');
-  if (entry.status !== 'ready') {
+  if (entry.status !== 'ready' && !cut) {
     const { oomKills = 0 } = review;
     const kills = oomKills > 0 && !entry.note?.includes('kill') && count(oomKills, 'OOM kill');
     return [...new Set(sentences(kills, entry.note, entry.heldRaiseNote, cache))].join('; ');
   }
-  const reason = entry.changeBytes < 0 ? reductionReason(change, report) : raiseReason(change, report);
+  const reason = entry.changeBytes < 0 || cut ? reductionReason(change, report) : raiseReason(change, report);
   return sentences(reason, ...correctionNotes(review), cache).join('; ');
 }
 
-function reductionReason({ review, entry: { changeBytes } }: Change, report: Report): string {
+function reductionReason({ review, entry: { changeBytes }, cut }: Change, report: Report): string {
   const hours = shortHistoryHours(review.hourly?.spanHours, report.windowSeconds ?? 0);
+  const amounts = sentences(
+    changeBytes < 0 &&
+      `${readableBytes(-changeBytes)} in ${count(review.replicas, 'pod')}${savingAside(-changeBytes, report)}`,
+    cut && `${readableBytes(cut.freedBytes)} with ${cut.flag}`,
+  );
   return sentences(
-    `frees ${readableBytes(-changeBytes)} in ${count(review.replicas, 'pod')}${savingAside(-changeBytes, report)}`,
+    `frees ${amounts.join(', or ')}`,
     hours !== undefined && `only ${hoursText(hours)} of data`,
   ).join('; ');
 }
@@ -220,7 +227,9 @@ export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
 export function rolloutRemarks(report: Report): readonly string[] {
   if (report.source === 'snapshot') return [];
   const namesWith = (need: keyof RolloutNeeds): readonly string[] =>
-    report.workloads.filter((workload) => planOf(report).get(workload)?.needs?.[need]).map(shortNameOf);
+    withoutFurtherRuns(report.workloads.filter((one) => planOf(report).get(one)?.needs?.[need])).map(
+      shortNameOf,
+    );
   const afterCuts = namesWith('needsCutsFirst');
   const withoutSurge = namesWith('lacksSurge');
   const stopped = namesWith('risksDowntime');

@@ -3,7 +3,6 @@
 import { count } from '../advice/words/wording.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { entryOf } from '../review/plan.ts';
-import { nameOf } from '../review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
 import { ordinaryEntry, statusName } from '../sizing/plan-entry.ts';
@@ -11,7 +10,7 @@ import { changeGroups, inWindow, reasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
-import { remedyText, type Subject, subjectsOf } from './text.ts';
+import { listedNameOf, remedyText, type Subject, subjectsOf } from './text.ts';
 
 export interface Statement {
   readonly title: string;
@@ -68,7 +67,7 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
   const maxRaises = maxFirst - Math.min(cuts, placesForCuts);
   const changes = groups.flatMap(({ id, shown }) => (id === 'raise' ? shown.slice(0, maxRaises) : shown));
   return changes.slice(0, maxFirst).map((change) => ({
-    subject: nameOf(change.review),
+    subject: listedNameOf(change.review),
     evictions: change.evictions,
     reason:
       change.entry.status === 'ready'

@@ -3,6 +3,7 @@
 import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { flaggedCutOf } from '../review/flagged-cut.ts';
 import { entryOf } from '../review/plan.ts';
 import { planHeadline } from '../review/plan-totals.ts';
 import { nameOf } from '../review/review.ts';
@@ -14,6 +15,20 @@ import { plannedTotals, reviewTotals, scopeText } from './scope.ts';
 
 /** The first line of every view. */
 export function headlineOf(report: Report): string {
+  return sentences(patchesText(report), flaggedCutsText(report)).join(' ');
+}
+
+/** The totals of the patches leave these reductions out, although the list has them. */
+function flaggedCutsText(report: Report): string | undefined {
+  const moreBytes = (report.matching ?? report.workloads).reduce((sum, workload) => {
+    const cut = flaggedCutOf(workload, report);
+    return cut ? sum + cut.freedBytes + (entryOf(workload, report)?.changeBytes ?? 0) : sum;
+  }, 0);
+  if (moreBytes === 0) return undefined;
+  return `Reductions that need a flag would free ${plannedTotals(report)?.freedBytes ? 'another ' : ''}${readableBytes(moreBytes)}.`;
+}
+
+function patchesText(report: Report): string {
   const [plan, { workloads, freedBytes, addedBytes }] = [plannedTotals(report), reviewTotals(report)];
   const scope = scopeText(report);
   const aside = scope === undefined ? '' : ` (${scope})`;

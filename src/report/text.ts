@@ -4,6 +4,7 @@ import { requestRatioText, workloadRatio } from '../advice/words/ratio-wording.t
 import { sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { groupBy } from '../foundation/maps.ts';
 import { percentText } from '../foundation/percent-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { ScopedReview } from '../review/choice.ts';
@@ -97,9 +98,21 @@ export const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
 ];
 
-/** Returns the workload's name without its kind. */
-export function shortNameOf({ workload: { cluster, namespace, name } }: WorkloadReview): string {
-  return fullName({ cluster, name: `${namespace}/${name}` });
+/** Returns the workload's name without its kind. A run has the name of its family. */
+export function shortNameOf({
+  workload,
+  family = workload,
+}: Pick<WorkloadReview, 'workload' | 'family'>): string {
+  return fullName({ cluster: family.cluster, name: `${family.namespace}/${family.name}` });
+}
+
+export function listedNameOf({ workload, family = workload }: WorkloadReview): string {
+  return nameOf({ workload: family });
+}
+
+/** The runs of a family share their history and their template, so the first stands for all. */
+export function withoutFurtherRuns(workloads: readonly WorkloadReview[]): readonly WorkloadReview[] {
+  return [...groupBy(workloads, listedNameOf).values()].flatMap(([first]) => first ?? []);
 }
 
 function peakRatioText({ hourly, requestBytes }: WorkloadReview): string {
@@ -153,7 +166,7 @@ function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readon
   const { dropOrder: _dropOrder, ...kept } = column;
   switch (column.title) {
     case 'Workload':
-      return [{ ...column, shortText: shortNameOf, isName: true }];
+      return [{ ...column, shortText: ({ workload }) => shortNameOf({ workload }), isName: true }];
     case 'Request':
       return [kept];
     case 'Peak':
@@ -201,8 +214,8 @@ export function subjectsOf(review: ScopedReview, workloads = review.workloads): 
   return [
     { name: filters === undefined ? 'cluster' : 'pending pods', findings: cluster.findings },
     ...nodes.map((node) => ({ name: `node ${fullName(node)}`, findings: node.findings, node })),
-    ...workloads.map((workload) => ({
-      name: nameOf(workload),
+    ...withoutFurtherRuns(workloads).map((workload) => ({
+      name: listedNameOf(workload),
       findings: findingsOf(workload, review),
       workload,
     })),

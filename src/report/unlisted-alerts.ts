@@ -7,13 +7,14 @@ import { entryOf } from '../review/plan.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import type { ChangeGroup } from './change-list.ts';
 import type { Report } from './report.ts';
-import { shortNameOf } from './text.ts';
+import { listedNameOf, shortNameOf, withoutFurtherRuns } from './text.ts';
 
-/** More names would fill the screen. `--verbose` has the rest. */
-const maxNames = 8;
+/** More names would take another line. `--verbose` has the rest. */
+const maxNames = 2;
 
 const facts = ['OOM-killed', 'over the request', 'far below the request'] as const;
 
+/** A shortened list already counts the changes that it hides, so it names only the workloads with kills. */
 export function unlistedAlerts(
   groups: readonly ChangeGroup[],
   report: Report,
@@ -26,12 +27,13 @@ export function unlistedAlerts(
       .flatMap(({ id, shown, hidden }) =>
         id === 'fix_the_code' && hidden.length === 1 ? [...shown, ...hidden] : shown,
       )
-      .map(({ review }) => review),
+      .map(({ review }) => listedNameOf(review)),
   );
-  const unnamed = report.workloads.filter((review) => !named.has(review));
+  const unnamed = withoutFurtherRuns(report.workloads).filter((review) => !named.has(listedNameOf(review)));
   const sizeOf = ({ effect }: WorkloadReview): number => Math.abs(effect?.changeBytes ?? 0);
   const others = sortBy(sortBy(unnamed, shortNameOf), sizeOf, { isDescending: true });
-  return facts.flatMap((fact) => {
+  const isShortened = groups.some(({ hidden }) => hidden.length > 0);
+  return facts.slice(0, isShortened ? 1 : undefined).flatMap((fact) => {
     const names = others.filter((review) => factOf(review, report) === fact).map(shortNameOf);
     if (names.length === 0) return [];
     return `${named.size > 0 ? 'Also' : 'Unchanged, but'} ${fact}: ${enumerate(names, isWhole ? Infinity : maxNames)}.`;

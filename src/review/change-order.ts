@@ -16,6 +16,8 @@ export const groupIds: readonly GroupId[] = [
 export interface ChangeFigures {
   readonly status: PlanStatus;
   readonly hasKillFix: boolean;
+  /** True if a flag of the review lowers the request. */
+  readonly hasFlaggedCut?: boolean;
   /** What the patch adds for all pods; negative = freed. */
   readonly patchBytes: number;
   /** What the advised change adds, also if it has no patch. */
@@ -27,8 +29,9 @@ export interface ChangeFigures {
   readonly excessBytes: number;
 }
 
-export function groupOf({ status, hasKillFix, patchBytes }: ChangeFigures): GroupId {
+export function groupOf({ status, hasKillFix, hasFlaggedCut, patchBytes }: ChangeFigures): GroupId {
   if (hasKillFix) return 'raise';
+  if (hasFlaggedCut) return 'lower';
   if (status !== 'ready') return status;
   return patchBytes < 0 ? 'lower' : 'raise';
 }

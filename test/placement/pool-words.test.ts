@@ -86,7 +86,7 @@ test.each<[Change[], string]>([
   ],
   [
     [scaling(-2), { ...fixed, isGuessed: true }],
-    'An autoscaler runs at least 10 of 13 nodes. The changes free a net 2 GiB of requests there, less than 1 of those nodes holds.',
+    'An autoscaler runs at least 10 of 13 nodes. The changes free a net 2 GiB of requests there, less than one of those nodes holds.',
   ],
   [[{ ...scaling(0), plannedBytes: undefined }, fixed], 'An autoscaler runs 10 of 13 nodes.'],
   [[scaling(23), { ...fixed, nodes: 11 }], 'Keep the nodes of the fixed pools.'],

@@ -73,7 +73,9 @@ const crowded = samplePlan({
 }).report;
 
 test('names the workloads with kills or a ratio alert that have no row', () => {
-  expect(unlistedAlerts(changeGroups(crowded), crowded, false)).toEqual([
+  expect(unlistedAlerts(changeGroups(crowded), crowded, false)).toEqual(['Also OOM-killed: shop/victim.']);
+  const withoutChanges = changeGroups(crowded).map((group) => ({ ...group, hidden: [] }));
+  expect(unlistedAlerts(withoutChanges, crowded, false)).toEqual([
     'Also OOM-killed: shop/victim.',
     'Also over the request: shop/low1.',
     'Also far below the request: shop/high1.',

@@ -36,22 +36,47 @@ const crowded = reportOf({
 describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
   test('lists five raises and five reductions, and sums up the rest', () => {
     const screen = screenOf(crowded, columns);
-    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 high2');
+    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 pinned');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
     expect(screen.replaceAll('\n', ' ')).toContain(
-      'Not shown: 2 raises, 1 reduction, 1 change held back and a leak in shop/leaking. Also over the request: shop/low2 and shop/low1. Also far below the request: shop/pinned.',
+      'Not shown: 2 raises, 2 reductions and a leak in shop/leaking.  apply',
     );
   });
 
   test('keeps the request, the ratio and the new request with --verbose', () => {
     const screen = screenOf(crowded, columns, true);
     expect(screen).toMatch(/^ {2}shop\/low1 +100Mi +→ 230Mi +200% /m);
-    expect(screen.match(/low1|high1|pinned|Not shown/g)).toEqual(['low1', 'high1', 'pinned']);
+    expect(screen.match(/low1|high1|pinned|Not shown/g)).toEqual(['low1', 'pinned', 'high1']);
     expect(screen.split('\n').filter((line) => line.length > columns)).toEqual([]);
   });
 });
 
 describe('the list of changes', () => {
+  test('sorts a reduction that needs a flag among the others, and keeps it out of their total', () => {
+    const small = [1, 2, 3, 4, 5].flatMap((i) => [
+      [`low${i}`, { request: 512, peak: 600 }],
+      [`high${i}`, { request: 512 + i, peak: 200 }],
+    ]);
+    const jvm = { request: 16_384, limit: 16_384, peak: 1400 };
+    const report = reportOf({ ...Object.fromEntries(small), jvm });
+    const screen = screenOf(report);
+    expect(screen).toMatch(
+      /^Lower\n {2}shop\/jvm +16384Mi +→ 1610Mi +9% +frees 14\.4Gi with --keep-limits$/m,
+    );
+    expect(screen.replaceAll('\n', ' ')).toMatch(
+      /That frees 1\.4Gi .* Reductions that need a flag would free another 14\.4Gi\./,
+    );
+    expect(htmlText(report)).toMatch(/Change first .*jvm .*1610Mi.*--keep-limits.* Details:/);
+  });
+
+  test('has one row for the runs of a family', () => {
+    const family = { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'runner' };
+    const run = { request: 100, peak: 400, facts: { family } };
+    const report = reportOf({ 'runner-f2v9j': run, 'runner-k5vkv': run });
+    expect(namesIn(screenOf(report))).toEqual(['runner']);
+    expect(screenOf(report, 100, true)).not.toMatch(/f2v9j|k5vkv/);
+  });
+
   test('gives the reasons of held changes if it is short', () => {
     expect(screenOf(reportOf({ leaking }))).toMatch(
       /^Fix the code\n {2}shop\/leaking .* stays .* leaks 100Mi/m,

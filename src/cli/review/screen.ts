@@ -133,8 +133,8 @@ function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
     { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
     {
       title: isFolded ? '  NEW' : '',
-      text: ({ entry }) => {
-        const { requestBytes } = advisedChange(entry);
+      text: ({ entry, cut }) => {
+        const { requestBytes = cut?.requestBytes } = advisedChange(entry);
         return requestBytes ? `→ ${requestText(requestBytes)}` : '  stays';
       },
     },

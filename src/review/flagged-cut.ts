@@ -1,0 +1,24 @@
+/** A lower request that only a limit of the same amount holds back, so that a flag of the review patches it. */
+import { entryOf, planOf } from './plan.ts';
+import type { Review, WorkloadReview } from './review.ts';
+
+export interface FlaggedCut {
+  readonly flag: string;
+  /** The request of one pod with the flag. */
+  readonly requestBytes: number;
+  /** The amount for all pods, including what the patch frees without the flag. */
+  readonly freedBytes: number;
+}
+
+/** Returns undefined if the workload has another question for its owner, or if no patch can reach it. */
+export function flaggedCutOf(workload: WorkloadReview, review: Review): FlaggedCut | undefined {
+  const entry = entryOf(workload, review);
+  if (entry?.status !== 'ready' && entry?.status !== 'needs_decision') return undefined;
+  if (entry.changeBytes > 0 || entry.isRefused || workload.rarePeak || workload.oomKills) return undefined;
+  const { flag, change } = planOf(review).get(workload)?.offer ?? {};
+  if (flag === undefined || change?.patchedBytes === undefined) return undefined;
+  const freedBytes = -change.patchedChangeBytes;
+  return freedBytes > -entry.changeBytes
+    ? { flag, requestBytes: change.patchedBytes, freedBytes }
+    : undefined;
+}

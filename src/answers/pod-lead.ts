@@ -1,9 +1,11 @@
 /** What the command and the page say first about a pod. */
 import { z } from 'zod';
 import { type Action, kubectl } from '../advice/remedies/commands.ts';
+import { summaryOfPod } from '../advice/remedies/covering-request.ts';
+import { needsAction } from '../advice/threats/need-for-action.ts';
 import { type Danger, dangerKinds } from '../dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../dangers/pod-verdict.ts';
-import { runawayOf, stepFor } from '../dangers/steps.ts';
+import { furtherSteps, runawayOf, stepFor } from '../dangers/steps.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
 import { actions } from './memory-order.ts';
 import type { Unwritten } from './schema.ts';
@@ -62,30 +64,38 @@ export function orderSentence({
   return warnings.find(({ cause }) => cause === signal)?.sentence;
 }
 
-/** Returns the pod's steps, the recommended step first. Steps for its own limit come before steps for its rank. */
+/** Returns the pod's steps, the recommended step first, which never deletes a pod. Steps for its own limit come before steps for its rank. */
 export function podSteps({ explained, verdict: { danger }, snapshot, found }: LeadFacts): readonly PodStep[] {
+  const isRunaway = runawayOf(danger) === found.ranked.pod;
   const isOwnFault =
-    runawayOf(danger) === found.ranked.pod ||
+    isRunaway ||
     danger?.kind === 'storage_limit' ||
     (danger?.kind !== 'memory' && danger?.kind !== 'memory_limit' && danger?.cause.pod === found.ranked.pod);
-  const own = explained.explanation.actions.flatMap((action): Action[] =>
-    action.instead ? [action.instead, action] : [action],
-  );
-  const all: readonly PodStep[] = [
+  // A higher request protects a leaking pod from an eviction, but not from its next kill.
+  const isRaiseFutile =
+    summaryOfPod(found.ranked, snapshot)?.leak !== undefined &&
+    !needsAction(found.node, found.node.signals['memory.available']);
+  const own = explained.explanation.actions
+    .filter(({ kind }) => kind !== 'set_memory' || !isRaiseFutile)
+    .flatMap((action): Action[] => (action.instead ? [action.instead, action] : [action]));
+  const all: PodStep[] = [
     ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
+    ...(isRunaway && danger ? furtherSteps(danger, snapshot) : []),
     ...explained.limitActions,
     ...(danger === undefined || danger.kind === 'memory'
       ? own.filter((action) => action.kind !== 'delete_pod')
       : []),
-    ...(isOwnFault ? [] : askAboutNode(danger, snapshot)),
+    ...(isOwnFault || !isNodeInDanger(danger) ? [] : [askAboutNode(found, snapshot)]),
     ...own,
   ];
+  if (all[0]?.kind === 'delete_pod') all.unshift(askAboutNode(found, snapshot));
   return all.filter(({ command }, i) => all.findIndex((step) => step.command === command) === i);
 }
 
-function askAboutNode(danger: Danger | undefined, snapshot: Snapshot): readonly Action[] {
-  if (danger?.node === undefined || danger.workload !== undefined || danger.when === 'steady') return [];
-  return [
-    { command: kubectl(['evictrank', danger.node], snapshot), effect: 'shows what to do about the node' },
-  ];
+function isNodeInDanger(danger: Danger | undefined): boolean {
+  return danger?.node !== undefined && danger.workload === undefined && danger.when !== 'steady';
+}
+
+function askAboutNode({ ranked: { pod } }: FoundPod, snapshot: Snapshot): Action {
+  return { command: kubectl(['evictrank', pod.node], snapshot), effect: 'shows what to do about the node' };
 }

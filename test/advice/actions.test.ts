@@ -149,7 +149,8 @@ describe('the actions for a node', () => {
       {
         kind: 'delete_pod',
         command: 'kubectl delete pod -n media thumbnailer-6gj',
-        effect: 'frees 366 MiB; then 356 MiB of headroom. This stops the only known replica',
+        effect:
+          'frees 366 MiB, but interrupts its work and deletes its emptyDir files; then 356 MiB of headroom. This stops the only known replica',
       },
     ]);
   });

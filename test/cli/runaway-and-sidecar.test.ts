@@ -72,14 +72,16 @@ test('after a runaway, the workload and the review ask why it grew', async () =>
   expect(review).not.toMatch(/add (a|\d+) node/);
 });
 
-test('during a runaway, its node and its workload both offer to delete the pod', async () => {
+test('during a runaway, its node and its workload name the pod, and offer its deletion only after the cordon', async () => {
   const { name, node = '' } = podOf('media') ?? {};
   for (const subject of [node, 'media/transcoder']) {
     const shown = await screen(subject);
-    expect(shown).toContain(
-      `do kubectl delete pod -n media ${name} Stops its growth, but interrupts its work`,
+    expect(shown).toContain(`media/${name}`);
+    expect(shown).toContain(`do kubectl cordon ${node}`);
+    expect(shown).not.toMatch(/Raise|delete/);
+    expect(await screen(subject, '--verbose')).toContain(
+      `kubectl delete pod -n media ${name} Stops its growth, but interrupts its work and deletes its emptyDir files. If it keeps running, repeat with --now.`,
     );
-    expect(shown).not.toContain('Raise');
   }
 });
 

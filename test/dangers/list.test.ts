@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { deletePod } from '../../src/advice/remedies/commands.ts';
 import { dangerListOf } from '../../src/answers/dangers.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
@@ -9,6 +10,7 @@ import type { PodEnd } from '../../src/history/pod-end.ts';
 import { withSignalRows } from '../../src/ranking/signal-rows.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { isDanger, worstSignal } from '../../src/ranking/worst-signal.ts';
+import { podOf } from '../ranking/sample-snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, Mi, type NodeFacts } from './sample-clusters.ts';
 
 const linesOf = (snapshot: WatchedSnapshot): string[] =>
@@ -38,6 +40,22 @@ const byPod: NodeFacts = {
 };
 const spool = { name: 'spool', disk: 3000, priority: 1000, workload: { kind: 'Pod', name: 'spool' } };
 const fullDisk: NodeFacts = { name: 'n2', disk: 50, pods: [{ name: 'scratch' }, spool] };
+
+function growingCluster({
+  kind,
+  hourly,
+  grower,
+}: {
+  kind: string;
+  hourly: number;
+  grower?: string | undefined;
+}): Snapshot {
+  const hog = { name: 'hog', memory: 3500, priority: 1000, workload: { kind, name: 'hog' } };
+  const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'small', request: 0 }, hog] });
+  const podKey = grower && joinKey(undefined, 'default', grower);
+  const growth = { hourly: hourly * Mi, expected: hourly * Mi, ending: 0, podKey };
+  return { ...snapshot, nodes: snapshot.nodes.map((node) => withSignalRows({ ...node, growth })) };
+}
 
 function endOf(snapshot: Snapshot, minutesAgo: number, facts: Partial<PodEnd>): PodEnd {
   const beforeMs = snapshot.evaluatedAtMs - minutesAgo * 60_000;
@@ -221,7 +239,7 @@ describe('the cause and the steps', () => {
       hourly: 900,
       grower: 'hog',
       kind: 'Deployment',
-      wantCommand: 'kubectl delete pod -n default hog',
+      wantCommand: 'kubectl cordon n1',
     },
     { usage: 'grows in a Job', hourly: 900, grower: 'hog', kind: 'Job', wantCommand: 'kubectl cordon n1' },
     {
@@ -232,12 +250,38 @@ describe('the cause and the steps', () => {
       wantCommand: 'kubectl cordon n1',
     },
   ])('follow the growth: if usage $usage, $wantCommand', ({ hourly, grower, kind, wantCommand }) => {
-    const hog = { name: 'hog', memory: 3500, priority: 1000, workload: { kind, name: 'hog' } };
-    const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'small', request: 0 }, hog] });
-    const podKey = grower && joinKey(undefined, 'default', grower);
-    const growth = { hourly: hourly * Mi, expected: hourly * Mi, ending: 0, podKey };
-    const nodes = snapshot.nodes.map((node) => withSignalRows({ ...node, growth }));
-    expect(firstOf({ ...snapshot, nodes })?.step?.command).toBe(wantCommand);
+    expect(firstOf(growingCluster({ kind, hourly, grower }))?.step?.command).toBe(wantCommand);
+  });
+
+  test.each(['StatefulSet', 'DaemonSet', 'Deployment', 'Pod'])(
+    'delete a growing pod of a %s only after the cordon',
+    (kind) => {
+      expect(commandsOf(growingCluster({ kind, hourly: 900, grower: 'hog' }))).toEqual([
+        'kubectl cordon n1',
+        ...(kind === 'Pod' ? ['kubectl delete pod -n default small'] : []),
+        'kubectl delete pod -n default hog',
+        ...(kind === 'Pod' ? [] : ['kubectl delete pod -n default small']),
+      ]);
+    },
+  );
+
+  test('delete no pod first', () => {
+    for (const snapshot of fc.sample(arbitraryCluster, { seed: 5, numRuns: 60 }))
+      for (const danger of findDangers(snapshot))
+        expect(stepFor(danger, snapshot)?.kind).not.toBe('delete_pod');
+  });
+
+  test('delete no pod on old samples, which may be those of an earlier pod of that name', () => {
+    const snapshot = growingCluster({ kind: 'StatefulSet', hourly: 900, grower: 'hog' });
+    expect(commandsOf({ ...snapshot, storeLagSeconds: 1200 })).toEqual(['kubectl cordon n1']);
+  });
+
+  test('name the cluster of a deletion in a fleet', () => {
+    const snapshot = clusterWith(byPod);
+    const pod = podOf({ name: 'postgres-0', cluster: 'staging' });
+    expect(deletePod(pod, 'frees memory', snapshot)[0]?.effect).toContain(
+      'Run it only in the cluster staging',
+    );
   });
 
   test('put a deletion that cannot be undone last, behind the safe way', () => {

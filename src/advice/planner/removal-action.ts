@@ -2,7 +2,7 @@
 import { conditionOf } from '../../kubelet/conditions.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import { nameOf } from '../nodes/node-order.ts';
-import { type Action, deletePod, type Target } from '../remedies/commands.ts';
+import { type Action, deletePod, interruption, type Target } from '../remedies/commands.ts';
 import { openShell } from '../remedies/disk-commands.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { count, enumerate } from '../words/wording.ts';
@@ -17,13 +17,13 @@ export function removalActions(removal: Removal, signal: RowSignal, target: Targ
   // Its page cache may stay on the node.
   const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
   const isDisk = conditionOf(signal) === 'DiskPressure';
-  const files = isDisk ? ' by deleting its local files' : '';
+  const loss = isDisk ? ' by deleting its local files' : `, ${interruption}`;
   const lower = saved.filter(({ priority }) => priority < place.pod.priority);
   const importance =
     lower.length === 0
       ? ''
       : `. It is more important (priority ${place.pod.priority}) than ${enumerate(lower.map(nameOf), lower.length > 2 ? 1 : 2)}, which the kubelet evicts otherwise`;
-  const effect = `frees ${bound}${amountText(place.freed, signal)}${files}; ${outcome}${importance}`;
+  const effect = `frees ${bound}${amountText(place.freed, signal)}${loss}; ${outcome}${importance}`;
   const [instead] = isDisk ? openShell(place.pod, target) : [];
   return deletePod(place.pod, effect, target).map((one) =>
     one.isFinal && instead ? { ...one, instead } : one,

@@ -8,6 +8,7 @@
 
 import type { Node } from '../../cluster/cluster.ts';
 import type { Pod } from '../../cluster/pod.ts';
+import { toleratedLagMs } from '../../cluster/store-lag.ts';
 import { minorVersion } from '../../kubelet/kubelet-version.ts';
 import { listContainers } from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
@@ -46,7 +47,7 @@ export const cautions = {
 
 /** The cluster that commands are for. */
 export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags' | 'sourceKind'> &
-  Partial<Pick<Snapshot, 'workloads'>>;
+  Partial<Pick<Snapshot, 'workloads' | 'storeLagSeconds'>>;
 
 /** A review of containers and their patches needs a Prometheus. */
 export function canReview({ sourceKind, ownFlags = [] }: Target): boolean {
@@ -151,15 +152,20 @@ function downtimeWarnings(
   return own?.replicas === 1 ? ['This stops the only known replica'] : [];
 }
 
+export const interruption = 'but interrupts its work and deletes its emptyDir files';
+
+/** A StatefulSet reuses its names. So old samples may be those of an earlier pod, and other clusters may have the same name. */
 export function deletePod(pod: Pod, effect: string, target: Target): readonly Action[] {
-  const { namespace, name, workload } = pod;
+  if (1000 * (target.storeLagSeconds ?? 0) > toleratedLagMs) return [];
+  const { cluster, namespace, name, workload } = pod;
+  const place = cluster && `Run it only in the cluster ${cluster}`;
   const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
   return ifValid([namespace, name], {
     kind: 'delete_pod',
     command,
     effect: withWarnings(
       effect,
-      sentences(afterDeletion.get(workload.kind), ...downtimeWarnings(pod, 'deletion', target)),
+      sentences(afterDeletion.get(workload.kind), ...downtimeWarnings(pod, 'deletion', target), place),
     ),
     ...(workload.kind === 'Pod' && { isFinal: true }),
   });

@@ -3,7 +3,7 @@ import { minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { defaultWait } from './default-lines.ts';
-import { podNameKey, unlessFailing, unlessOfProvider, whileNoneIsCurrent } from './promql.ts';
+import { podNameKey, unlessFailing, unlessOfProvider, whileNoneIsCurrent, workloadKey } from './promql.ts';
 import { inCluster, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 export const nearingLimitAlert = 'EvictrankContainerNearingLimit';
@@ -12,6 +12,13 @@ const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
 
 /** The danger is one of the pod's workload, which is on one of two series, depending on `--metrics.compact`. */
 const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
+
+/** Each kill ends this alert, so a crash loop would reopen it for as long as the alert about the kills fires. */
+const unlessReported = `unless on (${podNameKey}, container) (${metrics.containerGrowingAgain.name}
+  and on (${workloadKey}) ALERTS{alertname="EvictrankWorkloadOomKilled", alertstate="firing"})`;
+
+const when =
+  '{{ $value | humanizeDuration | reReplaceAll " 0s$" "" | printf "in %s" | reReplaceAll "^in 0s$" "at any moment" }}';
 
 /** A notification may be read much later. */
 const asOf =
@@ -29,13 +36,13 @@ or last_over_time(${growing}[${countdownMinutes.pause}m]) ${whileNoneIsCurrent}`
     {
       alert: nearingLimitAlert,
       severity: 'warning',
-      expr: `60 * ceil(${minBy(`${podNameKey}, container`, secondsLeft)} / 60)\n${unlessOfProvider}`,
+      expr: `60 * ceil(${minBy(`${podNameKey}, container`, secondsLeft)} / 60)\n${unlessReported}\n${unlessOfProvider}`,
       for: `${countdownMinutes.wait}m`,
       keepFiringFor: '0s',
       summary: `Pod ${pod}${inCluster} is growing into its memory limit.`,
       description: [
         subjectBy(podNameKey),
-        `Container {{ $labels.container }} of ${pod} may be OOM-killed in {{ $value | humanizeDuration | reReplaceAll " 0s$" "" }}${asOf}.`,
+        `Container {{ $labels.container }} of ${pod} may be OOM-killed ${when}${asOf}.`,
         lookUp(danger, runStep, run(`kubectl evictrank ${nameIn('namespace')}/${nameIn('pod')}`)),
       ].join(''),
       page: 'pod',

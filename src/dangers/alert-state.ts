@@ -88,9 +88,10 @@ export function withAlertState(
       evictions && sampledUntilMs - (ends.evictionsAgeMs ?? 0),
     ),
   };
+  const killCounts = countKills(before.killCounts, kills ?? [], sampledUntilMs);
   const alertState: AlertState = {
     nodes: watchNodes(before.nodes, snapshot),
-    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? []),
+    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? [], killCounts.counts),
     evictions: evictionsSince((cluster) => reportedUntilMs(known.evictions, cluster) ?? sinceMs, ends),
     kills: (kills ?? [])
       // Skip a kill without earlier scrapes, because it may be of any age.
@@ -101,7 +102,7 @@ export function withAlertState(
       // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
       .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
     known,
-    killCounts: countKills(before.killCounts, kills ?? [], sampledUntilMs),
+    killCounts,
   };
   const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
   const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;

@@ -1,7 +1,11 @@
 /** Keeps the countdown of a container while its growth pauses. The hold of a rule can't do that, because it outlasts the kill. */
 import { joinKey } from '../cluster/keys.ts';
+import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { ownerNameOf } from '../cluster/role.ts';
+import { workloadText } from '../cluster/workload.ts';
 import type { PodEnd } from '../history/pod-end.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
+import type { KillCount } from './kill-counts.ts';
 
 /** The alert fires after this long, and continues through a pause of up to this long. */
 export const countdownMinutes = { wait: 2, pause: 10 } as const;
@@ -18,6 +22,8 @@ export interface Countdown {
   /** Set only during a pause: until the kill, if the growth has gone on unseen. */
   readonly pausedSecondsLeft?: number | undefined;
   readonly killAtMs: number;
+  /** Its workload, if a container of this name was OOM-killed there in the last day. */
+  readonly killedWorkload?: WorkloadKey | undefined;
 }
 
 const keyOf = (one: Pick<Countdown, 'cluster' | 'namespace' | 'pod' | 'container'>): string =>
@@ -28,6 +34,7 @@ export function followCountdowns(
   before: readonly Countdown[],
   snapshot: Snapshot,
   kills: readonly PodEnd[],
+  counts: readonly KillCount[],
 ): readonly Countdown[] {
   const nowMs = snapshot.evaluatedAtMs;
   const earlier = new Map(before.filter((one) => !wasKilled(one, kills)).map((one) => [keyOf(one), one]));
@@ -37,9 +44,27 @@ export function followCountdowns(
   }));
   for (const one of growing) earlier.delete(keyOf(one));
   const paused = [...earlier.values()]
-    .filter((one) => isPause(one, nowMs) && runsIn(snapshot, one))
+    .filter((one) => isPause(one, nowMs) && podOf(one, snapshot) !== undefined)
     .map((one) => ({ ...one, pausedSecondsLeft: Math.max(0, Math.round((one.killAtMs - nowMs) / 1000)) }));
-  return [...growing, ...paused];
+  return [...growing, ...paused].map((one) => ({
+    ...one,
+    killedWorkload: killedWorkloadOf(podOf(one, snapshot), one.container, counts),
+  }));
+}
+
+/** A kill names the owner of its pod, but not always the pod's role. */
+function killedWorkloadOf(
+  pod: Pod | undefined,
+  container: string,
+  counts: readonly KillCount[],
+): WorkloadKey | undefined {
+  if (pod === undefined) return undefined;
+  const { cluster, namespace, workload } = pod;
+  const keys = [workload.name, ownerNameOf(workload.name)].map((name) =>
+    workloadText({ cluster, namespace, kind: workload.kind, name }),
+  );
+  return counts.find((one) => one.container === container && keys.includes(workloadText(one.workload)))
+    ?.workload;
 }
 
 function growingIn({ nodes, evaluatedAtMs: nowMs }: Snapshot): Omit<Countdown, 'sinceMs'>[] {
@@ -68,7 +93,7 @@ function wasKilled({ cluster, namespace, pod, sinceMs }: Countdown, kills: reado
   );
 }
 
-function runsIn({ nodes }: Snapshot, { cluster, namespace, pod: name, node }: Countdown): boolean {
+function podOf({ cluster, namespace, pod: name, node }: Countdown, { nodes }: Snapshot): Pod | undefined {
   const own = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
-  return own?.pods.some(({ pod }) => pod.name === name && pod.namespace === namespace) === true;
+  return own?.pods.find(({ pod }) => pod.name === name && pod.namespace === namespace)?.pod;
 }

@@ -240,6 +240,22 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     expect(await firing(countdown, run(...args))).toEqual(periods);
   });
 
+  it('do not reopen a countdown while the kills of its container are reported', async () => {
+    const loopOf = (facts: Partial<PodEnd>) =>
+      run(
+        (minute) => (minute % 30 >= 10 ? growing : healthy),
+        (minute) => ({
+          kills: [90, 60, 30]
+            .filter((at) => at <= minute && at > minute - 60)
+            .map((at) => ({ ...endAt(at, 'oom_killed'), ...facts })),
+        }),
+      );
+    const loop = loopOf({ container: 'app' });
+    expect(await firing(countdown, loop)).toEqual([[12, 29]]);
+    expect(await firing(countdown, loopOf({ container: 'proxy' }))).toHaveLength(4);
+    expect(await firing(countdown, loop, `${killed}.keepFiringFor=0s`)).toHaveLength(4);
+  });
+
   it("do not count a pause toward the user's wait", async () => {
     expect(await firing(countdown, run(growsUntil(15, healthy)), `${countdown}.for=8m`)).toEqual([]);
   });

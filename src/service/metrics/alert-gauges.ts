@@ -20,6 +20,7 @@ export interface KilledWorkload {
 }
 
 const watched = gaugesOf<WatchedNode>('node');
+const countdown = gaugesOf<Countdown>('namespace', 'pod', 'node', 'container');
 const evicting = gaugesOf<NodeEvictions>('node');
 const killed = gaugesOf<KilledWorkload>('namespace', 'workload_kind', 'workload');
 const counted = gaugesOf<KillCount>('namespace', 'workload_kind', 'workload');
@@ -44,15 +45,16 @@ export const waitGauges = {
 } as const;
 
 export const countdownGauges = {
-  containerPausedTimeLeft: gaugesOf<Countdown>(
-    'namespace',
-    'pod',
-    'node',
-    'container',
-  )({
+  containerPausedTimeLeft: countdown({
     name: 'evictrank_container_paused_time_left_seconds',
     help: `Time left until an OOM kill, for a container whose growth has paused. It keeps the alert firing through a pause of up to ${countdownMinutes.pause} minutes, and disappears when the container is killed.`,
     samples: ({ pausedSecondsLeft }, add) => add(pausedSecondsLeft),
+  }),
+  containerGrowingAgain: countdown({
+    name: 'evictrank_container_growing_again',
+    labels: ['workload_kind', 'workload'],
+    help: 'Always 1. The container grows into its limit, and this instance saw it OOM-killed in a pod of the same workload in the last day.',
+    samples: ({ killedWorkload: killed }, add) => killed && add(1, killed.kind, killed.name),
   }),
 } as const;
 

@@ -78,6 +78,17 @@ export function restartNotes({ workload, replicas, lacksClaim }: WorkloadReview)
   );
 }
 
+/** Names the raises of injected containers, which the patch of the other containers leaves out. */
+export function injectedRaiseNotes({ injected, patchedBytes = 0 }: ReviewPatch): readonly string[] {
+  let totalBytes = patchedBytes;
+  return injected.flatMap(({ name, requestBytes = 0, recommendedRequestBytes = 0 }) => {
+    if (recommendedRequestBytes <= requestBytes) return [];
+    totalBytes += recommendedRequestBytes - requestBytes;
+    const place = injectorOf(name) ?? 'the webhook that adds it';
+    return `also raise ${name} to ${formatMebibytes(recommendedRequestBytes)}, for a total of ${formatMebibytes(totalBytes)}. It is injected, so set that in ${place}`;
+  });
+}
+
 /** Names the downtime of a patch, what could undo it, and what series alone cannot rule out. */
 export function reachNotes({ review, own, patch }: ReviewPatch): readonly string[] {
   const { reach } = review;

@@ -1,7 +1,11 @@
+/** Any of these annotations discards all of Istio's default amounts. Without a CPU request, an autoscaler on CPU stops working. */
+const istio =
+  'Istio (all four annotations: sidecar.istio.io/proxyMemory, proxyMemoryLimit, proxyCPU and proxyCPULimit)';
+
 /** Containers that admission webhooks inject, by their default names. Their resources are set in the injector. */
 const injectedContainers: Readonly<Record<string, string>> = {
-  'istio-proxy': 'Istio (annotations sidecar.istio.io/proxyMemory and proxyMemoryLimit)',
-  'istio-init': 'Istio (values global.proxy_init.resources)',
+  'istio-proxy': istio,
+  'istio-init': istio,
   'linkerd-proxy': 'Linkerd (annotations config.linkerd.io/proxy-memory-request and -limit)',
   'linkerd-init': 'Linkerd',
   'vault-agent': 'Vault Agent (annotations vault.hashicorp.com/agent-requests-mem and agent-limits-mem)',

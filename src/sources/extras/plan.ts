@@ -10,7 +10,7 @@ import { every } from '../../inputs/refresh/schedule.ts';
 import { allWorkloads, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
 import { buildFacts } from '../../review/facts.ts';
 import { type Plan, planEntries, planInSteps } from '../../review/plan.ts';
-import { reachNotes } from '../../review/plan-notes.ts';
+import { injectedRaiseNotes, reachNotes } from '../../review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
 import type { History } from '../../sizing/history.ts';
@@ -131,7 +131,7 @@ function entriesOf(made: Plan): ReadonlyMap<string, PlanEntry> {
   for (const [{ workload, family }, { change }] of made) {
     const entry = entries.get(workloadText(workload));
     if (entry === undefined) continue;
-    const notes = change && entry.patchJson ? reachNotes(change) : [];
+    const notes = change && entry.patchJson ? [...injectedRaiseNotes(change), ...reachNotes(change)] : [];
     if (notes.length > 0) entries.set(workloadText(workload), extend(entry, { reachNotes: notes }));
     if (family && entries.get(workloadText(family))?.status !== 'unsafe')
       entries.set(workloadText(family), entry);

@@ -57,19 +57,24 @@ export async function explainEnd(
   context: CommandContext,
 ): Promise<NamedEnd> {
   const { name = wanted, ...search } = searchOf(wanted, given, context.clock());
-  const named = await findNamedEnd(source, { ...search, name }, historyContext(context));
+  const readWeek = (end: PodEnd): Promise<KillSizing> => readSizing(end, source, context);
+  const named = await findNamedEnd(
+    source,
+    { ...search, name, readSizing: readWeek },
+    historyContext(context),
+  );
   const { end, explained, killed } = named;
   if (killed === undefined && isEviction(end) && end.report !== undefined)
     noteUnusedHistory(source, 'see the node before the eviction', context);
   const other = (): Answer => (explained ? explainedAnswer(explained, context) : endingFormats(end));
   const answer = killed
-    ? lastKillFormats(end, { ...killed, period: search, sizing: await readSizing(end, source, context) })
+    ? lastKillFormats(end, { ...killed, period: search, sizing: await readWeek(end) })
     : other();
   print(context.terminal, given.output, asScreen(given.verbose, answer));
   return named;
 }
 
-/** Only the week of its workload shows a leak. The kill is explained without it if the cluster of now can't be read. */
+/** Only the week of its workload shows a leak or a need. The end is explained without it if the cluster of now can't be read. */
 async function readSizing(end: PodEnd, source: SourceWithPast, context: CommandContext): Promise<KillSizing> {
   if (source.kind !== 'prometheus') return {};
   const isAbout = podOrWorkloadMatcher(`${end.namespace}/${end.workload?.name ?? end.name}`);

@@ -11,7 +11,7 @@ import { readableBytes } from '../foundation/byte-text.ts';
 import type { CloseSamples } from '../inputs/history/close-samples.ts';
 import type { NodeHour } from '../inputs/history/node-hour.ts';
 import type { PodInOrder } from '../ranking/signal-row.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import type { RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { type EvictionCause, findCause } from './eviction-cause.ts';
 import { isForMemory } from './evictions.ts';
 import { type Incident, unexplainedBytes } from './incident.ts';
@@ -72,13 +72,21 @@ interface EvictionData {
   readonly hour: NodeHour;
   readonly incident: Incident;
   readonly samples?: CloseSamples | undefined;
+  readonly today?: WorkloadSummary | undefined;
 }
 
 /** Why this pod was evicted, what used up the memory, and what would have prevented it. */
 export function explainEviction(
   eviction: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
-  { snapshot, node: whole, hour, incident: after, samples = { node: [], pods: new Map() } }: EvictionData,
+  {
+    snapshot,
+    node: whole,
+    hour,
+    incident: after,
+    samples = { node: [], pods: new Map() },
+    today,
+  }: EvictionData,
 ) {
   const { node, unsampled } = splitBySamples(eviction, whole);
   // For disks and processes, the kubelet ranks by other values.
@@ -110,7 +118,7 @@ export function explainEviction(
       ? { remedies: [], replay: [] }
       : planPastRemedies(
           { ranked, node },
-          { snapshot, eviction, incident, wasGrowing, seenBytes, culprit: cause?.culprit },
+          { snapshot, eviction, incident, wasGrowing, seenBytes, culprit: cause?.culprit, today },
         )),
   };
 }

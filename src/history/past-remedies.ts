@@ -26,8 +26,10 @@ import { requestText, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { nearestThreshold, subtract } from '../kubelet/headroom.ts';
-import type { FoundPod, RankedPod, Snapshot } from '../ranking/snapshot.ts';
+import type { FoundPod, RankedPod, Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
+import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
+import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
   type Incident,
@@ -64,13 +66,15 @@ interface Circumstances {
   readonly seenBytes?: number | undefined;
   /** The pod that caused the shortage, or undefined if the cause is not a pod. */
   readonly culprit?: Culprit | undefined;
+  /** The week of the evicted pod's workload until now, if that was read. */
+  readonly today?: WorkloadSummary | undefined;
 }
 
 const lastScrape: Shortage = { extraPodUsageBytes: 0 };
 
 export function planPastRemedies(
   found: FoundPod,
-  { snapshot, eviction, incident, wasGrowing, seenBytes = 0, culprit }: Circumstances,
+  { snapshot, eviction, incident, wasGrowing, seenBytes = 0, culprit, today }: Circumstances,
 ): PastRemedies {
   const { ranked, node } = found;
   const first = shortageThatEvicts(found);
@@ -123,14 +127,17 @@ export function planPastRemedies(
   const until = new Date(incident.endMs).toISOString().slice(11, 16);
   const lessSystem =
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
+  const isOwnNeed = culprit?.ranked === ranked && isPeakANeed(today);
+  const lessGrowth = culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages, isOwnNeed);
   const grownBytes = Math.max(...shortages.map(growthOf));
   // The growth of pods that peaked at different times can add up to more than the node's capacity. Don't quote it then.
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
   return {
     remedies: sentences(
-      culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages),
+      !isOwnNeed && lessGrowth,
       lessSystem?.remedy,
       helpful && changeText(found, helpful.change, helpful.trial),
+      isOwnNeed && lessGrowth,
       isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
     ),
     replay: sentences(
@@ -176,11 +183,18 @@ function objectionTo(
     : undefined;
 }
 
+/** Whether the workload's own screen advises a request for its peak, instead of asking why it grew. */
+function isPeakANeed(summary: WorkloadSummary | undefined): boolean {
+  if (summary === undefined || summary.rarePeak || summary.leak) return false;
+  return coversDay(summary.hourly) && dueRaiseBytes(summary) !== undefined;
+}
+
 /** Returns the remedy "stop the culprit's growth", or undefined if the pod would have been evicted anyway. */
 function withoutGrowth(
   { ranked, node }: FoundPod,
   { ranked: grower, fromBytes }: Culprit,
   shortages: readonly Shortage[],
+  isOwnNeed: boolean,
 ): string | undefined {
   const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
   const flat = shortages.map((shortage) => ({
@@ -191,7 +205,7 @@ function withoutGrowth(
   const [before, after] = [fromBytes, Math.max(...shortages.map(usageIn))].map((bytes) =>
     readableBytes(bytes),
   );
-  return grower === ranked
+  return grower === ranked && !isOwnNeed
     ? `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`
     : `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
 }

@@ -11,6 +11,7 @@ import {
 } from '../../answers/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
+import { sizingOfKill } from '../../history/kill-sizing.ts';
 import { collectNodeHour } from '../../inputs/history/node-hour.ts';
 import { explainPastEviction } from '../../sources/history/past-eviction.ts';
 import { findEndHistory } from '../../sources/history/series-ends.ts';
@@ -83,8 +84,10 @@ export const getEviction = operation({
     const { evictions } = await evictionsSince(wanted.since, deps);
     const eviction = findEviction(evictions, { name, ...wanted });
     const { cluster, namespace, beforeMs } = eviction;
+    const { snapshot } = deps.state();
+    const readSizing = snapshot && (async () => sizingOfKill(eviction, snapshot));
     return deps.past.ask(`eviction ${cluster} ${namespace}/${name} ${beforeMs}`, async (parts) =>
-      pastEvictionOf(await explainPastEviction(eviction, evictions, parts, deps.clock())),
+      pastEvictionOf(await explainPastEviction(eviction, evictions, parts, deps.clock(), readSizing)),
     );
   },
 });

@@ -11,7 +11,7 @@ import { UnusableInputsError } from '../refresh.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
 import { type FoundKills, findKills, reportedKills } from './kill-list.ts';
 import type { HistoryContext } from './object-ends.ts';
-import { type ExplainedEviction, explainPastEviction } from './past-eviction.ts';
+import { type ExplainedEviction, explainPastEviction, type SizingReader } from './past-eviction.ts';
 import {
   type EndSearch,
   ifPrometheusIsFound,
@@ -26,6 +26,7 @@ import { requireStoredPods } from './stored-pods.ts';
 export interface NamedSearch extends EndSearch {
   /** Of a pod, or of a workload with or without its kind. */
   readonly name: string;
+  readonly readSizing?: SizingReader;
 }
 
 export interface NamedEnd {
@@ -92,7 +93,7 @@ function findInBoth(
     }
     if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
     const parts = await refreshParts(prometheus, backend);
-    return { end, explained: await explainPastEviction(end, evictions, parts, nowMs) };
+    return { end, explained: await explainPastEviction(end, evictions, parts, nowMs, search.readSizing) };
   });
 }
 

@@ -1,3 +1,5 @@
+import { nameOf } from '../../advice/nodes/node-order.ts';
+import type { KillSizing } from '../../advice/remedies/kill-fix.ts';
 import { filesystemOf } from '../../cluster/disk-and-pids.ts';
 import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
@@ -11,7 +13,7 @@ import {
   otherRemedies,
   type PastShortage,
 } from '../../history/past-shortage.ts';
-import type { ScrapedEviction } from '../../history/pod-end.ts';
+import type { PodEnd, ScrapedEviction } from '../../history/pod-end.ts';
 import { collectCloseSamples } from '../../inputs/history/close-samples.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/history/node-hour.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
@@ -44,12 +46,19 @@ export interface ExplainedEviction extends ReturnType<typeof explainEviction> {
   readonly caveats: string[];
 }
 
-/** @param evictions all evictions around that time. @throws NotFoundError, PrometheusError */
+export type SizingReader = (end: PodEnd) => Promise<KillSizing>;
+
+/**
+ * @param evictions all evictions around that time.
+ * @param readSizing is called only if the pod's own growth was the cause, because only its week shows whether that is usual.
+ * @throws NotFoundError, PrometheusError
+ */
 export async function explainPastEviction(
   eviction: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
   parts: RefreshParts,
   nowMs: number,
+  readSizing?: SizingReader,
 ): Promise<ExplainedEviction> {
   const { scope } = parts;
   const client = forHistory(parts.client);
@@ -65,13 +74,11 @@ export async function explainPastEviction(
   const samples = isForMemory(eviction)
     ? await collectCloseSamples({ ...eviction, pods }, { client, scope, timeMs: nowMs })
     : undefined;
-  const explained = explainEviction(eviction, evictions, {
-    snapshot,
-    node,
-    hour,
-    samples,
-    incident: { ...period, hours },
-  });
+  const data = { snapshot, node, hour, samples, incident: { ...period, hours } };
+  const alone = explainEviction(eviction, evictions, data);
+  const today =
+    alone.memory.causingPod === nameOf(eviction) ? (await readSizing?.(eviction))?.summary : undefined;
+  const explained = today ? explainEviction(eviction, evictions, { ...data, today }) : alone;
   const caveats = [
     ...unexplainedBy(node, explained.rank),
     // Pod specs are not used for the past. What holds for every eviction is in the manual.

@@ -1,7 +1,7 @@
 /** What the command and the page say first about the OOM kills of a pod or workload. */
 import { z } from 'zod';
 import { type KillSizing, killFix } from '../advice/remedies/kill-fix.ts';
-import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
+import { killCauseNames, killSentence, killsBeganText } from '../advice/words/kill-wording.ts';
 import { sentences } from '../advice/words/wording.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { formatMoment } from '../foundation/time.ts';
@@ -44,6 +44,7 @@ export function killLeadOf(
       last.shortage?.sentence,
       causes.length > 1 && `All causes: ${causes.join(', ')}.`,
       others.size > 0 && `Also killed: ${[...others].join(', ')}.`,
+      killsBeganText(sizing.summary),
     ).join(' '),
     fix: killFix(last, sizing),
   };

@@ -135,6 +135,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly killProof?: KillProof | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
+  /** Set if its OOM kills began after its last rollout. Never stored. */
+  readonly rolloutKills?: RolloutKills | undefined;
   /** Set if the workload's request changed in the window. Never stored. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   readonly recommendedRequestBytes: number | undefined;
@@ -145,6 +147,14 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly excess?: Excess | undefined;
   /** A run with a generated name has its family here, and so does the family's own summary. Never stored. */
   readonly family?: WorkloadKey | undefined;
+}
+
+export interface RolloutKills {
+  /** The hour in which the pods of the last rollout were first measured. */
+  readonly rolloutHour: number;
+  readonly firstKillMs: number;
+  /** The peak of the hours without a kill before that rollout. */
+  readonly calmPeakBytes: number;
 }
 
 /** Whether the workload is one run of a family, which is measured and alerts in its place. */

@@ -1,5 +1,6 @@
 /** The findings of the HTML report. Those to change first have a chart. */
 import type { ComponentChildren, JSX } from 'preact';
+import { killsBeganText } from '../advice/words/kill-wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { hourMs } from '../inputs/queries/hours.ts';
 import { entryOf } from '../review/plan.ts';
@@ -29,6 +30,7 @@ export function FirstFindings({
         {first.map(({ name, node, workload, statements }) => (
           <article key={name} class="card">
             <h3>{name}</h3>
+            {workload?.rolloutKills && <p>{killsBeganText(workload)}</p>}
             {workload && <RequestChange workload={workload} report={report} />}
             <Statements statements={statements} />
             {node && <NodeBar node={node} />}

@@ -90,7 +90,7 @@ export function keptLimitText(workload: SizedWorkload): string | undefined {
       : recommendation.requestBytes !== undefined && parts.some(({ isRaiseHeld }) => isRaiseHeld)
         ? `it needs ${formatMebibytes(recommendation.requestBytes)} per pod: add --raise-limits`
         : 'raise it by hand';
-  return `${formatMebibytes(limitBytes)}; ${remedy}`;
+  return `${formatMebibytes(limitBytes)}${workload.rolloutKills ? ' since its last rollout' : ''}; ${remedy}`;
 }
 
 /** The container that is still killed at the limit in its spec, if any. */

@@ -223,6 +223,7 @@ function summarize(
     killedByHand: facts.killedByHand,
     sparedBytes: facts.sparedBytes,
     killProof: facts.killProof,
+    ...(facts.rolloutKills && { rolloutKills: facts.rolloutKills }),
     ...(facts.killedContainers && { killedContainers: facts.killedContainers }),
     largestNodeBytes,
     nodeRoomBytes,

@@ -6,6 +6,7 @@ import type { KillProof } from '../kubelet/kill-cause.ts';
 import type { ChangedRequest } from '../ledger/changed-requests.ts';
 import type { TemplateSpec } from '../ledger/ledger.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';
+import type { RolloutKills } from '../ranking/snapshot.ts';
 import type { GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { RevisionNotes } from './rollbacks.ts';
@@ -20,6 +21,7 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly killProof?: KillProof | undefined;
   /** Containers that were killed at a limit come first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
+  readonly rolloutKills?: RolloutKills | undefined;
   /** The changes of the workload's request in the window, if any. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales the workload by memory. */

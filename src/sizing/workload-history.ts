@@ -27,6 +27,7 @@ import { isLargestUnlimited, isPeakAboveLimit, lowestLimitOf, requestRatios } fr
 import { withoutEpisodes } from './rare-peak.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
 import { releasesOf } from './rollbacks.ts';
+import { findRolloutKills } from './rollout-kills.ts';
 import {
   addedBytes,
   type CountedTemplate,
@@ -163,6 +164,8 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     facts: {
       oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
       ...(killed && judge(killed, [])),
+      rolloutKills:
+        killed && reading.areKillsKnown ? findRolloutKills(templates, killsOf, window) : undefined,
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
       missingEvidence:

@@ -1,6 +1,9 @@
 /** What every output says about the cause of an OOM kill. */
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { hourMs } from '../../inputs/queries/hours.ts';
 import { type KillCause, type KillEvidence, killProof } from '../../kubelet/kill-cause.ts';
+import type { WorkloadSummary } from '../../ranking/snapshot.ts';
+import { periodText } from './wording.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
   limit: 'its limit',
@@ -17,6 +20,18 @@ export const nodeKillRemedy =
 /** The remedy is the same for a kill and for an eviction. */
 export function systemRemedy(node: string): string {
   return `Find and limit the system service on ${node} that uses the memory.`;
+}
+
+/** Says when the kills began, if that was after a rollout. It has no count and no age, because it is also a label of a metric. */
+export function killsBeganText(
+  summary: Pick<WorkloadSummary, 'rolloutKills'> | undefined,
+): string | undefined {
+  if (summary?.rolloutKills === undefined) return undefined;
+  const { rolloutHour, firstKillMs, calmPeakBytes } = summary.rolloutKills;
+  const period = (afterMs: number, beforeMs: number): string =>
+    `${periodText({ after: new Date(afterMs).toISOString(), before: new Date(beforeMs).toISOString() })} UTC`;
+  const rollout = period((rolloutHour - 1) * hourMs, rolloutHour * hourMs);
+  return `The OOM kills began at ${period(firstKillMs, firstKillMs)}, after its last rollout (${rollout}). Before that rollout, it ran a day or more without a kill, and peaked at ${readableBytes(calmPeakBytes)}.`;
 }
 
 /** A sentence on the cause of a kill, which refers to the container as "it". */

@@ -41,10 +41,5 @@ function timeLines({ kills, isComplete, period }: KillFacts, layout: Layout): st
     Math.min(chartWidth - 1, Math.floor((chartWidth * ((momentOf(end) ?? 0) - period.sinceMs)) / spanMs));
   const places = new Set(kills.map(placeOf));
   const line = Array.from({ length: chartWidth }, (_, i) => (places.has(i) ? '✕' : '·')).join('');
-  const daily = Math.round((kills.length * 86_400_000) / spanMs);
-  return field(
-    spanText(spanMs),
-    daily > 1 && spanMs >= 86_400_000 ? `${line}  about ${daily} a day` : line,
-    layout,
-  );
+  return field(spanText(spanMs), line, layout);
 }

@@ -4,7 +4,7 @@ import { plannedRaise } from '../../advice/planner/planned-raise.ts';
 import { canReview, kubectl, rollingKinds } from '../../advice/remedies/commands.ts';
 import { highestUsage, type KnownWorkload } from '../../advice/remedies/covering-request.ts';
 import { killFix } from '../../advice/remedies/kill-fix.ts';
-import { killSentence } from '../../advice/words/kill-wording.ts';
+import { killSentence, killsBeganText } from '../../advice/words/kill-wording.ts';
 import { hoursText, requestRatioText, workloadRatio } from '../../advice/words/ratio-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
 import { count, groupNames, sentences } from '../../advice/words/wording.ts';
@@ -63,6 +63,7 @@ export function podBlocks(facts: PodFacts, layout: Layout): readonly (readonly s
         : verdictLines(word, `: ${reason}`, colors[level], layout)),
       ...field('pod', title, layout),
       ...field('cause', danger && causeText(danger, snapshot), layout),
+      ...field('since', killsBeganText(workload.summary), layout),
       ...kills.flatMap((end) => field('killed', killText(end, facts), layout)),
       ...field('order', orderSentence(facts), layout),
     ],

@@ -2,6 +2,7 @@
 
 import type { Action } from '../../advice/remedies/commands.ts';
 import { killsStep, reviewStep } from '../../advice/remedies/review-step.ts';
+import { killsBeganText } from '../../advice/words/kill-wording.ts';
 import { uncertainRankText } from '../../advice/words/uncertain-rank.ts';
 import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { podSteps } from '../../answers/pod-lead.ts';
@@ -57,7 +58,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
       !startsWithReview(facts) &&
       (!questionOf(facts) || podSteps(facts).length > 0));
   const screen = [
-    isUrgent ? podVerdict : [],
+    isUrgent ? podVerdict : wrap(killsBeganText(summary) ?? '', layout).filter(Boolean),
     leadLines(facts, advice, layout),
     [
       ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),

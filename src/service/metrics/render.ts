@@ -1,4 +1,6 @@
 import { killFix } from '../../advice/remedies/kill-fix.ts';
+import { killsBeganText } from '../../advice/words/kill-wording.ts';
+import { sentences } from '../../advice/words/wording.ts';
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
 import { noAlertState, type ServedSnapshot } from '../../dangers/alert-state.ts';
@@ -177,7 +179,9 @@ export function* renderSnapshot(
     enabledGauges(killGauges, disabled),
     killed.map((danger) => {
       const last = danger.ends[0] as PodEnd;
-      return { danger, step: stepFor(danger, snapshot), fix: killFix(last, sizingOfKill(last, snapshot)) };
+      const sizing = sizingOfKill(last, snapshot);
+      const fix = sentences(killsBeganText(sizing.summary), killFix(last, sizing)).join(' ');
+      return { danger, step: stepFor(danger, snapshot), fix };
     }),
     ({ danger }) => labelsOfWorkload(danger.workload as WorkloadKey),
     text,

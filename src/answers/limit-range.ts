@@ -14,5 +14,5 @@ export function isDistanceUnsure(use: Unwritten<ContainerUse>): boolean {
 export function limitNote(containers: readonly Unwritten<ContainerUse>[]): string {
   return containers.some(isDistanceUnsure)
     ? "A range, because this source can't tell how much is page cache or kernel memory that can be reclaimed."
-    : "Page cache doesn't count toward the limit.";
+    : 'The kernel frees page cache before it kills.';
 }

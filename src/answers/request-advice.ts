@@ -171,11 +171,13 @@ function notesOf(
   return [...notes].map((text) => noteFor(text, snapshot)).join(' ') || undefined;
 }
 
-function stepWithoutAmount(
-  { status }: PlanEntry,
-  { requestBytes = 0, recommendedRequestBytes = 0 }: WorkloadSummary,
-): string {
+function stepWithoutAmount({ status, sizingFlag }: PlanEntry, summary: WorkloadSummary): string {
+  const { requestBytes = 0, recommendedRequestBytes = 0 } = summary;
   if (status === 'ready') return 'Change the requests of its containers';
+  if (status === 'needs_decision' && sizingFlag)
+    return 'Decide whether to raise its request despite its autoscaler';
+  if (status === 'needs_decision')
+    return `Decide whether to ${killedNeedBytes(summary) || summary.killedByHand ? 'raise its limit' : 'change its request'}`;
   if (status !== 'unsafe') return planStatuses[status];
   return recommendedRequestBytes > requestBytes ? 'Make room for a higher request' : 'Keep the request';
 }

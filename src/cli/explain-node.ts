@@ -1,3 +1,4 @@
+import { wholeNodeName } from '../advice/names/named-subject.ts';
 import { type OutlookFacts, outlookFacts } from '../answers/node-outlook.ts';
 import { clusterField, written } from '../answers/schema.ts';
 import { nodesInOrder, signalChoice } from '../answers/signal-choice.ts';
@@ -38,7 +39,8 @@ export async function explainNodes(
   const snapshot = isForPeople
     ? await withRecentEnds(loaded, source, sourceContext(context))
     : loaded.snapshot;
-  const nodes = nodesInOrder(chooseNodes(snapshot, node), given.signal && signalChoice(given.signal));
+  const chosenNodes = chooseNodes(snapshot, node && wholeNodeName(snapshot.nodes, node));
+  const nodes = nodesInOrder(chosenNodes, given.signal && signalChoice(given.signal));
   const choice = { signal: given.signal, basis, layout };
   if (isOfNow(source)) for (const one of nodes) requireLayout(one, choice);
   const histories = await Promise.all(

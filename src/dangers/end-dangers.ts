@@ -102,7 +102,7 @@ function killedDanger(ends: readonly PodEnd[]): Danger {
     kind: 'oom_killed',
     ...afterTheFact(ends),
     workload: workloadOf(last),
-    ...being(ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times`, 'was'),
+    ...being(ends.length === 1 ? 'OOM-killed' : `OOM-killed ${ends.length} times in the last hour`, 'was'),
     cause: { type, name: killCauseNames[type], amount: kill.usedBytes, sentence },
   };
 }

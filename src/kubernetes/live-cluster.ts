@@ -94,7 +94,7 @@ async function chooseNodes(
   names: readonly string[],
   { node, pod }: LiveScope,
 ): Promise<readonly string[]> {
-  if (node !== undefined) return names.filter((name) => name === node);
+  if (node !== undefined) return names.filter((name) => `${name}.`.startsWith(`${node}.`));
   if (pod === undefined) return names;
   const [name, namespace] = pod.split('/').toReversed();
   const fields = [name && `metadata.name=${name}`, namespace && `metadata.namespace=${namespace}`];

@@ -155,7 +155,7 @@ test('starts with the highest ratios, and folds replicas across nodes', async ()
   const rows = stdout.match(/^\w+\/.*/gm)?.map((row) => row.replaceAll(/ +/g, ' '));
   expect(rows?.slice(0, 6)).toEqual([
     'ingress/ingress-nginx 305% Burstable over 2 ip-10-0-1-8',
-    'search/reindex ×1 274% (8 h) Burstable over 3 ip-10-0-1-100',
+    'search/reindex ×1 274% (7 h) Burstable over 3 ip-10-0-1-100',
     'search/indexer ×3 225% Burstable over 1 3 nodes',
     'shop/checkout ×4 218% Burstable over 2 4 nodes',
     'payments/fraud-scorer ×2 184% Burstable over 3 2 nodes',

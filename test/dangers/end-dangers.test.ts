@@ -18,6 +18,6 @@ test('names the period in which it counts the kills of a workload', () => {
     };
   });
   expect(endDangers({ ...snapshot, recentEnds }).map(({ problem }) => problem)).toEqual([
-    'OOM-killed 2 times',
+    'OOM-killed 2 times in the last hour',
   ]);
 });

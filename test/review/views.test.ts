@@ -92,7 +92,7 @@ describe('the list of changes', () => {
   test('marks a reduction after a short history', () => {
     const api = { request: 4096, peak: 1200 };
     expect(screenOf(reportOf({ api }))).not.toContain('of data');
-    expect(screenOf(reportOf({ api: { ...api, hourly: { spanHours: 26 } } }))).toContain('only 26 h of data');
+    expect(screenOf(reportOf({ api: { ...api, hourly: { spanHours: 26 } } }))).toContain('only 25 h of data');
   });
 
   test('says once that raises need the lower requests first', () => {

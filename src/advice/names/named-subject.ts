@@ -17,6 +17,13 @@ export type NamedSubject =
 
 const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
 
+/** Completes the host name `ip-10-0-1-5` to `ip-10-0-1-5.ec2.internal`, if only one node has it. */
+export function wholeNodeName(nodes: Snapshot['nodes'], name: string): string {
+  const names = nodes.map(({ node }) => node.name);
+  const [only, ...others] = new Set(names.filter((one) => `${one}.`.startsWith(`${name}.`)));
+  return only !== undefined && others.length === 0 ? only : name;
+}
+
 /** A pod with the name of its own workload is one match. @throws UsageError with the matches, if there are several. */
 export function findNamed({ nodes }: Snapshot, name: string, namespace: string | undefined): NamedSubject {
   const pods = nodes
@@ -39,6 +46,8 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
       remedy: 'use one of these names',
     });
   if (first !== undefined) return node ? { type: 'node', name: node.name } : { type: 'pod', path: first };
+  const wholeName = namespace === undefined ? wholeNodeName(nodes, name) : name;
+  if (wholeName !== name) return { type: 'node', name: wholeName };
   if (pods.some((pod) => pod.namespace === name)) return { type: 'none', remedy: `did you mean -n ${name}?` };
   const names = new Set([
     ...nodes.map((one) => one.node.name),

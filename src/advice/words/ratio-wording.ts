@@ -10,10 +10,10 @@ export function shortHistoryHours(
   return observedHours && observedHours * 3600 < windowSeconds * wholeRatio ? observedHours : undefined;
 }
 
-/** `7 h`, `3 d`: short enough for a cell. The first and the last hour may have only one sample each. */
+/** `7 h`, `3 d`: the span of this many hours with data. The first and the last are partial, so they count as one. */
 export function hoursText(hours: number): string {
   if (hours <= 2) return `<${hours} h`;
-  return hours < 48 ? `${hours} h` : `${Math.round(hours / 24)} d`;
+  return hours < 48 ? `${hours - 1} h` : `${Math.round(hours / 24)} d`;
 }
 
 export interface RatioFacts {

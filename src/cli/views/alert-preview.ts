@@ -19,7 +19,7 @@ const reasons: Readonly<Record<Row['reason'], (row: Row, over: string) => string
       : `${over} ${percentText(lastingRatio)} of the last ${isLargeExcess ? '5 hours' : 'day'}`;
   },
   hours: ({ timeOverRequestRatio }, over) => `${over} ${timeOverText({ timeOverRequestRatio })}`,
-  priority: ({ priority }, over) => `${over} with priority ${priority}`,
+  priority: ({ dependsOn }, over) => `important, and ${dependsOn === 'hold' ? 'was ' : ''}${over}`,
   no_request: () => 'exposed without a request',
   unused: (row) => `far below: needs ${mebibytes(row.advisedRequestBytes)} of ${mebibytes(row.requestBytes)}`,
 };

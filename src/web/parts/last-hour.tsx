@@ -7,9 +7,9 @@ import { PodLink } from './names.tsx';
 
 const maxGrownPods = 3;
 
-/** Memory usage of a node over an hour, the level at which evictions begin, and what grew. */
+/** Memory usage of a node over an hour, the level at which evictions begin, and what grew if that is notable. */
 export function LastHour({
-  memory: { points, nodeLimitBytes, podsLimitBytes, grew },
+  memory: { points, nodeLimitBytes, podsLimitBytes, grew, cause },
   scope,
   signal,
 }: {
@@ -56,7 +56,7 @@ export function LastHour({
           />
         </BarChart>
       )}
-      {grew.length > 0 && (
+      {cause !== null && grew.length > 0 && (
         <ul aria-label="What grew most">
           {grew.slice(0, maxGrownPods).map(({ namespace, pod, usedBytes, grownBytes, since }) => (
             <li key={`${namespace}/${pod}`}>

@@ -29,6 +29,8 @@ export interface DeploymentSpec extends WorkloadBase {
   readonly rollouts?: readonly {
     readonly agoHours: number;
     readonly containersBefore: WorkloadBase['containers'];
+    /** It returns to the ReplicaSet from before the previous rollout. */
+    readonly isRollback?: boolean;
   }[];
 }
 
@@ -124,13 +126,14 @@ function replicaSetPods(spec: DeploymentSpec, placement: Placement, nowMs: numbe
   return [...rollouts, undefined].flatMap((rollout, generation) => {
     const since = rollouts[generation - 1];
     const sinceMs = since === undefined ? bornMs : nowMs - since.agoHours * hourMs;
+    const revision = since?.isRollback ? generation - 2 : generation;
     const replicaSet =
       spec.kind === 'ReplicaSet'
         ? spec.name
-        : `${spec.name}-${suffixOf(`${spec.namespace}/${spec.name}/generation-${generation}`, 10)}`;
+        : `${spec.name}-${suffixOf(`${spec.namespace}/${spec.name}/generation-${revision}`, 10)}`;
     const workload: WorkloadRef = { kind: spec.kind, name: spec.name };
     return Array.from({ length: spec.replicas }, (_, index) => {
-      const name = `${replicaSet}-${suffixOf(`${replicaSet}/${index}`, 5)}`;
+      const name = `${replicaSet}-${suffixOf(`${replicaSet}/${since?.isRollback ? 'again/' : ''}${index}`, 5)}`;
       const containers = rollout?.containersBefore(`${spec.namespace}/${name}`, index);
       return podOf(
         spec,

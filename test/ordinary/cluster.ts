@@ -1,14 +1,15 @@
 /**
- * A cluster on an ordinary day, unlike the demo: its nine nodes are healthy, names are long, 17 of its 69 pods have no
- * request, and only one application has a priority. All names and amounts are made up.
+ * A cluster on an ordinary day, unlike the demo: its nine nodes are healthy, names are long, 17 of its 70 pods have no
+ * request, and only one application has a priority. Some workloads get new pods every day, and one of them peaks at night.
+ * All names and amounts are made up.
  */
 // cspell:ignore highmem fluentbit pdcsi cainjector
 import { daily } from '../../demo/cluster/curves.ts';
 import type { DemoCluster, DemoNode, DemoPod } from '../../demo/cluster/description.ts';
 import { buildNode } from '../../demo/cluster/node.ts';
 import type { ContainerSpec } from '../../demo/cluster/pod.ts';
-import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import { podsOf } from '../../demo/cluster/workload.ts';
+import { dayMs, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { type DeploymentSpec, podsOf } from '../../demo/cluster/workload.ts';
 import { type NameStyle, type NodePlace, nodeNamers } from './node-names.ts';
 
 export type OrdinaryNode = DemoNode & NodePlace;
@@ -28,6 +29,14 @@ interface Traits {
   readonly sidecar?: { readonly name: string; readonly request: number; readonly usage: number };
   /** The first pod grows for 40 minutes until each of these times. */
   readonly runaway?: Runaway;
+  /** All pods were replaced this many hours ago, and at that time on each earlier day. */
+  readonly dailyRolloutHours?: number;
+  /** Each pod uses this much for an hour of every night. The last one ended 13 hours ago. */
+  readonly nightlyPeak?: number;
+  /** Replaces the daily rollouts. A release with this peak ran for five hours, and was rolled back a day ago. */
+  readonly rolledBackPeak?: number;
+  /** Replaces the daily rollouts. This was the request until a rollout two hours ago. */
+  readonly earlierRequest?: number;
 }
 
 interface Runaway {
@@ -71,6 +80,7 @@ export const ordinaryWorkloadRows: readonly WorkloadRow[] = [
     request: 3072,
     limit: 4096,
     peak: 820,
+    dailyRolloutHours: 5,
   },
   {
     path: 'storefront-production/recommendation-engine-api',
@@ -85,6 +95,7 @@ export const ordinaryWorkloadRows: readonly WorkloadRow[] = [
     request: 1024,
     limit: 2048,
     peak: 430,
+    dailyRolloutHours: 20,
   },
   {
     path: 'payments-production/payment-gateway-adapter',
@@ -120,6 +131,13 @@ export const ordinaryWorkloadRows: readonly WorkloadRow[] = [
   { path: 'cert-manager/cert-manager-cainjector', peak: 80 },
   { path: 'argocd/argocd-repo-server', peak: 220 },
   { path: 'argocd/argocd-server', peak: 70 },
+  {
+    path: 'catalog-production/supplier-feed-importer',
+    request: 256,
+    peak: 115,
+    nightlyPeak: 1024,
+    dailyRolloutHours: 7,
+  },
 ];
 
 function buildNodes(style: NameStyle): readonly OrdinaryNode[] {
@@ -144,12 +162,18 @@ function runawayBytes({ peak, hoursAgo }: Runaway, fromNowMs: number): number {
   return mi(Math.round(peak * Math.min(1, (40 - Math.min(40, ...minutesLeft)) / 36)));
 }
 
+const isNight = (fromNowMs: number): boolean => (14 * hourMs + fromNowMs + 30 * dayMs) % dayMs < hourMs;
+
 function containerOf(row: WorkloadRow, key: string, index: number, nowMs: number): ContainerSpec {
-  const { request = 0, limit = 0, peak, killHours = [], runaway } = row;
+  const { request = 0, limit = 0, peak, killHours = [], runaway, nightlyPeak = 0 } = row;
   const peakBytes = mi(peak) * (1 - 0.02 * index);
   const calm = daily(0.8 * peakBytes, peakBytes, 18, key);
   const usual = (fromNowMs: number): number =>
-    Math.max(calm(fromNowMs), runaway && index === 0 ? runawayBytes(runaway, fromNowMs) : 0);
+    Math.max(
+      calm(fromNowMs),
+      isNight(fromNowMs) ? mi(nightlyPeak) : 0,
+      runaway && index === 0 ? runawayBytes(runaway, fromNowMs) : 0,
+    );
   const killsMs = index === 0 ? killHours.map((hours) => nowMs - hours * hourMs) : [];
   const isBeforeKill = (timeMs: number): boolean =>
     killsMs.some((atMs) => atMs > timeMs && atMs - timeMs <= 10 * minuteMs);
@@ -160,6 +184,29 @@ function containerOf(row: WorkloadRow, key: string, index: number, nowMs: number
     usage: (timeMs) => (isBeforeKill(timeMs) ? mi(limit - 5) : usual(timeMs - nowMs)),
     restarts: killsMs.map((atMs) => ({ atMs, reason: 'OOMKilled' })),
   };
+}
+
+type Rollouts = NonNullable<DeploymentSpec['rollouts']>;
+
+function containersOf(row: WorkloadRow, nowMs: number): DeploymentSpec['containers'] {
+  const { sidecar } = row;
+  return (key, index) => [
+    containerOf(row, key, index, nowMs),
+    ...(sidecar ? [{ name: sidecar.name, request: mi(sidecar.request), usage: mi(sidecar.usage) }] : []),
+  ];
+}
+
+function rolloutsOf(row: WorkloadRow, nowMs: number): Rollouts {
+  const { dailyRolloutHours, rolledBackPeak, earlierRequest } = row;
+  const rollout = (agoHours: number, before: Partial<WorkloadRow> = {}): Rollouts[number] => ({
+    agoHours,
+    containersBefore: containersOf({ ...row, ...before }, nowMs),
+  });
+  if (earlierRequest !== undefined) return [rollout(2, { request: earlierRequest })];
+  if (rolledBackPeak !== undefined)
+    return [rollout(29), { ...rollout(24, { peak: rolledBackPeak }), isRollback: true }];
+  if (dailyRolloutHours === undefined) return [];
+  return [6, 5, 4, 3, 2, 1, 0].map((days) => rollout(dailyRolloutHours + 24 * days));
 }
 
 export interface OrdinaryOptions {
@@ -177,19 +224,17 @@ export function buildOrdinaryCluster({
   const daemonNodes = nodes.map(({ name }) => name);
   const loads = nodes.map((node) => ({ node, requested: 0 }));
   const pods = workloads.flatMap((row): readonly DemoPod[] => {
-    const { path, replicas = 1, request, kind, pool = 'default', priorityClass, sidecar, runaway } = row;
+    const { path, replicas = 1, request, kind, pool = 'default', priorityClass, runaway } = row;
     const [namespace = '', name = ''] = path.split('/');
     const emptiest = loads.filter(({ node }) => node.pool === pool).sort((a, b) => a.requested - b.requested);
+    const placed = new Set<number>();
     const place = (index: number): string | undefined => {
       const host = emptiest[index % emptiest.length];
-      // The scheduler counts 200Mi for a pod without a request.
-      if (host) host.requested += request || 200;
+      // The scheduler counts 200Mi for a pod without a request. A pod of a rollout takes the place of its predecessor.
+      if (host && !placed.has(index)) host.requested += request || 200;
+      placed.add(index);
       return host?.node.name;
     };
-    const containers = (key: string, index: number): ContainerSpec[] => [
-      containerOf(row, key, index, nowMs),
-      ...(sidecar ? [{ name: sidecar.name, request: mi(sidecar.request), usage: mi(sidecar.usage) }] : []),
-    ];
     const evictedHours = runaway?.isEvicted ? runaway.hoursAgo[0] : undefined;
     const spec = {
       kind: kind ?? 'Deployment',
@@ -197,7 +242,8 @@ export function buildOrdinaryCluster({
       name,
       replicas: evictedHours === undefined ? replicas : replicas + 1,
       priorityClass,
-      containers,
+      containers: containersOf(row, nowMs),
+      rollouts: rolloutsOf(row, nowMs),
     } as const;
     return podsOf(spec, place, { nowMs, daemonNodes }).map((pod, index) =>
       index === 0 && evictedHours !== undefined

@@ -14,7 +14,7 @@ const roleSuffix = /:[a-z\d.-]+$/;
 const indirectKinds: ReadonlySet<string> = new Set(['Deployment', 'CronJob', 'Pod']);
 
 /** Ordinals, hashes, Kubernetes' random characters, which lack vowels, and parts that say nothing. */
-const noWord = /^(?:.?|pod|\d+|[^aeiou]{5,}|[\da-f]{6,}|.*\d[a-z].*)$/;
+export const noWord = /^(?:.?|pod|\d+|[^aeiou]{5,}|[\da-f]{6,}|.*\d[a-z].*)$/;
 
 /**
  * The workload name of a pod whose controller has no owner. Without a label, the name shows the role: operators put it

@@ -8,13 +8,7 @@ import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
-import {
-  allWorkloads,
-  isRunOfFamily,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from './snapshot.ts';
+import { allWorkloads, type RankedPod, type Snapshot, type WorkloadSummary } from './snapshot.ts';
 
 export interface WorkloadStanding {
   readonly workload: WorkloadKey;
@@ -33,26 +27,43 @@ export interface WorkloadStanding {
 /** A workload has the first of these groups that any of its pods has. A pod without a group may be over its request. */
 const groupOrder = ['exceeds_request', 'no_stats', undefined, 'within_request', 'protected'] as const;
 
-/** A family takes the place of its runs. Static pods have no workload, and are left out. */
+/** The part of a workload's summary that its row needs. A command reads only this. */
+export type WorkloadPeak = Pick<
+  WorkloadSummary,
+  'workload' | 'family' | 'requestBytes' | 'peakBytes' | 'hourly'
+>;
+
 export function workloadStandings(snapshot: Snapshot): readonly WorkloadStanding[] {
-  const summaries = new Map(allWorkloads(snapshot).map((one) => [workloadText(one.workload), one]));
+  const pods = snapshot.nodes.flatMap((node) => node.pods);
+  return standingsOf(pods, allWorkloads(snapshot), snapshot.scaledToZero);
+}
+
+/**
+ * A family takes the place of its runs. Static pods have no workload, and are left out.
+ * @param idle these get a row even without pods.
+ */
+export function standingsOf(
+  all: readonly RankedPod[],
+  peaks: readonly WorkloadPeak[],
+  idle: readonly WorkloadPeak[] = [],
+): readonly WorkloadStanding[] {
+  const summaries = new Map(peaks.map((one) => [workloadText(one.workload), one]));
   const ownerOf = ownerTextLookup();
-  const pods = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => !pod.isStatic);
+  const pods = all.filter(({ pod }) => !pod.isStatic);
   const podsOf = groupBy(pods, ({ pod }) => {
-    const summary = summaries.get(ownerOf(pod));
-    const family = summary?.family && isRunOfFamily(summary) && workloadText(summary.family);
-    return family && summaries.has(family) ? family : ownerOf(pod);
+    const family = summaries.get(ownerOf(pod))?.family;
+    return family && summaries.has(workloadText(family)) ? workloadText(family) : ownerOf(pod);
   });
-  const idleKeys = (snapshot.scaledToZero ?? []).map(({ workload }) => workloadText(workload));
+  const idleKeys = idle.map(({ workload }) => workloadText(workload));
   return [...new Set([...podsOf.keys(), ...idleKeys])].map((key) =>
     standingOf(podsOf.get(key) ?? [], summaries.get(key)),
   );
 }
 
-function standingOf(pods: readonly RankedPod[], summary: WorkloadSummary | undefined): WorkloadStanding {
+function standingOf(pods: readonly RankedPod[], summary: WorkloadPeak | undefined): WorkloadStanding {
   const largest = sortBy(pods, ({ pod }) => pod.requestBytes, { isDescending: true })[0]?.pod;
   const { cluster, namespace = '', workload } = largest ?? {};
-  const requestBytes = largest?.requestBytes ?? summary?.requestBytes;
+  const requestBytes = summary?.requestBytes ?? largest?.requestBytes;
   const peakBytes =
     summary?.peakBytes ??
     sortBy(pods, ({ peak }) => peak.usageBytes, { isDescending: true })[0]?.peak.usageBytes;

@@ -237,7 +237,11 @@ async function startCluster(
 
 describe('with nothing but a kubeconfig', () => {
   it.each([
-    ['the peaks in its Prometheus', () => startCluster([stores.stack]), /PEAK\/REQUEST[\s\S]*shop\/db-0/],
+    [
+      'the peaks in its Prometheus',
+      () => startCluster([stores.stack]),
+      /PEAK\/REQUEST[\s\S]*shop\/db\S* \S+ +\d+%/,
+    ],
     ['current usage if it has no Prometheus', () => startRecordedApi(session), /USED\/REQUEST/],
   ])('the table of pods on a terminal shows %s', async (_what, start, expected) => {
     const { kubeconfig } = await start();

@@ -105,11 +105,14 @@ describe.each(nameStyles)('with the names of %s', (style) => {
   test.each([80, 120])('pods has every workload over its request at %i columns', async (columns) => {
     const { pods }: PodList = JSON.parse((await run('pods -o json')).stdout);
     const over = pods.filter(({ group }) => group === 'exceeds_request');
-    const names = namesIn((await run('pods', columns)).stdout);
+    const { stdout } = await run('pods', columns);
+    const names = namesIn(stdout);
     expect(over).toHaveLength(25);
-    expect(
-      over.filter(({ namespace, pod }) => !names.some((name) => `${namespace}/${pod}`.startsWith(name))),
-    ).toEqual([]);
+    const unlisted = over.filter(
+      ({ namespace, pod }) => !names.some((name) => `${namespace}/${pod}`.startsWith(name)),
+    );
+    expect(unlisted.filter(({ requestBytes }) => requestBytes !== 0)).toEqual([]);
+    expect(stdout.replaceAll('\n', ' ')).toContain('Not listed: 6 smaller workloads without a request.');
   });
 
   test('-o wide, --no-headers and a pipe have whole names', async () => {

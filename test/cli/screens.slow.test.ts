@@ -232,7 +232,7 @@ describe('evictrank NAME', () => {
 
   test('lets a command win over a name, and a name over a similar command', async () => {
     const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'pods' }, { name: 'server' }] });
-    expect(await screen(snapshot, 'pods')).toMatch(/^POD /);
+    expect(await screen(snapshot, 'pods')).toMatch(/^WORKLOAD /);
     expect(await screen(snapshot, 'server')).toMatch(/^SAFE.*\npod +default\/server on n1\n/);
   });
 
@@ -314,6 +314,6 @@ test.each([
 test('pods shows the ratio of now without a history, and says so', async () => {
   const snapshot = clusterWith({ name: 'n1', pods: [{ name: 'api', memory: 150, request: 100 }] });
   const { stdout, stderr } = await run(plain, { ...snapshot, windowCoverageRatio: 0 }, 'pods');
-  expect(stdout).toMatch(/^POD +USED\/REQUEST +QOS +GROUP +RANK +NODE\n\S+api +150% +\S+ +over +1 +n1/);
+  expect(stdout).toMatch(/^WORKLOAD +USED\/REQUEST +QOS +GROUP NOW +RANK\n\S+api ×1 +150% +\S+ +over +1\n/);
   expect(stderr).toContain('the ratio is that of current usage');
 });

@@ -8,7 +8,6 @@ import { type MeteredStore, startMeteredStore } from './metered-store.ts';
 const peaking = (peakMi: number) => (ms: number) => mi(ms < ago(30) ? peakMi : 150);
 const restarts = [{ atMs: ago(12), reason: 'OOMKilled' as const }];
 const pods = [
-  // The replicas of a node differ in their requests, so each has a row.
   ...range(45).map((i) => ({
     ...on(`web-${i % 3}`, `bulk-a1-p${i}`, [48], { request: mi(200 + i), usage: peaking(300 + 10 * i) }),
     namespace: 'bulk',
@@ -38,10 +37,7 @@ const rowsOf = (text: string): string[] =>
     .map((line) => line.replaceAll(/ +/g, ' '));
 
 it.each([
-  { line: 'pods', wantRows: 10 },
-  { line: 'pods -n shop', wantRows: 2 },
   { line: 'pods --node=web-2', wantRows: 15 },
-  { line: 'pods --team=sales --team-label=team', wantRows: 2 },
   { line: 'pods --peaks deploy/reviews', wantRows: 1 },
 ])('$line has the rows of the whole table, from fewer samples', async ({ line, wantRows }) => {
   const whole = await store.run(`pods --sort-by=name${line.includes('--peaks') ? ' --peaks' : ''}`);
@@ -52,6 +48,36 @@ it.each([
     rowsOf(text).map((row) => row.replace(/( web-\d)?( [\d.]+Gi)?$/, ''));
   expect(upToRank(whole.stdout)).toEqual(expect.arrayContaining(upToRank(stdout)));
   expect(samples).toBeLessThan(0.6 * whole.samples);
+});
+
+it.each(['pods -n shop', 'pods --team=sales --team-label=team'])(
+  '%s has the rows of all workloads, from fewer samples',
+  async (line) => {
+    const whole = await store.run('pods');
+    const { stdout, samples } = await store.run(line);
+    expect(rowsOf(stdout)).toHaveLength(2);
+    expect(rowsOf(stdout)).toEqual(rowsOf(whole.stdout).filter((row) => row.startsWith('shop/')));
+    expect(samples).toBeLessThan(0.6 * whole.samples);
+    expect(whole.samples).toBeLessThan(wholeSamples / 4);
+  },
+);
+
+it('lets current usage choose the rows of a cluster that is too large, and says so', async () => {
+  const many = range(2_001).map((i) =>
+    on('web-0', `idle${i % 50}-a1-p${i}`, [0.1], { request: mi(4), usage: mi(1 + (i % 50) / 50) }),
+  );
+  const busy = on('web-0', 'busy-b1-x', [48], { request: mi(100), usage: peaking(400) });
+  const calm = {
+    ...on('web-0', 'calm-c1-x', [48], { request: mi(1000), usage: peaking(9000) }),
+    namespace: 'night',
+  };
+  const large = await startMeteredStore(seriesFor({ 'web-0': [48] }, [...many, busy, calm]), nowMs);
+  onTestFinished(large.stop);
+  const { stdout } = await large.run('pods');
+  expect(stdout).toMatch(/too many pods to read all peaks.*\n.*\nWORKLOAD.*\nshop\/busy ×1 +400%/);
+  expect(rowsOf(stdout)).toHaveLength(10);
+  expect(stdout).not.toContain('night/calm');
+  expect((await large.run('pods -n night')).stdout).toMatch(/^WORKLOAD.*\nnight\/calm ×1 +900%/);
 });
 
 it('reads the peaks of all replicas that share a row', async () => {

@@ -93,8 +93,9 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
       .slice(text.search(/^POD /m), text.indexOf('\nRank 1'))
       .replaceAll(/\n +/g, '  ')
       .split('\n');
-    const rows = lines.map((line) => line.split(/ {2,}/));
-    expect(head).toMatch(/^POD .*PEAK\/REQUEST +QOS +GROUP +RANK\b/);
+    // Only some young pods have the ratio of their workload.
+    const rows = lines.map((line) => line.replace(/(?<=\)) +\d+%/, '').split(/ {2,}/));
+    expect(head).toMatch(/^POD .*PEAK\/REQUEST +(WORKLOAD +)?QOS +GROUP +RANK\b/);
     expect(tooWide(text)).toEqual([]);
     const names = rows.map(([name]) => name);
     const shown = rows.map(([, ratio, qos, group, rank], i) => [

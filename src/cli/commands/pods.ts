@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { namesWorkload, requireWorkload } from '../../advice/names/named-workload.ts';
 import { nearestLimitDanger, soonestFirst } from '../../advice/threats/near-limit.ts';
 import { type LimitUse, nearLimits } from '../../advice/threats/own-limits.ts';
+import { shortHistoryHours } from '../../advice/words/ratio-wording.ts';
 import { enumerate } from '../../advice/words/wording.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
@@ -21,7 +22,7 @@ import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
-import { loadOwnPrometheus, podsWithPeaks } from '../load-pods.ts';
+import { loadOwnPrometheus, loadWorkloadPeaks, oldPods, podsWithPeaks } from '../load-pods.ts';
 import { type LoadedSource, noteProblems, requireHistory } from '../load-source.ts';
 import { addPodChoice, choiceFilter, chosenTeam, type PodChoice, teamFilter } from '../pod-choice.ts';
 import { labelFilter } from '../pod-labels.ts';
@@ -33,7 +34,6 @@ import { addSourceOptions, chooseSource, type SourceOptions } from '../source-op
 import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
 import { limitDangerLines } from '../views/containers.ts';
 import { limitHelp } from '../views/nodes.ts';
-import type { RowChoice } from '../views/pod-rows.ts';
 import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
 import { type RatioScreenOptions, ratioScreen } from '../views/ratio-screen.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
@@ -62,7 +62,8 @@ export function define(command: Command, context: CommandContext): void {
   command.addHelpText(
     'after',
     `
-PEAK/REQUEST is the pod's highest working set in the window, 7 days by default, divided by its memory request. \
+PEAK/REQUEST is the highest working set in the window, 7 days by default, divided by the memory request. \
+A terminal has a row for each workload, whose peak includes replaced pods; --sort-by lists each pod with its own. \
 GROUP says whether the pod is over or within its request now. RANK is its place in the order in which its node evicts \
 for memory; = marks a tie.
 ${distanceHelp}
@@ -102,30 +103,26 @@ async function listPods(
   const rows = {
     choice: { ...given, workload },
     team: chosenTeam(given, source),
-    ...rowChoice(given, workload),
-    // Labels are read later, so any chosen pod may get a row.
-    ...(labels.length > 0 && { listsAll: true }),
     hasPeakRanks: given.peaks === true || given.sortBy?.column === 'peakRank',
   };
+  const listsPods = (workload ?? given.node ?? given.sortBy ?? given.peaks) !== undefined;
+  const shownPods: Needs['shownPods'] = listsPods
+    ? (present, backend) => podsWithPeaks(rows, present, backend)
+    : oldPods;
   const needs: Needs = {
     scope: { pod: namespace && `${namespace}/` },
     needsWindow: peaks !== 'none',
     isAbout: isScreen && namespace !== undefined ? podFilter({ namespace }) : undefined,
     subject: 'all',
-    shownPods: isScreen ? (present, backend) => podsWithPeaks(rows, present, backend) : undefined,
+    shownPods: isScreen ? shownPods : undefined,
     isCoreOnly: isScreen,
     extras: [],
   };
   for await (const { loaded, source: read } of readings(source, needs, given, context)) {
     if (named !== undefined && namespace === undefined && !namesWorkload(loaded.snapshot, named))
       return explainPod(named, given, context);
-    await printPods(loaded, { given, source: read, workload, labels, peaks, isScreen }, context);
+    await printPods(loaded, { given, source: read, workload, labels, peaks, isScreen, listsPods }, context);
   }
-}
-
-function rowChoice({ peaks, node, sortBy }: PodsOptions, workload: string | undefined): RowChoice {
-  const listsAll = (workload ?? node ?? sortBy) !== undefined;
-  return { listsAll, foldsReplicas: !listsAll && !peaks };
 }
 
 /** The screen prefers the cluster's Prometheus, but not with `--selector`: a Prometheus rarely has the labels of pods. */
@@ -149,6 +146,8 @@ interface PodQuestion {
   readonly peaks: PeakDemand;
   /** A person reads the table, so it has ratio, class, group and rank instead of the released columns. */
   readonly isScreen: boolean;
+  /** On a screen, each pod has a row, instead of each workload. */
+  readonly listsPods: boolean;
 }
 
 /** In these formats, the released fields are about memory, and so is the order of the pods. */
@@ -156,7 +155,7 @@ const programFormats: readonly string[] = ['json', 'yaml', 'csv'];
 
 async function printPods(
   loaded: Loaded,
-  { given, source, workload, labels, peaks, isScreen }: PodQuestion,
+  { given, source, workload, labels, peaks, isScreen, listsPods }: PodQuestion,
   context: CommandContext,
 ): Promise<void> {
   const { snapshot } = loaded;
@@ -193,19 +192,27 @@ async function printPods(
   const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
   const showsDanger = !isScreen && given.signal === undefined && !programFormats.includes(output);
   const sorted = order?.column;
-  const rows = rowChoice(given, workload);
+  // In a list of pods, only the young ones get the ratio of their workload.
+  const rated = (listsPods ? evictable : selected)
+    .map(({ ranked }) => ranked)
+    .filter(({ observedHours }) => !listsPods || shortHistoryHours(observedHours, snapshot.windowSeconds));
+  const read =
+    isScreen && withHistory
+      ? await loadWorkloadPeaks({ source, loaded }, rated, !listsPods, context)
+      : undefined;
   const screen: RatioScreenOptions = {
-    ...rows,
+    ...read,
     snapshot,
-    windowSeconds: withHistory ? snapshot.windowSeconds : undefined,
+    selected,
+    listsPods,
+    windowSeconds: withHistory && (listsPods || read) ? snapshot.windowSeconds : undefined,
     required: [...(given.peaks ? (['peak'] as const) : []), ...(sorted ? [sorted] : [])],
     optional: [
       ...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []),
       ...(given.node === undefined ? (['node'] as const) : []),
-      ...(rows.foldsReplicas ? [] : (['distance'] as const)),
+      'distance',
     ],
     sortsByRatio: order === undefined ? given.node === undefined : order.isByRatio === true,
-    neverEvicted: selected.length - evictable.length,
   };
   const options = { withHistory, showsDanger, screen, isPast: snapshot.isPast };
   const formats =

@@ -1,61 +1,120 @@
 /** `evictrank pods` on a terminal: a node in danger, the table of ratios, and its legend. */
 import { kubectl } from '../../advice/remedies/commands.ts';
-import { hoursText, shortHistoryHours } from '../../advice/words/ratio-wording.ts';
+import { hoursText, shortHistoryHours, workloadRatio } from '../../advice/words/ratio-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
 import { count, sentences } from '../../advice/words/wording.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { fullName } from '../../cluster/names.ts';
+import { ownerText, workloadText } from '../../cluster/workload.ts';
 import { findDangers } from '../../dangers/list.ts';
 import { subjectName } from '../../dangers/wording.ts';
+import { sortBy } from '../../foundation/sort.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
-import type { FoundPod, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
+import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
+import { isClearlyHigher, type WorkloadPeak } from '../../ranking/workload-standings.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { highestRatioFirst, isAtRisk, type RowChoice, type RowPods, shownRows } from './pod-rows.ts';
 import { podRow } from './pods.ts';
-import { type RatioRow, type RatioTableOptions, ratioTable } from './ratio-table.ts';
+import {
+  currentRatio,
+  type RatioRow,
+  type RatioTableOptions,
+  ratioTable,
+  workloadTable,
+} from './ratio-table.ts';
+import { type WorkloadRows, workloadRows } from './workload-rows.ts';
 
-export interface RatioScreenOptions extends RatioTableOptions, RowChoice {
+export interface RatioScreenOptions extends RatioTableOptions {
   readonly snapshot: Snapshot;
+  /** All chosen pods, including those that the kubelet never evicts. */
+  readonly selected: readonly FoundPod[];
+  /** If false, each workload has one row. */
+  readonly listsPods: boolean;
   /** If false, the pods keep their order. */
   readonly sortsByRatio: boolean;
-  /** Pods that were chosen, but have no row. */
-  readonly neverEvicted: number;
+  readonly peaks?: readonly WorkloadPeak[];
+  /** True if the cluster is too large to read the peaks of all workloads. */
+  readonly isPartial?: boolean;
 }
 
 /** How many of the chosen pods are close to each kind of limit. */
 type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
 
-const worstGroupsFirst = ['exceeds_request', 'no_stats', undefined, 'within_request'];
+interface ExplainedTable {
+  readonly lines: readonly string[];
+  /** The first short history in the table, as an example. */
+  readonly shortHours: number | null | undefined;
+  /** Sentences for the legend. */
+  readonly notes: readonly (string | false)[];
+}
 
-/** Each cell has the worst value of the row's pods. */
-function rowOf(pods: RowPods, { windowSeconds = 0, foldsReplicas }: RatioScreenOptions): RatioRow {
-  const lowest = (amountOf: (ranked: RankedPod) => number): FoundPod =>
-    pods.reduce((a, b) => (amountOf(b.ranked) < amountOf(a.ranked) ? b : a));
-  const earliest = lowest(({ now }) => now.rank ?? Infinity);
-  // The replicas have the same request, so the highest usage has the highest ratio.
-  // An unknown usage is worse than any within the request, but must not hide a known excess.
-  const highestPeak = lowest(({ peak, pod }) => -(peak.usageBytes ?? pod.requestBytes ?? 0)).ranked;
-  const highestNow = lowest(({ now, pod }) => -(now.usageBytes ?? pod.requestBytes ?? 0)).ranked;
-  const row: RatioRow = {
-    ...podRow(earliest.node, earliest.ranked),
-    ...written<PodHistory>(podHistoryOf(highestPeak)),
-    shortHistoryHours: shortHistoryHours(highestPeak.observedHours, windowSeconds),
-  };
-  const { name, workload } = earliest.ranked.pod;
-  // The name of a Deployment's only pod adds nothing but hashes, which would often cost a second line.
-  const hasHashes = workload.kind === 'Deployment' && /-\w+-\w{5}$/.test(name);
-  if (!foldsReplicas || (pods.length === 1 && !hasHashes)) return row;
-  const worstGroup = lowest(({ now }) => worstGroupsFirst.indexOf(now.group)).ranked.now.group;
-  const nodes = new Set(pods.map(({ node }) => node)).size;
+function ofPods(pods: readonly FoundPod[], options: RatioScreenOptions, layout: Layout): ExplainedTable {
+  const { windowSeconds, peaks = [], selected } = options;
+  const peakOf = new Map(peaks.map((one) => [workloadText(one.workload), one]));
+  const all = pods.map(({ node, ranked }): RatioRow => {
+    const ratio = ranked.peak.usageRequestRatio;
+    const hours = shortHistoryHours(ranked.observedHours, windowSeconds ?? 0);
+    const peak = peakOf.get(ownerText(ranked.pod));
+    const ofAll = hours && peak && workloadRatio(peak).ratio;
+    return {
+      ...podRow(node, ranked),
+      ...written<PodHistory>(podHistoryOf(ranked)),
+      shortHistoryHours: hours,
+      higherWorkloadRatio: ofAll && ratio && isClearlyHigher(ofAll, ratio) ? ofAll : undefined,
+    };
+  });
+  const rows = options.sortsByRatio ? sortBy(all, sortedRatio, { isDescending: true }) : all;
+  const neverEvicted = selected.length - pods.length;
   return {
-    ...row,
-    pod: `${workload.name} ×${pods.length}`,
-    node: nodes === 1 ? row.node : count(nodes, 'node'),
-    usageBytes: highestNow.now.usageBytes ?? null,
-    group: worstGroup ?? null,
+    lines: ratioTable(rows, options, layout),
+    shortHours: rows.find((row) => row.shortHistoryHours && row.peakRequestRatio)?.shortHistoryHours,
+    notes: [
+      rows.some((row) => row.higherWorkloadRatio) &&
+        "WORKLOAD is the ratio of the pod's workload, replaced pods included.",
+      neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`,
+    ],
   };
+}
+
+/** A pod without a request follows those over their request. If its peak is unknown, its current usage decides its place. */
+function sortedRatio(row: RatioRow): number {
+  return row.requestBytes === 0 ? 1 + Number.EPSILON : (row.peakRequestRatio ?? currentRatio(row) ?? 0);
+}
+
+function ofWorkloads(options: RatioScreenOptions, layout: Layout): ExplainedTable {
+  const { windowSeconds, peaks, isPartial, selected } = options;
+  const chosen = workloadRows(
+    selected.map(({ ranked }) => ranked),
+    peaks,
+    isPartial,
+  );
+  const spanOf = new Map(peaks?.map(({ workload, hourly }) => [workloadText(workload), hourly?.spanHours]));
+  const rows = chosen.shown.map((row) => ({
+    ...row,
+    hours: shortHistoryHours(spanOf.get(workloadText(row.workload)), windowSeconds ?? 0),
+  }));
+  const shortcut =
+    'There are too many pods to read all peaks, so current usage chose these rows. Add -n to read all peaks of a namespace.';
+  const replicas = rows.find((row) => row.replicas > 1)?.replicas;
+  return {
+    lines: [...(isPartial ? wrap(shortcut, layout) : []), ...workloadTable(rows, windowSeconds, layout)],
+    shortHours: rows.find(({ hours, ratio }) => hours && ratio)?.hours,
+    notes: [
+      replicas !== undefined && `×${replicas} has the worst group and rank of ${replicas} pods.`,
+      unlistedText(chosen, windowSeconds === undefined ? 'name' : 'ratio'),
+    ],
+  };
+}
+
+function unlistedText({ hidden }: WorkloadRows, order: string): string | false {
+  const withoutRequest = hidden.filter(({ requestBytes }) => requestBytes === 0).length;
+  const withRequest = hidden.length - withoutRequest;
+  const parts = sentences(
+    withRequest > 0 && count(withRequest, 'more workload'),
+    withoutRequest > 0 && `${count(withoutRequest, 'smaller workload')} without a request`,
+  );
+  return hidden.length > 0 && `Not listed: ${parts.join(', and ')}. --sort-by ${order} lists each pod.`;
 }
 
 /** A list by ratio doesn't show what is urgent, so these lines lead to the most urgent node of its pods. */
@@ -73,20 +132,6 @@ function nodeDangerLines(pods: readonly FoundPod[], snapshot: Snapshot, layout: 
   return text.length + command.length < (layout.width ?? Infinity) ? [lines.join(' ')] : lines;
 }
 
-function unlistedText(
-  pods: readonly FoundPod[],
-  shown: readonly RowPods[],
-  { neverEvicted, windowSeconds }: RatioScreenOptions,
-): string | false {
-  const listed = new Set(shown.flat());
-  const hidden = pods.filter((found) => !listed.has(found));
-  if (hidden.length === 0)
-    return neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`;
-  const text = `--sort-by ${windowSeconds === undefined ? 'name' : 'ratio'} adds ${count(hidden.length, 'pod')}`;
-  if (hidden.some(isAtRisk)) return `${text}, some of them at risk.`;
-  return windowSeconds === undefined ? `${text}.` : `${text}, whose peaks may be higher.`;
-}
-
 function nearLimitLines(nearLimits: NearLimits, layout: Layout): string[] {
   const parts = Object.entries(nearLimits).flatMap(([kind, near]) =>
     near === 0 ? [] : `${count(near, 'pod')} ${near === 1 ? 'is' : 'are'} close to a ${kind} limit`,
@@ -100,23 +145,20 @@ export function ratioScreen(
   options: RatioScreenOptions,
   layout: Layout,
 ): string[] {
-  if (pods.length === 0) return [];
-  const chosen = shownRows(pods, options);
-  const basis = options.windowSeconds === undefined ? 'now' : 'peak';
-  const shown = options.sortsByRatio ? highestRatioFirst(chosen, basis) : chosen;
-  const rows = shown.map((rowPods) => rowOf(rowPods, options));
-  const replicas = shown.find(({ length }) => length > 1)?.length;
-  const hours = rows.find((row) => row.shortHistoryHours && row.peakRequestRatio)?.shortHistoryHours;
-  const isEvictionOff = pods.every(({ node }) => memoryExceptionOf(node) === 'threshold_off');
+  const { selected, snapshot } = options;
+  const { lines, shortHours, notes } = options.listsPods
+    ? ofPods(pods, options, layout)
+    : ofWorkloads(options, layout);
+  if (lines.length === 0) return [];
+  const isEvictionOff = selected.every(({ node }) => memoryExceptionOf(node) === 'threshold_off');
   const legend = sentences(
     isEvictionOff ? 'Ranks have no effect on these nodes.' : 'Rank 1 is evicted first on its node.',
-    replicas !== undefined && `×${replicas} is the worst of ${replicas} replicas.`,
-    typeof hours === 'number' && `(${hoursText(hours)}) is a short history.`,
-    unlistedText(pods, shown, options),
+    typeof shortHours === 'number' && `(${hoursText(shortHours)}) is a short history.`,
+    ...notes,
   );
   return [
-    ...nodeDangerLines(pods, options.snapshot, layout),
-    ...ratioTable(rows, options, layout),
+    ...nodeDangerLines(pods, snapshot, layout),
+    ...lines,
     ...foldedLines(legend.join(' '), layout),
     ...nearLimitLines(nearLimits, layout),
   ];

@@ -1,7 +1,9 @@
-/** `evictrank pods` for people: each pod's ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
-import { requestRatioText } from '../../advice/words/ratio-wording.ts';
+/** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
+import { type RatioFacts, requestRatioText } from '../../advice/words/ratio-wording.ts';
 import { windowName } from '../../advice/words/wording.ts';
+import { percentText } from '../../foundation/percent-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
+import type { WorkloadStanding } from '../../ranking/workload-standings.ts';
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
@@ -10,7 +12,10 @@ import { historyColumns, type PodRow, podColumns } from './pods.ts';
 /** A row of `GET /api/v1/pods` is one. */
 export type RatioRow = Omit<PodRow, 'limitedBy'> & {
   readonly shortHistoryHours?: number | null | undefined;
+  readonly higherWorkloadRatio?: number | null | undefined;
 };
+
+export type WorkloadRow = WorkloadStanding & RatioFacts;
 
 const groupWords: Readonly<Record<ComparatorGroup, string>> = {
   no_stats: 'no stats',
@@ -41,24 +46,54 @@ export interface RatioTableOptions {
   readonly optional?: readonly AddedColumn[];
 }
 
-function ratioColumn(windowSeconds: number | undefined): Column<RatioRow> {
-  if (windowSeconds === undefined)
-    return {
-      title: 'USED/REQUEST',
-      align: 'right',
-      text: ({ usageBytes, requestBytes }) =>
-        requestRatioText({
-          requestBytes,
-          ratio: usageBytes !== null && requestBytes ? usageBytes / requestBytes : null,
-        }),
-    };
+function ratioColumn<Row>(windowSeconds: number | undefined, text: (row: Row) => string): Column<Row> {
+  if (windowSeconds === undefined) return { title: 'USED/REQUEST', align: 'right', text };
   return {
     title: `${windowName(windowSeconds)} PEAK/REQUEST`,
     shortTitle: 'PEAK/REQUEST',
     align: 'right',
-    text: ({ peakRequestRatio: ratio, requestBytes, shortHistoryHours: hours }) =>
-      requestRatioText({ ratio, requestBytes, hours }),
+    text,
   };
+}
+
+const qosColumn: Column<RatioRow | WorkloadRow> = { title: 'QOS', text: ({ qosClass }) => qosClass ?? '?' };
+
+const groupColumn: Column<RatioRow | WorkloadRow> = {
+  title: 'GROUP',
+  text: ({ group }) => (group ? groupWords[group] : '?'),
+  color: ({ group }) => (group === 'exceeds_request' ? 'yellow' : undefined),
+};
+
+export function workloadTable(
+  rows: readonly WorkloadRow[],
+  windowSeconds: number | undefined,
+  layout: Layout,
+): string[] {
+  const columns: readonly Column<WorkloadRow>[] = [
+    {
+      title: 'WORKLOAD',
+      isName: true,
+      text: ({ workload, replicas }) => `${workload.namespace}/${workload.name} ×${replicas}`,
+    },
+    ratioColumn(
+      windowSeconds,
+      (row) => `${row.isOfRunningPods && row.ratio ? '≥ ' : ''}${requestRatioText(row)}`,
+    ),
+    qosColumn,
+    { ...groupColumn, title: 'GROUP NOW', shortTitle: 'GROUP' },
+    { title: 'RANK', align: 'right', text: ({ rank }) => String(rank ?? '-') },
+  ];
+  return table(columns, rows, layout);
+}
+
+const workloadColumn: Column<RatioRow> = {
+  title: 'WORKLOAD',
+  align: 'right',
+  text: ({ higherWorkloadRatio: ratio }) => (ratio ? percentText(ratio) : ''),
+};
+
+export function currentRatio({ usageBytes, requestBytes }: RatioRow): number | null {
+  return usageBytes !== null && requestBytes ? usageBytes / requestBytes : null;
 }
 
 export function ratioTable(
@@ -73,13 +108,16 @@ export function ratioTable(
   });
   const columns: readonly Column<RatioRow>[] = [
     podColumns.name,
-    ratioColumn(windowSeconds),
-    { title: 'QOS', text: ({ qosClass }) => qosClass ?? '?' },
-    {
-      title: 'GROUP',
-      text: ({ group }) => (group === null ? '?' : groupWords[group]),
-      color: ({ group }) => (group === 'exceeds_request' ? 'yellow' : undefined),
-    },
+    ratioColumn(windowSeconds, (row) =>
+      requestRatioText({
+        ratio: windowSeconds === undefined ? currentRatio(row) : row.peakRequestRatio,
+        requestBytes: row.requestBytes,
+        hours: row.shortHistoryHours,
+      }),
+    ),
+    ...(pods.some((row) => row.higherWorkloadRatio) ? [workloadColumn] : []),
+    qosColumn,
+    groupColumn,
     { ...podColumns.rank, title: 'RANK' },
     ...added,
   ];

@@ -35,7 +35,7 @@ import { forHistory } from '../../prometheus/history-client.ts';
 import type { History } from '../../sizing/history.ts';
 import { coreTasks } from './core-steps.ts';
 import { extraStatesAt, historyAt, podHistoryAt, type ReaderState } from './history-at.ts';
-import { createLane, type Lane } from './lane.ts';
+import { createLane, type Lane, type LaneSettings } from './lane.ts';
 import { createBacklog, type LedgerReading, type LedgerRefresh, type ReadTarget } from './reading.ts';
 import { noteClusters } from './returned-clusters.ts';
 import type { LedgerFile } from './saved-ledger.ts';
@@ -54,6 +54,8 @@ export interface ReaderSettings extends Backend {
   readonly coreClient?: PrometheusClient | undefined;
   /** While it is true, only what the core needs is read. */
   isCoreOnly?(): boolean;
+  /** Narrows what the extras' lane reads. */
+  readonly tasks?: LaneSettings['tasks'];
   readonly file?: LedgerFile | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
   readonly logger?: Logger;
@@ -140,7 +142,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   let order: LaneOrder = { phase: 'side_by_side' };
   let coreWork = Promise.resolve();
   const extras: Lane = createLane({
-    tasks: ledgerTasks,
+    tasks: settings.tasks ?? ledgerTasks,
     logger,
     prepare,
     onProgress,

@@ -2,8 +2,7 @@
 
 import { longestPrefix } from '../../cluster/generated-name.ts';
 import type { Pod } from '../../cluster/pod.ts';
-import { ownerNameOf } from '../../cluster/role.ts';
-import { possibleFamilyOf } from '../../cluster/run-family.ts';
+import { namePrefixOf } from '../../cluster/run-family.ts';
 import { ownerText } from '../../cluster/workload.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { chunksOf, fewNamesBytes, partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
@@ -141,9 +140,8 @@ function splitAll(answers: number): Part[] {
 
 /** Most controllers name their pods after the workload. Otherwise, the whole namespace is read. */
 export function partOfWorkloads([namespace, pods]: readonly [string, readonly Pod[]]): Part {
-  const prefixOf = ({ workload }: Pod): string =>
-    ownerNameOf((possibleFamilyOf(workload) ?? workload).name).slice(0, longestPrefix);
-  const pattern = `(${[...new Set(pods.map(prefixOf))].map(quoteRegex).join('|')}).*`;
-  const isNamed = pattern.length < fewNamesBytes && pods.every((pod) => pod.name.startsWith(prefixOf(pod)));
+  const prefixes = [...new Set(pods.map(namePrefixOf))];
+  const pattern = `(${prefixes.map(quoteRegex).join('|')}).*`;
+  const isNamed = pattern.length < fewNamesBytes && !prefixes.includes('');
   return { namespace, pods: (label) => (isNamed ? [labelMatcher(label, '=~', pattern)] : []) };
 }

@@ -141,9 +141,7 @@ function changeAdviceOf(
     );
   const why = whyAmount(bytes, summary, snapshot);
   const limit = entry?.killFix ? ', and the limit with it' : '';
-  const isOpen =
-    entry?.status === 'needs_decision' &&
-    (advisedChange(entry).requestBytes ?? entry.raiseByHandBytes) === undefined;
+  const isOpen = entry !== undefined && isUndecided(entry, bytes < nowBytes);
   const containers = entry && advisedChange(entry).containers;
   if (containers !== undefined) {
     const step = `${isOpen ? 'Decide whether to set' : 'Set'} ${containerChangesText(containers)}${limit}. ${podTotalText(containers, bytes)}`;
@@ -161,6 +159,13 @@ function changeAdviceOf(
     why,
     note,
   };
+}
+
+/** A reduction by hand is settled only if it needs no flag, which means that no limit is in its way. */
+function isUndecided(entry: PlanEntry, isCut: boolean): boolean {
+  const { status, furtherCut, raiseByHandBytes } = entry;
+  if (status === 'set_elsewhere') return isCut && (furtherCut === undefined || furtherCut.flag !== undefined);
+  return status === 'needs_decision' && (advisedChange(entry).requestBytes ?? raiseByHandBytes) === undefined;
 }
 
 function notesOf(

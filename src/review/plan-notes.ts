@@ -48,11 +48,13 @@ export function heldLimitNote(review: WorkloadReview, offer?: Offer): string | u
   if (needsHigherLimit(review)) return 'its limit is lower: add --raise-limits';
   const doubt = held.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
   if (doubt !== undefined) return `its limit stays: ${doubt}${offer ? `; use ${offer.flag} instead` : ''}`;
-  if (offer !== undefined) return `its request equals its limit: add ${offer.flag}`;
+  const isGuaranteed = review.pods.some(({ pod }) => pod.qosClass === 'Guaranteed');
+  const equal = `${isGuaranteed ? 'it is Guaranteed only while ' : ''}its request equals its limit`;
+  if (offer !== undefined) return `${equal}: add ${offer.flag}`;
   if (!mayLowerLimits(review)) return 'its limit stays, because its OOM kills are unknown';
   const tried = review.alternatives?.flatMap(({ sized }) => sized.podLevel ?? sized.containers);
   const refusal = tried?.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
-  return `its request equals its limit${refusal ? `, which stays: ${refusal}` : ''}`;
+  return `${equal}${refusal ? `, which stays: ${refusal}` : ''}`;
 }
 
 /** Each container has its own limit, so the pod's total doesn't tell. */

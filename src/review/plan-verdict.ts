@@ -76,7 +76,12 @@ function verdictOnChange(
   const open = openLimitNote(review, made, offer) ?? autoscalerNote(review);
   if (made === undefined && open === undefined) return undefined;
   const place = made?.patch === undefined ? placeNote(review, made) : undefined;
-  if (place !== undefined) return { status: 'set_elsewhere', note: elsewhereNote(place, made) };
+  if (place !== undefined) {
+    // No flag patches it, but a lower request that is set by hand needs the same decision about the limit.
+    const isCut = (review.recommendation.requestBytes ?? Infinity) < (review.requestBytes ?? 0);
+    const limit = isCut && openLimitNote(review, made, undefined);
+    return { status: 'set_elsewhere', note: sentences(limit, elsewhereNote(place, made)).join('; ') };
+  }
   if (open !== undefined) return { status: 'needs_decision', note: open };
   if (made?.patch === undefined) {
     const step =

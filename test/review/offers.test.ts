@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { entryOf } from '../../src/review/plan.ts';
+import { requestAdviceOf } from '../../src/answers/request-advice.ts';
+import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { entryOf, planEntries, planOf } from '../../src/review/plan.ts';
+import { snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app, mi, reviewOf } from './sample-review.ts';
 
 test.each([
@@ -15,6 +18,36 @@ test.each([
     { markOf },
   );
   expect(review.workloads.map((one) => entryOf(one, review)?.note)).toEqual([
-    `could free 909 MiB, but its request equals its limit${ending}`,
+    `could free 909 MiB, but ${qosClass === 'Guaranteed' ? 'it is Guaranteed only while ' : ''}its request equals its limit${ending}`,
+  ]);
+});
+
+test.each([
+  [
+    'StatefulSet',
+    1024,
+    'Decide whether to request',
+    'it is Guaranteed only while its request equals its limit',
+  ],
+  [
+    'Cluster',
+    1024,
+    'Decide whether to request',
+    'Guaranteed only while its request equals its limit; evictrank',
+  ],
+  ['Cluster', 2048, 'Lower the request', 'It needs 115Mi, but evictrank has no patch'],
+])('the database of a %s with a limit of %iMi gets "%s"', (kind, limit, step, note) => {
+  const qosClass = limit === 1024 ? 'Guaranteed' : 'Burstable';
+  const review = reviewOf(
+    { name: 'db', workload: { kind, name: 'db' }, qosClass, requestBytes: mi(1024), usageBytes: mi(90) },
+    app(1024, limit),
+    { markOf: () => ({ bytes: mi(100), withoutCacheBytes: mi(100) }) },
+  );
+  const snapshot: Snapshot = { ...snapshotOf([]), plan: planEntries(planOf(review)) };
+  const advice = review.workloads.map((one) =>
+    requestAdviceOf({ ...one, recommendedRequestBytes: one.recommendation.requestBytes }, snapshot),
+  );
+  expect(advice).toMatchObject([
+    { step: expect.stringContaining(step), note: expect.stringContaining(note) },
   ]);
 });

@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { killsBeganText } from '../advice/words/kill-wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { hourMs } from '../inputs/queries/hours.ts';
+import { flaggedCutOf } from '../review/flagged-cut.ts';
 import { entryOf } from '../review/plan.ts';
 import type { NodeReview, WorkloadReview } from '../review/review.ts';
 import { advisedChange } from '../sizing/plan-entry.ts';
@@ -79,8 +80,8 @@ function RequestChange({
 }): ComponentChildren {
   const entry = entryOf(workload, report);
   const from = workload.requestBytes;
-  const to = (report.source === 'snapshot' ? workload.recommendation : entry && advisedChange(entry))
-    ?.requestBytes;
+  const advised = report.source === 'snapshot' ? workload.recommendation : entry && advisedChange(entry);
+  const to = advised?.requestBytes ?? flaggedCutOf(workload, report)?.requestBytes;
   if (from === undefined || to === undefined || from === to) return null;
   return (
     <p class="amount">

@@ -64,9 +64,15 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
   const groups = changeGroups({ ...report, workloads: report.matching ?? report.workloads });
   if (groups.length === 0) return firstChanges(report);
   const cuts = groups.find(({ id }) => id === 'lower')?.shown.length ?? 0;
-  const maxRaises = maxFirst - Math.min(cuts, placesForCuts);
+  // As in the terminal, a large raise that needs a decision takes the place of a raise.
+  const large = groups
+    .flatMap(({ shown }) => shown)
+    .filter(({ review }) => review.largeRaise)
+    .slice(0, 1);
+  const maxRaises = maxFirst - Math.min(cuts, placesForCuts) - large.length;
   const changes = groups.flatMap(({ id, shown }) => (id === 'raise' ? shown.slice(0, maxRaises) : shown));
-  return changes.slice(0, maxFirst).map((change) => ({
+  const others = changes.filter((change) => !large.includes(change)).slice(0, maxFirst - large.length);
+  return [...others, ...large].map((change) => ({
     subject: listedNameOf(change.review),
     evictions: change.evictions,
     reason:

@@ -66,7 +66,9 @@ describe('the list of changes', () => {
     expect(screen.replaceAll('\n', ' ')).toMatch(
       /That frees 1\.4Gi .* Reductions that need a flag would free another 14\.4Gi\./,
     );
-    expect(htmlText(report)).toMatch(/Change first .*jvm .*1610Mi.*--keep-limits.* Details:/);
+    expect(htmlText(report)).toMatch(
+      /Change first .*jvm pod request 16384Mi → 1610Mi .*--keep-limits.* Details:/,
+    );
   });
 
   test('has one row for the runs of a family', () => {

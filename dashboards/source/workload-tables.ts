@@ -102,7 +102,7 @@ const freed = `((-${change} or (${request} - ${advised}) * ${workloadValue(metri
 
 export const savingsTable = pickedTable({
   title: 'Workloads that can free the most',
-  description: `Can be freed is the sum over all pods of the workload. It includes the reductions that need a decision, which "Freed by patches" leaves out. ${source}`,
+  description: `Can be freed is the sum over all pods of the workload. It includes the reductions that need a decision, which the tile "Patches free" leaves out. ${source}`,
   noValue: 'None found',
   width: 24,
   height: 8,

@@ -9,13 +9,7 @@ import { spanText } from '../dangers/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { isForMemory } from '../history/evictions.ts';
-import {
-  type ChangeFigures,
-  type GroupId,
-  groupIds,
-  groupOf,
-  mostUrgentFirst,
-} from '../review/change-order.ts';
+import { type ChangeFigures, mostUrgentFirst } from '../review/change-order.ts';
 import { isNeverEvicted } from '../review/excess.ts';
 import { type FlaggedCut, flaggedCutOf } from '../review/flagged-cut.ts';
 import { containerNeedText } from '../review/kill-findings.ts';
@@ -25,7 +19,7 @@ import { downtimeText, type RolloutNeeds } from '../review/plan-room.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import { containerShareNote } from '../sizing/container-text.ts';
 import { cacheNote } from '../sizing/page-cache.ts';
-import { advisedChange, type PlanEntry, planStatuses } from '../sizing/plan-entry.ts';
+import { advisedChange, type PlanEntry, type PlanStatus, planStatuses } from '../sizing/plan-entry.ts';
 import { timeOverText } from '../sizing/time-over.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
@@ -39,6 +33,8 @@ export interface Change {
   readonly cut: FlaggedCut | undefined;
 }
 
+type GroupId = 'raise' | 'lower' | Exclude<PlanStatus, 'ready'>;
+
 export interface ChangeGroup {
   readonly id: GroupId;
   readonly title: string;
@@ -47,6 +43,14 @@ export interface ChangeGroup {
 }
 
 const titles = { ...planStatuses, raise: 'Raise', lower: 'Lower' } as const;
+const groupIds: readonly GroupId[] = [
+  'raise',
+  'lower',
+  'needs_decision',
+  'fix_the_code',
+  'set_elsewhere',
+  'unsafe',
+];
 
 const maxPerDirection = 5;
 const maxQuestions = 3;
@@ -119,6 +123,13 @@ export function ownerlessRemarks(report: Report): readonly string[] {
   );
 }
 
+function groupOf({ entry: { status, killFix, changeBytes }, cut }: Change): GroupId {
+  if (killFix !== undefined) return 'raise';
+  if (cut !== undefined) return 'lower';
+  if (status !== 'ready') return status;
+  return changeBytes < 0 ? 'lower' : 'raise';
+}
+
 function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
   const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
     workloadText(workloadOf(eviction)),
@@ -134,9 +145,6 @@ function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
       entry,
       evictions,
       cut,
-      hasFlaggedCut: cut !== undefined,
-      status: entry.status,
-      hasKillFix: entry.killFix !== undefined,
       patchBytes: entry.changeBytes,
       advisedBytes: cut ? -cut.freedBytes : advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
       ends: oomKills + evictions,

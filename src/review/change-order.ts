@@ -1,23 +1,7 @@
 /** The order in which the review and the web UI list changes. */
 import { sortBy } from '../foundation/sort.ts';
-import type { PlanStatus } from '../sizing/plan-entry.ts';
-
-export type GroupId = 'raise' | 'lower' | Exclude<PlanStatus, 'ready'>;
-
-export const groupIds: readonly GroupId[] = [
-  'raise',
-  'lower',
-  'needs_decision',
-  'fix_the_code',
-  'set_elsewhere',
-  'unsafe',
-];
 
 export interface ChangeFigures {
-  readonly status: PlanStatus;
-  readonly hasKillFix: boolean;
-  /** True if a flag of the review lowers the request. */
-  readonly hasFlaggedCut?: boolean;
   /** What the patch adds for all pods; negative = freed. */
   readonly patchBytes: number;
   /** What the advised change adds, also if it has no patch. */
@@ -27,13 +11,6 @@ export interface ChangeFigures {
   readonly timeOverRatio: number;
   /** The peak minus the request, for all pods. */
   readonly excessBytes: number;
-}
-
-export function groupOf({ status, hasKillFix, hasFlaggedCut, patchBytes }: ChangeFigures): GroupId {
-  if (hasKillFix) return 'raise';
-  if (hasFlaggedCut) return 'lower';
-  if (status !== 'ready') return status;
-  return patchBytes < 0 ? 'lower' : 'raise';
 }
 
 /** Kills and evictions count first, then an excess that is large and lasts, and then the size of the change. */

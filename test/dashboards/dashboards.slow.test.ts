@@ -346,9 +346,12 @@ describe('on a real Prometheus with the demo cluster', () => {
       (name) => name !== '__name__' && all.every((labels) => name in labels),
     );
     const subjects = new Set(all.map((labels) => shared.map((name) => labels[name]).join()));
+    const filters = JSON.stringify(panel.transformations?.filter(({ id }) => id === 'filterByValue'));
+    const hidden = answers.find(({ target }) => filters.includes(`Value #${target.refId}`));
+    const hiddenRows = hidden?.series.filter(isReal).length ?? 0;
     return {
       columns: Object.fromEntries(columns),
-      rows: Math.max(subjects.size, ...answers.map(({ series }) => series.length)),
+      rows: Math.max(subjects.size, ...answers.map(({ series }) => series.length)) - hiddenRows,
     };
   }
 
@@ -629,6 +632,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     const prometheus = await startPrometheusWith(
       [
         { metric: metrics.workloadReplicas, value: 3 },
+        { metric: metrics.workloadEarliestRank, value: 1 },
         { metric: metrics.workloadMemoryPeak, value: 2 ** 29 },
         { metric: metrics.workloadMemoryRequest, value: 2 ** 31 },
         { metric: metrics.workloadAdvisedRequest, value: 2 ** 30 },

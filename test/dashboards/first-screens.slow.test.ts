@@ -81,7 +81,10 @@ describe('the demo', () => {
       'New pod total',
       'Status',
     ];
-    expect((await linesOf('workloads', workloadTableTitle, ...columns)).slice(0, 3)).toEqual([]);
+    expect((await linesOf('workloads', workloadTableTitle, ...columns)).slice(0, 2)).toEqual([
+      'profiler | 594% | Burstable | Within request | 1 | 440 Mi | Raise',
+      'ingress | 305% | Burstable | Over request | 2 | 880 Mi | Raise',
+    ]);
     const [lowered] = await linesOf(
       'workloads',
       'Workloads that can free the most',
@@ -158,7 +161,7 @@ describe('three healthy nodes', () => {
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': 'None',
       'Over request': 'None',
-      'Added by patches': 'None',
+      'Patches add': 'None',
     });
     expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group now', 'Node state'))[0]).toBe(
       '80% | Within request | Fine',

@@ -93,9 +93,12 @@ export function historyAnswers(storeOf: () => Store): void {
     };
     const prometheus = await startPrometheusWith([
       ...Object.entries(workloads).flatMap(([workload, workload_kind]) =>
-        [metrics.workloadMemoryPeak, metrics.workloadMemoryRequest, metrics.workloadReplicas].map(
-          ({ name }) => one(name, 1, { workload, workload_kind }),
-        ),
+        [
+          metrics.workloadMemoryPeak,
+          metrics.workloadMemoryRequest,
+          metrics.workloadReplicas,
+          metrics.workloadEarliestRank,
+        ].map(({ name }) => one(name, 1, { workload, workload_kind })),
       ),
       one(metrics.podInfo.name, 1, { pod: 'db-main-1', workload: 'db:main', workload_kind: 'Cluster' }),
       usage('api-7d9f8b6c5d-x7k2p', 1, { container: 'app', image: 'app' }),

@@ -40,8 +40,8 @@ export function planAnswers(storeOf: () => Store): void {
       return answer?.series[0]?.samples[0]?.[1];
     };
     return {
-      addedBytes: await total('Added by patches'),
-      freedBytes: await total('Freed by patches'),
+      addedBytes: await total('Patches add'),
+      freedBytes: await total('Patches free'),
       counts: await valuesAt(store, {
         file,
         title: 'Workloads to change, in all classes and groups',
@@ -180,7 +180,7 @@ export function planAnswers(storeOf: () => Store): void {
       podTableTitle,
       'Over request',
       workloadTableTitle,
-      'Added by patches',
+      'Patches add',
       'Workloads to change, in all classes and groups',
     ]) {
       const read = async (choice: Record<string, string>) =>

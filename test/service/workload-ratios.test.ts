@@ -1,11 +1,17 @@
 import { expect, test } from 'vitest';
+import type { EvictionRow } from '../../src/answers/past.ts';
 import { shortHistoryOf } from '../../src/answers/pod-history.ts';
 import { workloadRatiosOf } from '../../src/answers/workload-ratios.ts';
-import { workloadListOf } from '../../src/answers/workloads.ts';
+import { type WorkloadList, workloadListOf } from '../../src/answers/workloads.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
+import { workloadText } from '../../src/cluster/workload.ts';
 import type { RankedPod, Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
+import { inReviewOrder } from '../../src/web/parts/workload-order.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { samplePlan } from '../review/sample-plan.ts';
+import { mi } from '../review/sample-review.ts';
 
 const ofOwner = (owner: string, name: string, facts: Partial<Pod> = {}): Pod =>
   podOf({ name, workload: { kind: 'Deployment', name: owner }, ...facts });
@@ -98,3 +104,38 @@ test.each([
     expect(shortHistoryOf({ ...ranked, observedHours }, snapshot).higherWorkloadRatio).toBe(expected);
   },
 );
+
+test('Workloads lists an evicted workload first, also if its raise needs a decision', () => {
+  const plan = samplePlan({
+    fitting: { request: 1000, peak: 870 },
+    wasteful: { request: 4096, peak: 300 },
+    growing: { request: 256, peak: 600 },
+    importer: { request: 1024, peak: 6400, hourly: { medianBytes: mi(420), timeOverRequestRatio: 0.001 } },
+  });
+  const { workloads }: WorkloadList = JSON.parse(
+    JSON.stringify(workloadListOf(plan.snapshot, {}), (_, value) => value ?? null),
+  );
+  const workload = { kind: 'Deployment', name: 'importer' };
+  const eviction = { namespace: 'shop', workload, signal: 'memory.available' } as EvictionRow;
+  const namesWith = (...evictions: readonly EvictionRow[]) =>
+    inReviewOrder(workloads, evictions).map((row) => row.workload);
+  expect(namesWith(eviction)).toEqual(['importer', 'growing', 'wasteful', 'fitting']);
+  expect(namesWith({ ...eviction, signal: 'nodefs.available' })[0]).toBe('growing');
+});
+
+test('an amount that is set elsewhere is that of its note, and not the recommendation for the whole pod', () => {
+  const entry: PlanEntry = {
+    status: 'set_elsewhere',
+    note: 'needs 1216Mi, but an operator would revert a patch',
+    requestBytes: undefined,
+    changeBytes: 0,
+    raiseByHandBytes: mi(1216),
+  };
+  const planned = { ...snapshot, plan: new Map([[workloadText(keyOf('web')), entry]]) };
+  expect(workloadListOf(planned, { workload: 'web' }).workloads).toMatchObject([
+    { advisedRequestBytes: mi(1216) },
+  ]);
+  expect([...renderSnapshot(planned)].join('')).toMatch(
+    new RegExp(`plan_request_bytes.*"web"} ${mi(1216)}$`, 'm'),
+  );
+});

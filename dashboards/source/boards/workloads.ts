@@ -69,7 +69,7 @@ const tiles = [
   }),
   stat({
     ...planTotal,
-    title: 'Added by patches',
+    title: 'Patches add',
     description:
       'What the patches of `evictrank review` add to requests that are too low. Raises without a patch are not counted.',
     expr: orZero(`sum(${ofPickedWorkloads(`${change} > 0`)})`),
@@ -77,7 +77,7 @@ const tiles = [
   }).id(idOf({ type: 'stat', title: 'To be added' })),
   stat({
     ...planTotal,
-    title: 'Freed by patches',
+    title: 'Patches free',
     description:
       'What the patches of `evictrank review` free. Reductions that need a decision first, or would evict pods, have no patch and are not counted.',
     expr: orZero(`sum(${ofPickedWorkloads(`-${change} > 0`)})`),

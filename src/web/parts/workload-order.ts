@@ -3,9 +3,8 @@ import type { EvictionRow } from '../../answers/past.ts';
 import type { WorkloadRow } from '../../answers/workloads.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { sortBy } from '../../foundation/sort.ts';
 import { isForMemory } from '../../history/evictions.ts';
-import { groupIds, groupOf, mostUrgentFirst } from '../../review/change-order.ts';
+import { mostUrgentFirst } from '../../review/change-order.ts';
 
 export function advisedChangeBytes({
   killFixRequestBytes,
@@ -18,7 +17,7 @@ export function advisedChangeBytes({
     : replicas * (killFixRequestBytes - (requestBytes ?? 0));
 }
 
-/** The workloads without a status follow, in the order of the API. */
+/** Changes are not grouped by status, because in a long table that would bury a decision below all patches. */
 export function inReviewOrder(
   rows: readonly WorkloadRow[],
   evictions: readonly EvictionRow[],
@@ -34,8 +33,6 @@ export function inReviewOrder(
     const key = joinKey(row.cluster, row.namespace, row.workloadKind, row.workload);
     return {
       row,
-      status: row.status,
-      hasKillFix: row.killFixRequestBytes !== null,
       patchBytes: row.plannedChangeBytes ?? 0,
       advisedBytes: advisedChangeBytes(row) || (row.changeBytes ?? 0),
       ends: (row.oomKills ?? 0) + (evicted.get(key)?.length ?? 0),
@@ -43,6 +40,5 @@ export function inReviewOrder(
       excessBytes: row.replicas * ((row.peakBytes ?? 0) - (row.requestBytes ?? 0)),
     };
   });
-  const grouped = sortBy(mostUrgentFirst(changes), (change) => groupIds.indexOf(groupOf(change)));
-  return [...grouped.map(({ row }) => row), ...rows.filter(({ status }) => status === null)];
+  return [...mostUrgentFirst(changes).map(({ row }) => row), ...rows.filter(({ status }) => status === null)];
 }

@@ -15,6 +15,7 @@
 - evictrank_container_limit_usage_ratio
 - evictrank_container_limit_time_left_seconds
 - evictrank_container_paused_time_left_seconds
+- evictrank_container_growing_again
 - evictrank_pod_danger_info
 - evictrank_pod_danger_rank
 - evictrank_pod_danger_distance_bytes
@@ -38,7 +39,10 @@
 - evictrank_workload_time_over_request_ratio
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
+- evictrank_workload_earliest_rank
+- evictrank_workload_running_pods_peak_request_ratio
 - evictrank_workload_plan_status
+- evictrank_workload_idle_plan_status
 - evictrank_workload_plan_pending
 - evictrank_workload_plan_request_bytes
 - evictrank_workload_plan_change_bytes

@@ -111,6 +111,7 @@ describe('the service on the demo cluster', () => {
       metrics.podKernelRank.name,
       // No countdown has paused, and no node hangs.
       metrics.containerPausedTimeLeft.name,
+      metrics.containerGrowingAgain.name,
       metrics.nodeHung.name,
       metrics.nodeMemoryException.name,
       // So short a history lowers no request.
@@ -118,6 +119,7 @@ describe('the service on the demo cluster', () => {
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
       metrics.workloadRunningPodsRatio.name,
+      metrics.workloadIdlePlanStatus.name,
       metrics.workloadPlanPending.name,
       metrics.workloadCutNote.name,
       metrics.workloadLeakKills.name,

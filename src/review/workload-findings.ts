@@ -1,4 +1,4 @@
-import { count } from '../advice/words/wording.ts';
+import { count, timesText } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { formatAmount, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
@@ -187,10 +187,6 @@ export const workloadFindings = {
   },
   ...classFindings,
 } as const satisfies Record<string, FindingRule<WorkloadSubject>>;
-
-function timesText(times: number): string {
-  return times === 1 ? 'once' : `${times} times`;
-}
 
 function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);

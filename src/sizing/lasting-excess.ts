@@ -43,7 +43,7 @@ export interface ExcessHours {
   readonly share: OfHours;
   /** The number of hours that peaked at `largeRatio` or more. Without measured shares, those could be brief spikes. */
   readonly large?: OfHours;
-  /** The measured minutes over the request. */
+  /** The measured minutes over the request, without brief spikes. */
   readonly minutesOver?: OfHours;
   /** Work that comes in runs is judged as of its last run, because a pause fixes nothing. */
   readonly isInRuns?: boolean;

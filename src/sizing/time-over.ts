@@ -134,7 +134,7 @@ export function timeOverOf(
     lasting: lastingShare({
       ...hours,
       large: sumsOf(requests.map((_, i) => (samples[i] && large[i]) || 0)),
-      minutesOver: (from, to) => (overSteps(from, to) * usageStepMs) / 60_000,
+      minutesOver: sumsOf(requests.map((_, hour) => sustainedMinutes(overSteps, hour))),
       provenFrom: isInRuns
         ? endOfExceedingRun(hours, overSteps, (from, to) => measured(from, to) ?? 0)
         : undefined,
@@ -145,6 +145,12 @@ export function timeOverOf(
 
 /** A single sample may have hit the spike of a start. */
 const minStepsOver = 2;
+
+/** An hour's single sample counts only next to a longer excess, so that many starts don't add up. */
+function sustainedMinutes(overSteps: OfHours, hour: number): number {
+  const isSustained = [hour - 1, hour, hour + 1].some((one) => overSteps(one, one + 1) >= minStepsOver);
+  return isSustained ? (overSteps(hour, hour + 1) * usageStepMs) / 60_000 : 0;
+}
 
 /** Returns the index from which a run is known to have ended, after it was over its request for most of its time. */
 function endOfExceedingRun(

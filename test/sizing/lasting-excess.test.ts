@@ -160,6 +160,7 @@ const everyDay = hoursFrom(0, 7);
 it.each([
   ['an hour at four times the request each night', nights(everyDay, 60), 7],
   ['half an hour at twice the request on three nights', nights([0, 2, 4], 30, 2), 3],
+  ['a quarter of an hour, every four hours', hoursFrom(0, 42).map((n) => ({ start: 4 * n, minutes: 15 })), 7],
   ['three peaks that each come an hour earlier', [100, 123, 146].map((start) => ({ start, minutes: 40 })), 3],
 ])('counts the days of %s', (_, episodes, days) => {
   expect(lastingWith(episodes)).toMatchObject({ ratio: days / 7, isRecurring: true });
@@ -167,6 +168,7 @@ it.each([
 
 it.each([
   ['a start or a spike of 20 minutes each day', nights(everyDay, 20)],
+  ['a start of five minutes in each hour', hoursFrom(0, week).map((start) => ({ start, minutes: 5 }))],
   ['nightly peaks below twice the request', nights(everyDay, 120, 1.9)],
   ['nightly peaks that ended over three days ago', nights([0, 1, 2, 3], 60)],
   ['an excess without a break that ended two days ago', [{ start: 0, minutes: 60 * 120 }]],

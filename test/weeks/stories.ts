@@ -115,8 +115,6 @@ export const stories = {
     const [replicas, everySteps] = [random.pick([1, 3, 5, 12]), random.pick([12, 12, 36])];
     return {
       replicasAt: () => replicas,
-      // They add up to half an hour a day, so at twice the request they would be an excess that keeps returning.
-      highBytes: random.pick([smallBytes, mediumBytes]),
       isHigh: (atMs, pod) => (atMs / stepMs) % everySteps === pod.replica,
     };
   },

@@ -154,24 +154,24 @@ test('starts with the highest ratios, and folds replicas across nodes', async ()
   const { stdout } = await onTerminal(120, 'pods', ...demo);
   const rows = stdout.match(/^\w+\/.*/gm)?.map((row) => row.replaceAll(/ +/g, ' '));
   expect(rows?.slice(0, 6)).toEqual([
-    'ingress/ingress-nginx 305% Burstable over 2 ip-10-0-1-8',
-    'search/reindex ×1 274% (7 h) Burstable over 3 ip-10-0-1-100',
-    'search/indexer ×3 225% Burstable over 1 3 nodes',
-    'shop/checkout ×4 218% Burstable over 2 4 nodes',
-    'payments/fraud-scorer ×2 184% Burstable over 3 2 nodes',
-    'media/thumbnailer ×1 no request BestEffort over 1 ip-10-0-1-61',
+    'monitoring/profiler ×1 594% Burstable within 2',
+    'ingress/ingress ×1 305% Burstable over 2',
+    'search/reindex ×1 274% Burstable over 3',
+    'search/indexer ×3 225% Burstable over 1',
+    'shop/checkout ×4 218% Burstable over 2',
+    'payments/fraud-scorer ×2 184% Burstable over 3',
   ]);
 });
 
-test('has a legend of two lines, and mentions the dangers other than memory', async () => {
+test('has a legend of three lines, and mentions the dangers other than memory', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
-  expect(stdout).toMatch(/\nRank 1.*\n.*whose peaks may be higher\.\n2 pods are close to a memory limit/);
+  expect(stdout).toMatch(/\nRank 1.*\nNot listed: .*\n.*lists each pod\.\n2 pods are close to a memory limit/);
   expect(stderr).toMatch(/another signal is worse on\s+ip-10-0-2-101/);
 });
 
 test('names a node in danger, with a command that shows its eviction order', async () => {
   const { stdout } = await onTerminal(200, 'pods', ...demo);
-  const [, command = ''] = /^ip-10-0-1-61 .* in danger.*kubectl evictrank (.*)\nPOD/.exec(stdout) ?? [];
+  const [, command = ''] = /^ip-10-0-1-61 .* in danger.*kubectl evictrank (.*)\nWORKLOAD/.exec(stdout) ?? [];
   expect(command).toContain('--snapshot=');
   expect((await onTerminal(200, ...command.split(' '))).stdout).toContain('EVICTION ORDER');
 });

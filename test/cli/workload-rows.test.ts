@@ -87,7 +87,7 @@ async function run(line: string, isTerminal = true): Promise<string> {
 
 /** Each row up to its QoS class. */
 const rowsOf = (screen: string): string[] =>
-  screen.match(/^\w+\/.*?(?= +B(urstable|estEffort))/gm)?.map((row) => row.replaceAll(/ +/g, ' ')) ?? [];
+  screen.match(/^\w+\/.*?(?= +(Burstable|BestEffort))/gm)?.map((row) => row.replaceAll(/ +/g, ' ')) ?? [];
 
 test('starts with the highest ratios, although their pods are idle or gone', async () => {
   const screen = await run('pods');

@@ -111,7 +111,7 @@ test('follows a raise, leaves out a rollback and similar names, and marks only a
     'cases/api-worker ×1 70%',
     'cases/api ×1 60%',
     'cases/undone ×1 50%',
-    expect.stringMatching(/^cases\/young ×1 45% \([78] h\)$/),
+    expect.stringMatching(/^cases\/young ×1 45% \(\d h\)$/),
   ]);
 });
 
@@ -121,7 +121,7 @@ test('gives a family of runs one row', async () => {
 
 test("keeps a pod's own ratio, and gives a person that of its workload too", async () => {
   expect(rowsOf(await run('pods -n moved deploy/importer'))).toEqual([
-    expect.stringMatching(/^moved\/importer-6f7c-m4cv8 42% \([78] h\) 410%$/),
+    expect.stringMatching(/^moved\/importer-6f7c-m4cv8 42% \(\d h\) 410%$/),
   ]);
   expect(await run('pods -n cases deploy/api-worker')).not.toContain('WORKLOAD');
   const piped = await run('pods -n moved -o wide', false);

@@ -355,7 +355,7 @@ describe('the plan for the demo cluster', () => {
     const rows = await page
       .getByRole('row')
       .evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent ?? '')));
-    expect(statusesIn(rows)).toEqual(statusesOf(review.workloads));
+    expect(statusesIn(rows)).toEqual(statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 }))));
     const figures = (await page.locator('.figures').textContent())?.replaceAll(/\s/g, ' ');
     expect(figures).toContain(`${freed()} freed by the patches${added()} added by the patches`);
     expect(rows.find(([name]) => name === 'media/captions')?.join()).toMatch(

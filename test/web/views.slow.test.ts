@@ -150,7 +150,7 @@ describe('the overview', () => {
       .evaluateAll((all) => all.map((lane) => lane.ariaLabel));
     const sum = (i: number) => lanes.reduce((total, text) => total + Number(text?.match(/\d+/g)?.[i]), 0);
     expect([sum(0), sum(1)]).toEqual([evicted, kills.length]);
-    await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(7);
+    await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(10);
     const sentences = await page.locator('.requests li').allTextContents();
     expect(sentences.join(' ').split(/\s+/).length).toBeLessThanOrEqual(80);
     await page.locator('.requests').evaluate((requests) => requests.remove());

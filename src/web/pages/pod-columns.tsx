@@ -93,7 +93,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
   {
     label: 'Peak / request',
     kind: 'number',
-    width: '100px',
+    width: '120px',
     order: 'peak_request_ratio',
     cell: (row) => <PeakRatio {...row} />,
   },

@@ -36,12 +36,10 @@ test.each([300, 500, 2_000])(
       (_, i) => `${i}-exec-${10_000 + i}`.padEnd(58, 'a') + (10_000 + i),
     );
     const store = await storeWith([
-      ...[metrics.workloadMemoryPeak, metrics.workloadMemoryRequest, metrics.workloadEarliestRank].map(
-        ({ name }) => ({
-          __name__: name,
-          ...indexer,
-        }),
-      ),
+      ...[metrics.workloadMemoryPeak, metrics.workloadMemoryRequest].map(({ name }) => ({
+        __name__: name,
+        ...indexer,
+      })),
       ...names.flatMap((pod): Record<string, string>[] => [
         { __name__: 'kube_pod_container_status_last_terminated_reason', reason: 'OOMKilled', pod },
         { __name__: 'kube_pod_status_reason', reason: 'Evicted', pod },
@@ -68,10 +66,12 @@ test.each([300, 500, 2_000])(
 test('without a plan, Grafana still joins 5,000 workloads by their names', async () => {
   const store = await storeWith(
     Array.from({ length: 5_000 }, (_, i) => ({ ...indexer, workload: `w${i}` })).flatMap((labels) =>
-      [metrics.workloadMemoryPeak, metrics.workloadMemoryRequest].map(({ name }) => ({
-        __name__: name,
-        ...labels,
-      })),
+      [metrics.workloadMemoryPeak, metrics.workloadMemoryRequest, metrics.workloadEarliestRank].map(
+        ({ name }) => ({
+          __name__: name,
+          ...labels,
+        }),
+      ),
     ),
   );
   const panel = panelOf('workloads.json', 'Workloads by excess over their request');

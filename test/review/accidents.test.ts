@@ -1,4 +1,5 @@
 /** Each story is a week in which one workload has an accident, or a real need that resembles one. Amounts are in MiB. */
+// cspell:ignore bcdf bcdfghjklmnpqrstvwxz
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';
@@ -122,7 +123,7 @@ const stories = [
     wantStatus: 'needs_decision',
   },
   {
-    name: 'leak-and-hotfixes',
+    name: 'leak-and-rollouts',
     pods: [
       leakingPod(172, evictedAt(124)),
       leakingPod(124, { release: 1, deletedMs: ago(120) }),
@@ -391,15 +392,15 @@ async function output(...args: string[]): Promise<string> {
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
   const question = 'find out why it grew; if it really needs that much, request 12032Mi per pod';
-  const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-hotfixes') ?? {};
+  const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
 });
 
 test('the screen of a large raise asks its owner', async () => {
-  const shown = await output('apps/leak-and-hotfixes');
+  const shown = await output('apps/leak-and-rollouts');
   expect(shown).toContain(
-    'Decide whether to request 12032Mi instead of 1024Mi for apps/leak-and-hotfixes. It peaked at 10.7Gi, was evicted 3 times, and has no known limit.',
+    'Decide whether to request 12032Mi instead of 1024Mi for apps/leak-and-rollouts. It peaked at 10.7Gi, was evicted 3 times, and has no known limit.',
   );
   expect(shown).toContain('do Find out why it grew. If it really needs that much, request 12032Mi per pod.');
 });
@@ -411,9 +412,9 @@ test('the review lists large raises, and asks for no nodes', async () => {
 });
 
 test('only --include-large patches a large raise', async () => {
-  const patch = (...flags: string[]) => output('review', 'leak-and-hotfixes', '--patch', ...flags);
+  const patch = (...flags: string[]) => output('review', 'leak-and-rollouts', '--patch', ...flags);
   expect(await patch()).toBe(
-    '# Left out, because a large raise without a limit needs a decision (see --include-large): apps/Deployment/leak-and-hotfixes. ',
+    '# Left out, because a large raise without a limit needs a decision (see --include-large): apps/Deployment/leak-and-rollouts. ',
   );
   expect(await patch('--include-large')).toContain('memory: 12032Mi');
 });
@@ -430,6 +431,6 @@ test('a snapshot keeps the amounts, the rare peak and the large raise', async ()
   const stored = JSON.parse(stdout);
   for (const { name } of stories)
     expect(rowOf(name, stored)?.recommendedRequestBytes, name).toBe(rowOf(name)?.recommendedRequestBytes);
-  for (const name of ['runaway-on-two-days', 'leak-and-hotfixes'])
+  for (const name of ['runaway-on-two-days', 'leak-and-rollouts'])
     expect(rowOf(name, stored)?.findings).toEqual(rowOf(name)?.findings);
 });

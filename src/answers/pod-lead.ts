@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Action, kubectl } from '../advice/remedies/commands.ts';
 import { summaryOfPod } from '../advice/remedies/covering-request.ts';
 import { needsAction } from '../advice/threats/need-for-action.ts';
-import { type Danger, dangerKinds } from '../dangers/danger.ts';
+import { dangerKinds } from '../dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../dangers/pod-verdict.ts';
 import { furtherSteps, runawayOf, stepFor } from '../dangers/steps.ts';
 import type { FoundPod, Snapshot } from '../ranking/snapshot.ts';
@@ -78,6 +78,9 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
   const own = explained.explanation.actions
     .filter(({ kind }) => kind !== 'set_memory' || !isRaiseFutile)
     .flatMap((action): Action[] => (action.instead ? [action.instead, action] : [action]));
+  const isNodeInDanger = danger !== undefined && danger.workload === undefined && danger.when !== 'steady';
+  const nodeCommand = kubectl(['evictrank', found.ranked.pod.node], snapshot);
+  const askAboutNode = { command: nodeCommand, effect: 'shows what to do about the node' };
   const all: PodStep[] = [
     ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
     ...(isRunaway && danger ? furtherSteps(danger, snapshot) : []),
@@ -85,17 +88,9 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
     ...(danger === undefined || danger.kind === 'memory'
       ? own.filter((action) => action.kind !== 'delete_pod')
       : []),
-    ...(isOwnFault || !isNodeInDanger(danger) ? [] : [askAboutNode(found, snapshot)]),
+    ...(isOwnFault || !isNodeInDanger ? [] : [askAboutNode]),
     ...own,
   ];
-  if (all[0]?.kind === 'delete_pod') all.unshift(askAboutNode(found, snapshot));
+  if (all[0]?.kind === 'delete_pod') all.unshift(askAboutNode);
   return all.filter(({ command }, i) => all.findIndex((step) => step.command === command) === i);
-}
-
-function isNodeInDanger(danger: Danger | undefined): boolean {
-  return danger?.node !== undefined && danger.workload === undefined && danger.when !== 'steady';
-}
-
-function askAboutNode({ ranked: { pod } }: FoundPod, snapshot: Snapshot): Action {
-  return { command: kubectl(['evictrank', pod.node], snapshot), effect: 'shows what to do about the node' };
 }

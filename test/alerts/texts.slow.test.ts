@@ -104,6 +104,11 @@ it('has the cause, who is hit and the step once, whatever the number of replicas
   });
 });
 
+it('a countdown that has run out says so', async () => {
+  const texts = await expandFor(expr.replace('2048', '0'), '', []);
+  expect(texts.EvictrankContainerNearingLimit?.description).toContain('may be OOM-killed at any moment.');
+});
+
 it('a forged name gets into no command and no link', async () => {
   const forged = ['node', 'namespace', 'pod', 'workload'].reduce(
     (inner, name) => `label_replace(${inner}, "${name}", "c;touch x&y", "", "")`,

@@ -145,8 +145,7 @@ groups:
           or evictrank_container_paused_time_left_seconds{namespace!="kube-system"} # the default wait
           ) unless on (cluster, instance) evictrank_cluster_up == 0
           or last_over_time(evictrank_container_limit_time_left_seconds{namespace!="kube-system"}[10m]) unless on (cluster) evictrank_cluster_up == 1) / 60)
-          unless on (cluster, namespace, pod, container) (evictrank_container_growing_again
-            and on (cluster, namespace, workload_kind, workload) ALERTS{alertname="EvictrankWorkloadOomKilled", alertstate="firing"})
+          unless on (cluster, namespace, pod, container) evictrank_container_growing_again
           unless on (cluster, namespace) evictrank_workload_exempt{reason="provider"}
         for: 2m
         keep_firing_for: 0s

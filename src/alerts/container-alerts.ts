@@ -3,7 +3,7 @@ import { minBy, select } from '../prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
 import { defaultWait } from './default-lines.ts';
-import { podNameKey, unlessFailing, unlessOfProvider, whileNoneIsCurrent, workloadKey } from './promql.ts';
+import { podNameKey, unlessFailing, unlessOfProvider, whileNoneIsCurrent } from './promql.ts';
 import { inCluster, lookUp, nameIn, run, runStep, subjectBy } from './wording.ts';
 
 export const nearingLimitAlert = 'EvictrankContainerNearingLimit';
@@ -14,8 +14,7 @@ const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
 const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
 
 /** Each kill ends this alert, so a crash loop would reopen it for as long as the alert about the kills fires. */
-const unlessReported = `unless on (${podNameKey}, container) (${metrics.containerGrowingAgain.name}
-  and on (${workloadKey}) ALERTS{alertname="EvictrankWorkloadOomKilled", alertstate="firing"})`;
+const unlessReported = `unless on (${podNameKey}, container) ${metrics.containerGrowingAgain.name}`;
 
 const when =
   '{{ $value | humanizeDuration | reReplaceAll " 0s$" "" | printf "in %s" | reReplaceAll "^in 0s$" "at any moment" }}';

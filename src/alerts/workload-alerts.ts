@@ -1,3 +1,4 @@
+import { killAlertHours } from '../dangers/countdowns.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { maxBy, select } from '../prometheus/promql.ts';
 import { belowRequestThresholds, overRequestThresholds } from '../review/excess.ts';
@@ -133,7 +134,7 @@ export function workloadAlerts(
       severity: 'warning',
       expr: `${maxBy(workloadKey, `${select(metrics.workloadRecentKills.name, watched)} ${unlessStale}`)} > 0\n${unlessOfProvider}`,
       // One notification for a leak that is killed every few hours.
-      keepFiringFor: '6h',
+      keepFiringFor: `${killAlertHours}h`,
       summary: `${theWorkload} was OOM-killed.`,
       description: killedText,
       page: 'workload',

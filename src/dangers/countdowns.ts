@@ -1,14 +1,16 @@
 /** Keeps the countdown of a container while its growth pauses. The hold of a rule can't do that, because it outlasts the kill. */
 import { joinKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
-import { workloadText } from '../cluster/workload.ts';
 import type { PodEnd } from '../history/pod-end.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { KillCount } from './kill-counts.ts';
 
 /** The alert fires after this long, and continues through a pause of up to this long. */
 export const countdownMinutes = { wait: 2, pause: 10 } as const;
+
+/** The alert about a workload's kills continues for this long after the last one. */
+export const killAlertHours = 6;
 
 export interface Countdown {
   readonly cluster: string | undefined;
@@ -22,8 +24,8 @@ export interface Countdown {
   /** Set only during a pause: until the kill, if the growth has gone on unseen. */
   readonly pausedSecondsLeft?: number | undefined;
   readonly killAtMs: number;
-  /** Its workload, if a container of this name was OOM-killed there in the last day. */
-  readonly killedWorkload?: WorkloadKey | undefined;
+  /** True if this container of its workload was OOM-killed within `killAlertHours`. */
+  readonly isRepeated?: boolean | undefined;
 }
 
 const keyOf = (one: Pick<Countdown, 'cluster' | 'namespace' | 'pod' | 'container'>): string =>
@@ -46,25 +48,20 @@ export function followCountdowns(
   const paused = [...earlier.values()]
     .filter((one) => isPause(one, nowMs) && podOf(one, snapshot) !== undefined)
     .map((one) => ({ ...one, pausedSecondsLeft: Math.max(0, Math.round((one.killAtMs - nowMs) / 1000)) }));
-  return [...growing, ...paused].map((one) => ({
-    ...one,
-    killedWorkload: killedWorkloadOf(podOf(one, snapshot), one.container, counts),
-  }));
+  const reported = counts.filter(({ killedAtMs }) => killedAtMs > nowMs - killAlertHours * 3_600_000);
+  return [...growing, ...paused].map((one) => {
+    const pod = podOf(one, snapshot);
+    const isRepeated = reported.some((kills) => kills.container === one.container && isOwner(kills, pod));
+    return { ...one, isRepeated };
+  });
 }
 
 /** A kill names the owner of its pod, but not always the pod's role. */
-function killedWorkloadOf(
-  pod: Pod | undefined,
-  container: string,
-  counts: readonly KillCount[],
-): WorkloadKey | undefined {
-  if (pod === undefined) return undefined;
-  const { cluster, namespace, workload } = pod;
-  const keys = [workload.name, ownerNameOf(workload.name)].map((name) =>
-    workloadText({ cluster, namespace, kind: workload.kind, name }),
-  );
-  return counts.find((one) => one.container === container && keys.includes(workloadText(one.workload)))
-    ?.workload;
+function isOwner({ workload }: KillCount, pod: Pod | undefined): boolean {
+  if (pod === undefined || pod.cluster !== workload.cluster || pod.namespace !== workload.namespace)
+    return false;
+  const { kind, name } = pod.workload;
+  return kind === workload.kind && [name, ownerNameOf(name)].includes(workload.name);
 }
 
 function growingIn({ nodes, evaluatedAtMs: nowMs }: Snapshot): Omit<Countdown, 'sinceMs'>[] {

@@ -94,15 +94,13 @@ export function firingSteps(
   const all: { alert: string; expr: string }[] = parse(rules).groups.flatMap(
     (group: { rules: unknown[] }) => group.rules,
   );
-  const own = all.filter((rule) => rule.alert === alert);
-  if (own.length === 0) throw new Error(`the rules have no alert ${alert}`);
-  const isRead = (name: string): boolean => own.some(({ expr }) => expr.includes(`alertname="${name}"`));
-  const chosen = [...all.filter((rule) => isRead(rule.alert)), ...own];
+  const chosen = all.filter((rule) => rule.alert === alert);
+  if (chosen.length === 0) throw new Error(`the rules have no alert ${alert}`);
   const series = inputSeries(scrapes, chosen.map(({ expr }) => expr).join('\n'));
   const interval = `${stepMinutes}m`;
   // promtool prints results only for a failed check, so each step claims that nothing fires.
   const checks = scrapes.map((_, step) => ({
-    expr: `count(ALERTS{alertname="${alert}", alertstate="firing"}) * 0 + ${step}`,
+    expr: `count(ALERTS{alertstate="firing"}) * 0 + ${step}`,
     eval_time: `${step * stepMinutes}m`,
   }));
   const steps = failedSteps({ rules: chosen, interval, series, checks });

@@ -2,7 +2,7 @@
 import type { Action } from '../../advice/remedies/commands.ts';
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
 import type { AlertState, NodeEvictions } from '../../dangers/alert-state.ts';
-import { type Countdown, countdownMinutes } from '../../dangers/countdowns.ts';
+import { type Countdown, countdownMinutes, killAlertHours } from '../../dangers/countdowns.ts';
 import type { Danger } from '../../dangers/danger.ts';
 import { evictedFor } from '../../dangers/end-dangers.ts';
 import { endKinds, reportedMinutes } from '../../dangers/end-progress.ts';
@@ -52,9 +52,8 @@ export const countdownGauges = {
   }),
   containerGrowingAgain: countdown({
     name: 'evictrank_container_growing_again',
-    labels: ['workload_kind', 'workload'],
-    help: 'Always 1. The container grows into its limit, and this instance saw it OOM-killed in a pod of the same workload in the last day.',
-    samples: ({ killedWorkload: killed }, add) => killed && add(1, killed.kind, killed.name),
+    help: `Always 1. The container grows into its limit, and this instance saw it OOM-killed in a pod of the same workload in the last ${killAlertHours} hours.`,
+    samples: ({ isRepeated }, add) => add(isRepeated ? 1 : undefined),
   }),
 } as const;
 

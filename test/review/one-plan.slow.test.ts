@@ -502,6 +502,6 @@ test('--at has the same screen, in the past tense and without a step', async () 
 
 test('pods --peaks fits a terminal of 80 columns', async () => {
   const { stdout } = await run(['pods', '--peaks'], { isTerminal: true, columns: 80 });
-  expect(stdout).toMatch(/^POD .*PEAK\/REQUEST +QOS +GROUP +RANK +PEAK\b/m);
+  expect(stdout).toMatch(/^POD .*PEAK\/REQUEST +(WORKLOAD +)?QOS +GROUP +RANK +PEAK\b/m);
   expect(stdout.split('\n').filter((line) => line.length > 80 && !line.startsWith('kubectl '))).toEqual([]);
 });

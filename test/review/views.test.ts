@@ -71,6 +71,14 @@ describe('the list of changes', () => {
     );
   });
 
+  test('puts a long reason below its row', () => {
+    const workloads = {
+      low: { request: 100, peak: 2000 },
+      'search-recommendations': { request: 6900, peak: 5990 },
+    };
+    expect(screenOf(samplePlan(workloads, {}, 8500).report, 60)).toMatch(/shop\/low .*%\n {6}\S/);
+  });
+
   test('has one row for the runs of a family', () => {
     const family = { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'runner' };
     const run = { request: 100, peak: 400, facts: { family } };

@@ -86,6 +86,8 @@ function applyLines(report: Report, command: string, layout: Layout): Block {
 
 /** A reason gets its own line if it would have fewer characters next to its row. */
 const minReasonWidth = 22;
+/** A reason that would take more lines next to its row goes below it, where it has the whole width. */
+const maxReasonLines = 3;
 
 /** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
 function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layout): Block {
@@ -99,11 +101,11 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   const indent = 2 + Math.max(titles.length, ...rowLines.flat().map(({ length }) => length));
   const isOnSameLine = indent <= room || layout.width === undefined;
   const withReason = (own: Block, reason: string): Block => {
+    const [first = '', ...more] = isOnSameLine ? wrap(reason, layout, { indent }) : [];
     // The row already shows that there is no request.
-    if (!isOnSameLine)
+    if (!isOnSameLine || more.length >= maxReasonLines)
       return reason === noRequestReason ? own : [...own, ...wrap(reason, layout, { indent: 6 })];
     const [cells = ''] = own;
-    const [first = '', ...more] = wrap(reason, layout, { indent });
     return [cells + first.slice(cells.length), ...more];
   };
   const lines = shown.flatMap((row, i) => [

@@ -114,7 +114,10 @@ describe.each<[string, () => Promise<Store>]>([
       );
       const ofPod = await patchAfter(await open(`${namespace}/${pod?.name}`));
       const reason = new RegExp(`${namespace}/\\w+/${name} (from \\d+Mi to|a request of) ${amount}`);
-      expect(await patchAfter(review)).toMatch(reason);
+      // The review's own command leaves out a reduction whose row names a flag.
+      const [flag] = /--(?:keep-)?limits/.exec(screen) ?? [];
+      if (flag) expect(review).toMatch(new RegExp(`/${name} .*\\s+frees[^/]*with\\s+${flag}`));
+      else expect(await patchAfter(review)).toMatch(reason);
       expect(await patchAfter(screen), screen).toMatch(reason);
       if (ofPod !== '') expect(ofPod).toMatch(reason);
     }

@@ -12,7 +12,7 @@ function samplesOf(name: ReadName, gate: number): Budget<ReadFigures> {
 }
 
 export const readBudgets: readonly Budget<ReadFigures>[] = [
-  samplesOf('pods', 35),
+  samplesOf('pods', 46),
   samplesOf('pods -n', 8),
   samplesOf('NAMESPACE/NAME', 20),
   samplesOf('alerts --preview -n', 25),

@@ -3,11 +3,15 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
+import { layoutOf } from '../../src/cli/terminal/terminal.ts';
+import { workloadTable } from '../../src/cli/views/ratio-table.ts';
+import { workloadRows } from '../../src/cli/views/workload-rows.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { readPrometheus } from '../../src/sources/prometheus.ts';
 import { readWorkloadPeaks } from '../../src/sources/workloads/peaks.ts';
 import { ago, flaky, inMi, nowMs } from '../ledger/world.ts';
+import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startSession } from './session.ts';
@@ -117,6 +121,26 @@ test('follows a raise, leaves out a rollback and similar names, and marks only a
 
 test('gives a family of runs one row', async () => {
   expect(rowsOf(await run('pods -n ci'))).toEqual([expect.stringMatching(/^ci\/runner ×2 95%/)]);
+});
+
+test('tells the same workload in two clusters apart', () => {
+  const nodes = ['prod', 'staging'].map((cluster) =>
+    nodeOf({
+      cluster,
+      pods: [
+        podOf({ cluster, namespace: 'shop', name: 'api-1', workload: { kind: 'Deployment', name: 'api' } }),
+      ],
+    }),
+  );
+  const layout = layoutOf({ isOutputTerminal: true, environment: { NO_COLOR: '1' }, columns: 120 });
+  const { shown } = workloadRows(
+    snapshotOf(nodes).nodes.flatMap((node) => node.pods),
+    undefined,
+  );
+  expect(rowsOf(workloadTable(shown, undefined, layout).join('\n'))).toEqual([
+    expect.stringMatching(/^prod\/shop\/api ×1/),
+    expect.stringMatching(/^staging\/shop\/api ×1/),
+  ]);
 });
 
 test("keeps a pod's own ratio, and gives a person that of its workload too", async () => {

@@ -1,6 +1,7 @@
 /** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
 import { type RatioFacts, requestRatioText } from '../../advice/words/ratio-wording.ts';
 import { windowName } from '../../advice/words/wording.ts';
+import { fullName } from '../../cluster/names.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { WorkloadStanding } from '../../ranking/workload-standings.ts';
@@ -73,7 +74,8 @@ export function workloadTable(
     {
       title: 'WORKLOAD',
       isName: true,
-      text: ({ workload, replicas }) => `${workload.namespace}/${workload.name} ×${replicas}`,
+      text: ({ workload: { cluster, namespace, name }, replicas }) =>
+        `${fullName({ cluster, name: `${namespace}/${name}` })} ×${replicas}`,
     },
     ratioColumn(
       windowSeconds,

@@ -231,5 +231,5 @@ function autoscalerText(pools: readonly PoolCapacity[]): string {
     inNodes < 1.5
       ? `${inNodes < 0.75 ? 'less than' : 'about as much as'} one of those nodes holds`
       : `about as much as ${Math.round(inNodes)} of those nodes hold`;
-  return `${owner} The changes ${change}, ${amount}.`;
+  return `${owner} The patches ${change}, ${amount}.`;
 }

@@ -82,11 +82,11 @@ const scaling = (addedGibibytes: number): Change => ({
 test.each<[Change[], string]>([
   [
     [scaling(23), { ...fixed, plannedBytes: 0 }],
-    'An autoscaler runs 10 of 13 nodes. The changes add a net 23 GiB of requests there, about as much as 2 of those nodes hold.',
+    'An autoscaler runs 10 of 13 nodes. The patches add a net 23 GiB of requests there, about as much as 2 of those nodes hold.',
   ],
   [
     [scaling(-2), { ...fixed, isGuessed: true }],
-    'An autoscaler runs at least 10 of 13 nodes. The changes free a net 2 GiB of requests there, less than one of those nodes holds.',
+    'An autoscaler runs at least 10 of 13 nodes. The patches free a net 2 GiB of requests there, less than one of those nodes holds.',
   ],
   [[{ ...scaling(0), plannedBytes: undefined }, fixed], 'An autoscaler runs 10 of 13 nodes.'],
   [[scaling(23), { ...fixed, nodes: 11 }], 'Keep the nodes of the fixed pools.'],

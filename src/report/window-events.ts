@@ -14,6 +14,7 @@ import type { RankedNode } from '../ranking/snapshot.ts';
 import { isOfNamespaces } from '../review/choice.ts';
 import { nameOf, type WorkloadReview } from '../review/review.ts';
 import type { Report, Section } from './report.ts';
+import { listedNameOf, withoutFurtherRuns } from './text.ts';
 
 interface Tally {
   /** Null if nothing was found, but something may have been missed. */
@@ -65,7 +66,7 @@ export function mayMissEvictions({ evictions }: Report): boolean {
 
 export function killTally(workloads: readonly WorkloadReview[]): Tally {
   return tallyOf(
-    workloads.reduce((sum, { oomKills = 0 }) => sum + oomKills, 0),
+    withoutFurtherRuns(workloads).reduce((sum, { oomKills = 0 }) => sum + oomKills, 0),
     workloads.some(({ oomKills }) => oomKills === undefined),
   );
 }
@@ -92,7 +93,9 @@ export function windowEventsOf(report: Report): WindowEvents {
     },
     oomKills: {
       ...killTally(matching),
-      workloads: mostFirst(matching.map((one) => ({ name: nameOf(one), count: one.oomKills ?? 0 }))),
+      workloads: mostFirst(
+        withoutFurtherRuns(matching).map((one) => ({ name: listedNameOf(one), count: one.oomKills ?? 0 })),
+      ),
     },
     nodesAtThreshold: {
       ...tallyOf(

@@ -87,6 +87,13 @@ describe('the list of changes', () => {
     expect(screenOf(report, 100, true)).not.toMatch(/f2v9j|k5vkv/);
   });
 
+  test('counts the kills of a family once, although each of its runs has them', () => {
+    const family = { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'runner' };
+    const run = { request: 100, peak: 400, facts: { family, oomKills: 1 } };
+    const report = reportOf({ 'runner-f2v9j': run, 'runner-k5vkv': run });
+    expect(screenOf(report, 100, true)).toContain('OOM kills: 1, in 1 workload.');
+  });
+
   test('gives the reasons of held changes if it is short', () => {
     expect(screenOf(reportOf({ leaking }))).toMatch(
       /^Fix the code\n {2}shop\/leaking .* stays .* leaks 100Mi/m,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { summaryOfPod } from '../advice/remedies/covering-request.ts';
 import { shortHistoryHours, workloadRatio } from '../advice/words/ratio-wording.ts';
 import type { RankedPod, Snapshot } from '../ranking/snapshot.ts';
-import { isClearlyHigher } from '../ranking/workload-standings.ts';
+import { isClearlyHigher, type WorkloadPeak } from '../ranking/workload-standings.ts';
 import { bytesOrNull, group, type Unwritten } from './schema.ts';
 
 export const podHistory = z.object({
@@ -35,9 +35,10 @@ export const shortHistory = z.object({
 export function shortHistoryOf(
   ranked: RankedPod,
   snapshot: Snapshot,
+  peakOf = (): WorkloadPeak | undefined => summaryOfPod(ranked, snapshot),
 ): Unwritten<z.infer<typeof shortHistory>> {
   const hours = shortHistoryHours(ranked.observedHours, snapshot.windowSeconds);
-  const summary = hours === undefined ? undefined : summaryOfPod(ranked, snapshot);
+  const summary = hours === undefined ? undefined : peakOf();
   const ratio = summary && workloadRatio(summary).ratio;
   const isHigher = ratio && isClearlyHigher(ratio, ranked.peak.usageRequestRatio ?? Infinity);
   return { shortHistoryHours: hours, ...(isHigher && { higherWorkloadRatio: ratio }) };

@@ -1,9 +1,9 @@
 /** `evictrank pods` on a terminal: a node in danger, the table of ratios, and its legend. */
 import { kubectl } from '../../advice/remedies/commands.ts';
-import { hoursText, shortHistoryHours, workloadRatio } from '../../advice/words/ratio-wording.ts';
+import { hoursText, shortHistoryHours } from '../../advice/words/ratio-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
 import { count, sentences } from '../../advice/words/wording.ts';
-import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
+import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { fullName } from '../../cluster/names.ts';
 import { ownerText, workloadText } from '../../cluster/workload.ts';
@@ -12,7 +12,7 @@ import { subjectName } from '../../dangers/wording.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
-import { isClearlyHigher, type WorkloadPeak } from '../../ranking/workload-standings.ts';
+import type { WorkloadPeak } from '../../ranking/workload-standings.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { podRow } from './pods.ts';
@@ -50,20 +50,13 @@ interface ExplainedTable {
 }
 
 function ofPods(pods: readonly FoundPod[], options: RatioScreenOptions, layout: Layout): ExplainedTable {
-  const { windowSeconds, peaks = [], selected } = options;
+  const { snapshot, windowSeconds, peaks = [], selected } = options;
   const peakOf = new Map(peaks.map((one) => [workloadText(one.workload), one]));
-  const all = pods.map(({ node, ranked }): RatioRow => {
-    const ratio = ranked.peak.usageRequestRatio;
-    const hours = shortHistoryHours(ranked.observedHours, windowSeconds ?? 0);
-    const peak = peakOf.get(ownerText(ranked.pod));
-    const ofAll = hours && peak && workloadRatio(peak).ratio;
-    return {
-      ...podRow(node, ranked),
-      ...written<PodHistory>(podHistoryOf(ranked)),
-      shortHistoryHours: hours,
-      higherWorkloadRatio: ofAll && ratio && isClearlyHigher(ofAll, ratio) ? ofAll : undefined,
-    };
-  });
+  const all: readonly RatioRow[] = pods.map(({ node, ranked }) => ({
+    ...podRow(node, ranked),
+    ...written<PodHistory>(podHistoryOf(ranked)),
+    ...(windowSeconds && shortHistoryOf(ranked, snapshot, () => peakOf.get(ownerText(ranked.pod)))),
+  }));
   const rows = options.sortsByRatio ? sortBy(all, sortedRatio, { isDescending: true }) : all;
   const neverEvicted = selected.length - pods.length;
   return {

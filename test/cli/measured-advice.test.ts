@@ -114,7 +114,7 @@ async function screen(...args: string[]): Promise<string> {
 
 describe('kills since the last rollout', () => {
   const began =
-    /The OOM kills began at 2026-06-17 06:2\d UTC, after its last rollout \(2026-06-17 05:00–06:00 UTC\)\. Before that rollout, it ran a day or more without a kill, and peaked at 190 ?MiB?\./;
+    /The OOM kills since its last rollout \(2026-06-17 05:00–06:00 UTC\) began at 2026-06-17 06:2\d UTC\. In the day or more before that rollout, it had no kill, and peaked at 190 ?MiB?\./;
 
   test.each([
     { view: 'the workload', args: ['apps/renderer'] },

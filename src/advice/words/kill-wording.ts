@@ -22,7 +22,7 @@ export function systemRemedy(node: string): string {
   return `Find and limit the system service on ${node} that uses the memory.`;
 }
 
-/** Says when the kills began, if that was after a rollout. It has no count and no age, because it is also a label of a metric. */
+/** Dates the kills since a rollout. Earlier days may have had others. It has no count and no age, because it is also a label of a metric. */
 export function killsBeganText(
   summary: Pick<WorkloadSummary, 'rolloutKills'> | undefined,
 ): string | undefined {
@@ -31,7 +31,7 @@ export function killsBeganText(
   const period = (afterMs: number, beforeMs: number): string =>
     `${periodText({ after: new Date(afterMs).toISOString(), before: new Date(beforeMs).toISOString() })} UTC`;
   const rollout = period((rolloutHour - 1) * hourMs, rolloutHour * hourMs);
-  return `The OOM kills began at ${period(firstKillMs, firstKillMs)}, after its last rollout (${rollout}). Before that rollout, it ran a day or more without a kill, and peaked at ${readableBytes(calmPeakBytes)}.`;
+  return `The OOM kills since its last rollout (${rollout}) began at ${period(firstKillMs, firstKillMs)}. In the day or more before that rollout, it had no kill, and peaked at ${readableBytes(calmPeakBytes)}.`;
 }
 
 /** A sentence on the cause of a kill, which refers to the container as "it". */

@@ -4,6 +4,7 @@
  * Without a limit, a leak or a runaway ends only where its node or its pod's life does, so its peak says little about its
  * need. No shape of a week tells those from a real, spiky need, so this rule looks only at what a mistake would cost.
  */
+import type { KilledContainer } from '../cluster/workload-figures.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 
@@ -20,6 +21,8 @@ export interface LargeRaise {
   readonly hasRarePeak: boolean;
   /** The recommended request, or undefined if no node has room for it. */
   readonly requestBytes: number | undefined;
+  /** A smaller container that is still OOM-killed at its own limit, which no request helps. */
+  readonly killed: KilledContainer | undefined;
 }
 
 export type RaiseFacts = Partial<WorkloadSummary>;
@@ -39,7 +42,13 @@ export function largeRaiseOf(facts: RaiseFacts | undefined): LargeRaise | undefi
   if (peakBytes <= (exception?.floorBytes ?? 0)) return undefined;
   const toBytes = facts.abstention === 'too_large_for_nodes' ? peakBytes : (recommendedRequestBytes ?? 0);
   if (toBytes < fromBytes * minFactor || toBytes - fromBytes < minAddedBytes) return undefined;
-  return { peakBytes, hasRarePeak: usualPeakBytes !== undefined, requestBytes: recommendedRequestBytes };
+  const killed = facts.killedContainers?.find((one) => one.limitBytes && !one.isLimitRaised);
+  return {
+    peakBytes,
+    hasRarePeak: usualPeakBytes !== undefined,
+    requestBytes: recommendedRequestBytes,
+    killed,
+  };
 }
 
 /** Returns the snapshot in which no large raise needs a decision, for `--include-large`. */

@@ -63,9 +63,10 @@ export function largePeakText({ peakBytes, hasRarePeak }: LargeRaise): string {
   return `peaked at ${formatAmount(peakBytes)}${hasRarePeak ? ' on ordinary days' : ''}`;
 }
 
-export function largeRaiseChoices({ requestBytes }: LargeRaise): readonly string[] {
+export function largeRaiseChoices({ requestBytes, killed }: LargeRaise): readonly string[] {
   const step = requestBytes ? `request ${formatMebibytes(requestBytes)} per pod` : 'its nodes are too small';
-  return [findCause, `if it really needs that much, ${step}`];
+  const limit = killed ? [`in either case, raise the limit of ${killed.name}, which was OOM-killed`] : [];
+  return [findCause, `if it really needs that much, ${step}`, ...limit];
 }
 
 export function largeRaiseStep(raise: LargeRaise): string {

@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
 import type { WorkloadException } from '../config/exception-settings.ts';
+import { mebibyte } from '../foundation/byte-units.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
@@ -141,7 +142,8 @@ function count(tally: Tally, { pod, peak }: RankedPod, nodeBytes = Infinity): vo
   const { requestBytes, usageBytes, isRunning, isDoubted } = pod;
   if (isDoubted) tally.isDoubted = true;
   tally.pods.push(pod);
-  tally.podPeaks.push(peak.usageBytes ?? 0);
+  // A pod that has not started has no peak, or only that of its sandbox.
+  if (peak.usageBytes !== undefined && peak.usageBytes >= mebibyte) tally.podPeaks.push(peak.usageBytes);
   tally.nodeBytes = Math.min(tally.nodeBytes, nodeBytes);
   if (requestBytes === undefined) return;
   // A pod that doesn't run has no usage.

@@ -113,6 +113,20 @@ const stories = [
     wantStatus: 'needs_decision',
   },
   {
+    name: 'one-of-five-less-than-doubles',
+    pods: replicas(5, { request: 512, usual: 410, peak: 700, peakHours: [48] }),
+    wantStatus: 'needs_decision',
+  },
+  {
+    name: 'one-of-five-outlives-the-peak',
+    pods: [
+      ...onePod(app({ request: 512, usual: 410, peak: 1150, peakHours: [120, 48] })),
+      ...replicas(4, { request: 512, usual: 410 }).map((pod) => ({ ...pod, createdMs: ago(24) })),
+    ],
+    wantStatus: 'ready',
+    wantPatched: 1536,
+  },
+  {
     name: 'one-of-five-spikes-twice',
     pods: replicas(5, { request: 256, usual: 200, peak: 2500, peakHours: [120, 48] }),
     wantStatus: 'needs_decision',
@@ -176,6 +190,28 @@ const stories = [
     pods: onePod(app({ usual: 6000 })),
     wantStatus: 'ready',
     wantPatched: 6656,
+  },
+  {
+    name: 'steady-while-a-pod-starts',
+    pods: [...onePod(app({ usual: 6000 })), { containers: [app({ usual: 0.25 })], createdMs: ago(0.5) }],
+    wantStatus: 'ready',
+    wantPatched: 6656,
+  },
+  {
+    name: 'large-with-killed-sidecar',
+    pods: onePod(
+      app({ peak: 6000, peakHours: [120, 72, 24] }),
+      app({
+        name: 'logs',
+        request: 128,
+        limit: 256,
+        usual: 80,
+        peak: 250,
+        peakHours: [96, 48],
+        isKilled: true,
+      }),
+    ),
+    wantStatus: 'needs_decision',
   },
   {
     name: 'large-below-a-limit',
@@ -403,6 +439,12 @@ test('the screen of a large raise asks its owner', async () => {
     'Decide whether to request 12032Mi instead of 1024Mi for apps/leak-and-rollouts. It peaked at 10.7Gi, was evicted 3 times, and has no known limit.',
   );
   expect(shown).toContain('do Find out why it grew. If it really needs that much, request 12032Mi per pod.');
+});
+
+test('a large raise does not hide the step for a killed sidecar', async () => {
+  expect(await output('apps/large-with-killed-sidecar')).toContain(
+    'per pod. In either case, raise the limit of logs, which was OOM-killed.',
+  );
 });
 
 test('the review lists large raises, and asks for no nodes', async () => {

@@ -60,6 +60,7 @@ test.each([
     requestBytes: mi(request),
     nodeBytes: gi(16),
     podPeaks: podPeaks.map(mi),
+    countPodsAt: () => podPeaks.length,
   };
   expect(findRareEpisodes(facts)).toEqual(wantHours);
 });

@@ -1,4 +1,5 @@
 /** Each workload has three days that could lead to a wrong first step. Amounts are in MiB. */
+// cspell:ignore bcdfg hjklm
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';

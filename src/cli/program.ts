@@ -27,7 +27,7 @@ export const commands: Readonly<
   why: ['The same as evictrank NAME', () => import('./commands/why.ts')],
   nodes: ['Show how close each node is to an eviction', () => import('./commands/nodes.ts')],
   node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts'), 'rank'],
-  pods: ["List 7-day ratios, QoS classes, groups and ranks", () => import('./commands/pods.ts')],
+  pods: ['List 7-day ratios, QoS classes, groups and ranks', () => import('./commands/pods.ts')],
   pod: [
     'Explain when and why a pod is evicted, and what helps',
     () => import('./commands/pod.ts'),

@@ -45,7 +45,15 @@ test.each([
   );
   const snapshot: Snapshot = { ...snapshotOf([]), plan: planEntries(planOf(review)) };
   const advice = review.workloads.map((one) =>
-    requestAdviceOf({ ...one, peakBytes: mi(100), recommendedRequestBytes: one.recommendation.requestBytes }, snapshot),
+    requestAdviceOf(
+      {
+        ...one,
+        peakBytes: mi(100),
+        recommendedRequestBytes: one.recommendation.requestBytes,
+        abstention: undefined,
+      },
+      snapshot,
+    ),
   );
   expect(advice).toMatchObject([
     { step: expect.stringContaining(step), note: expect.stringContaining(note) },

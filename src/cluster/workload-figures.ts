@@ -71,12 +71,7 @@ export interface RarePeak {
 
 /** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
 export type MissingEvidence =
-  | 'history_late'
-  | 'crashing'
-  | 'few_samples'
-  | 'short_lives'
-  | 'container_unseen'
-  | 'unattributed_peak';
+  'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';
 
 /**
  * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.

@@ -9,16 +9,7 @@ import { withSignalRows } from '../ranking/signal-rows.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 
 type NameKind =
-  | 'cluster'
-  | 'namespace'
-  | 'node'
-  | 'pod'
-  | 'uid'
-  | 'workload'
-  | 'kind'
-  | 'class'
-  | 'taint'
-  | 'limit';
+  'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class' | 'taint' | 'limit';
 
 const redacted = '[redacted]';
 

@@ -154,7 +154,6 @@ describe('the overview', () => {
     const sentences = await page.locator('.requests li').allTextContents();
     expect(sentences.join(' ').split(/\s+/).length).toBeLessThanOrEqual(80);
     await page.locator('.requests').evaluate((requests) => requests.remove());
-    // biome-ignore lint/performance/useDomNodeTextContent: only visible words count
     const words = (await page.locator('main').innerText()).split(/\s+/).filter((word) => /\w/.test(word));
     expect(words.length).toBeLessThanOrEqual(100);
   });

@@ -204,6 +204,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       core.state.step?.name === 'recentPeaks'
         ? { phase: 'side_by_side' }
         : { phase: reading.extras.isIdle() ? 'core_first' : 'catching_up', target };
+    // biome-ignore lint/nursery/noMisusedPromises: `finally` waits for the promise that its callback returns
     return Promise.all([extras.workToward(target), coreWork.finally(continueExtras)]);
   }
 

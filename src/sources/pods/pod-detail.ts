@@ -19,8 +19,7 @@ import { measuredSpec } from './measured-spec.ts';
 
 /** The containers of a pod, or a sentence that explains why they are unknown. */
 export type PodDetailOutcome =
-  | (PodDetail & { readonly memory?: MemoryByContainer | undefined })
-  | { readonly unavailable: string };
+  (PodDetail & { readonly memory?: MemoryByContainer | undefined }) | { readonly unavailable: string };
 
 export interface PodDetailBackend extends Backend {
   readonly clock: Clock;

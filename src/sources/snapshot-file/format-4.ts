@@ -27,12 +27,7 @@ type Doubt =
   | 'clusters_mixed'
   | 'backend_warning';
 type MissingEvidence =
-  | 'history_late'
-  | 'crashing'
-  | 'few_samples'
-  | 'short_lives'
-  | 'container_unseen'
-  | 'unattributed_peak';
+  'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'

@@ -8,7 +8,7 @@ import type { QueryObserver } from '../src/prometheus/client.ts';
 import { createPrometheusClient } from '../src/prometheus/http-client.ts';
 import type { Snapshot } from '../src/ranking/snapshot.ts';
 import { createLedgerReader } from '../src/sources/ledger/reader.ts';
-import { refreshOnce } from '../src/sources/refresh.ts';
+import { refreshOnce } from '../src/sources/refresh-once.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';
 import { type BenchCluster, makeCluster, usageBytesAt } from './cluster.ts';
 import { storedSeries } from './stored-series.ts';

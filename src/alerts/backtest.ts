@@ -11,7 +11,7 @@ import { hourMs } from '../inputs/queries/hours.ts';
 import { nodeBefore } from '../sources/history/past-eviction.ts';
 import { findEndHistory } from '../sources/history/series-ends.ts';
 import type { RefreshParts } from '../sources/refresh.ts';
-import { refreshOnce } from '../sources/refresh.ts';
+import { refreshOnce } from '../sources/refresh-once.ts';
 import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
 
 export type BacktestRow = EvictionRow & {

@@ -8,7 +8,8 @@ import { canceledBy } from '../prometheus/cancellation.ts';
 import type { PrometheusClient } from '../prometheus/client.ts';
 import { groupBy, labelMatcher } from '../prometheus/promql.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { type RefreshParts, refreshOnce, UnusableInputsError } from './refresh.ts';
+import { type RefreshParts, UnusableInputsError } from './refresh.ts';
+import { refreshOnce } from './refresh-once.ts';
 import { createSharedQuestions } from './shared-questions.ts';
 
 /** How far back to search for the oldest data. */

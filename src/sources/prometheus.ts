@@ -10,7 +10,8 @@ import { pageCache } from './extras/page-cache.ts';
 import { timeOver } from './extras/time-over.ts';
 import { pastSnapshot } from './past.ts';
 import { createPipeline } from './pipeline.ts';
-import { type RefreshParts, refreshOnce } from './refresh.ts';
+import type { RefreshParts } from './refresh.ts';
+import { refreshOnce } from './refresh-once.ts';
 import { type Needs, type PrometheusSource, SourceError } from './source.ts';
 
 export interface PrometheusQuestion

@@ -33,16 +33,13 @@ import { withOwnUsage } from '../inputs/refresh/own-usage.ts';
 import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
 import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
 import type { PodSpecs } from '../kubernetes/pod-specs.ts';
-import { createNodeWeek } from '../ledger/node-week.ts';
 import type { Sample } from '../prometheus/client.ts';
 import { isUnanswered, PrometheusError } from '../prometheus/failures.ts';
 import type { Witness } from '../prometheus/witness.ts';
 import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
 import type { InputState, Snapshot } from '../ranking/snapshot.ts';
 import { noHistory } from '../sizing/history.ts';
-import { diskGrowth, fileGrowth, growth, limits, silences } from './extras/node-outlook.ts';
-import { sizing } from './extras/sizing.ts';
-import { applyExtrasOnce, type CoreFacts, type SnapshotExtra } from './extras/snapshot-extra.ts';
+import type { SnapshotExtra } from './extras/snapshot-extra.ts';
 import type { LedgerReader } from './ledger/reader.ts';
 import type { LedgerRefresh } from './ledger/reading.ts';
 import { witnessOf } from './ledger/witness.ts';
@@ -87,33 +84,6 @@ export interface RefreshParts extends Backend {
   /** Records how long each stage takes. */
   readonly stages?: StageTimes;
 }
-
-/** What every command adds to the core. */
-export const basicExtras: readonly SnapshotExtra[] = [
-  sizing,
-  limits,
-  silences,
-  growth,
-  diskGrowth,
-  fileGrowth,
-];
-
-/**
- * The one refresh of a command: the core, then its extras.
- * @throws PrometheusError naming the query that failed, or UnusableInputsError.
- */
-export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<Snapshot> {
-  const { client, ledger = withoutLedger, isAbout, podSpecs, teamLabel, extras = [] } = parts;
-  const { snapshot, initNeedBytes, scope, findNode } = await refreshCore(parts, nowMs);
-  const facts = { snapshot, initNeedBytes, findNode, ledger, isAbout, podSpecs, teamLabel };
-  return (await applyExtrasOnce([...basicExtras, ...extras], { client, scope }, facts)).snapshot;
-}
-
-const withoutLedger: CoreFacts['ledger'] = {
-  read: async (_timeMs, use) => use(noHistory),
-  hasCaughtUp: () => true,
-  nodeWeek: async () => createNodeWeek(),
-};
 
 /** Each pod's ratio, class, group and rank, and what the extras need in addition. */
 export interface Core extends Pick<Joined, 'findNode' | 'scope'>, Pick<Cluster, 'initNeedBytes'> {

@@ -23,3 +23,9 @@ it.each(['axios', 'src/sources/refresh.ts', 'src/service/operations.ts'])(
     expect(serving).not.toContain(name);
   },
 );
+
+it('the core loads no extra', () => {
+  const loaded = loadedWith('src/sources/refresh.ts');
+  expect(loaded).toContain('src/kubelet/rank.ts');
+  expect(loaded.filter((file) => /\/(extras|advice|dangers|review)\//.test(file))).toEqual([]);
+});

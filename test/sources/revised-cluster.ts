@@ -7,7 +7,8 @@ import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
-import { type RefreshParts, refreshOnce } from '../../src/sources/refresh.ts';
+import type { RefreshParts } from '../../src/sources/refresh.ts';
+import { refreshOnce } from '../../src/sources/refresh-once.ts';
 import { fixedMoment } from '../support/moment.ts';
 
 /** Half past, so that the window has 48 complete hours and a running one. */

@@ -17,7 +17,7 @@ import { todaysRequests } from '../extras/todays-requests.ts';
 import { ledgerExtras } from '../ledger/history-at.ts';
 import { poolEvictions, pools, removableNodes } from '../pools/capacity-extras.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
-import { basicExtras } from '../refresh.ts';
+import { basicExtras } from '../refresh-once.ts';
 import { earlierAlerts } from './earlier-alerts.ts';
 import { type AlertFacts, evictedRanks, evictions, shortages } from './recent-ends.ts';
 

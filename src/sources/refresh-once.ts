@@ -1,0 +1,34 @@
+import { createNodeWeek } from '../ledger/node-week.ts';
+import type { Snapshot } from '../ranking/snapshot.ts';
+import { noHistory } from '../sizing/history.ts';
+import { diskGrowth, fileGrowth, growth, limits, silences } from './extras/node-outlook.ts';
+import { sizing } from './extras/sizing.ts';
+import { applyExtrasOnce, type CoreFacts, type SnapshotExtra } from './extras/snapshot-extra.ts';
+import { type RefreshParts, refreshCore } from './refresh.ts';
+
+/** What every command adds to the core. */
+export const basicExtras: readonly SnapshotExtra[] = [
+  sizing,
+  limits,
+  silences,
+  growth,
+  diskGrowth,
+  fileGrowth,
+];
+
+/**
+ * The one refresh of a command: the core, then its extras.
+ * @throws PrometheusError naming the query that failed, or UnusableInputsError.
+ */
+export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<Snapshot> {
+  const { client, ledger = withoutLedger, isAbout, podSpecs, teamLabel, extras = [] } = parts;
+  const { snapshot, initNeedBytes, scope, findNode } = await refreshCore(parts, nowMs);
+  const facts = { snapshot, initNeedBytes, findNode, ledger, isAbout, podSpecs, teamLabel };
+  return (await applyExtrasOnce([...basicExtras, ...extras], { client, scope }, facts)).snapshot;
+}
+
+const withoutLedger: CoreFacts['ledger'] = {
+  read: async (_timeMs, use) => use(noHistory),
+  hasCaughtUp: () => true,
+  nodeWeek: async () => createNodeWeek(),
+};

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { type FiredAlert, firingPeriods } from '../src/alerts/replay.ts';
 import { readText } from '../src/foundation/files.ts';
-import { hourMs } from '../src/inputs/queries/hours.ts';
+import { hourMs } from '../src/foundation/time.ts';
 import { projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
 import { holdMinutes } from '../src/ranking/warning-wait.ts';
 

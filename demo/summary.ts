@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { count } from '../src/advice/words/wording.ts';
 import type { DangerList } from '../src/answers/dangers.ts';
 import type { PodList } from '../src/answers/pods.ts';
 import type { PoolList } from '../src/answers/pools.ts';
@@ -10,6 +9,7 @@ import type { Status } from '../src/answers/status.ts';
 import { wrap } from '../src/cli/terminal/table.ts';
 import type { Layout } from '../src/cli/terminal/terminal.ts';
 import { ratioTable } from '../src/cli/views/ratio-table.ts';
+import { count } from '../src/foundation/words.ts';
 import { ChildServerError } from './child-server.ts';
 import { caseNodes } from './cluster/demo-nodes.ts';
 import { program } from './service.ts';

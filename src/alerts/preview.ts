@@ -5,8 +5,7 @@ import { teamOf } from '../cluster/teams.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
-import { parseDurationMs } from '../foundation/time.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { hourMs, parseDurationMs } from '../foundation/time.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import {

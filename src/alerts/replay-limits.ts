@@ -1,7 +1,9 @@
 /** Finds when the alert about a container's limit would have fired. */
+
 import { clusterOf } from '../cluster/keys.ts';
 import { workloadLookup } from '../cluster/workload.ts';
 import { countdownMinutes } from '../dangers/countdowns.ts';
+import { dayMs, minuteMs } from '../foundation/time.ts';
 import { limitsQuery } from '../inputs/containers/limit-queries.ts';
 import { askByName, askSamples, type Backend, type Question } from '../inputs/queries/ask-in-parts.ts';
 import { highest, ofPod } from '../inputs/queries/source.ts';
@@ -27,8 +29,6 @@ export interface LimitAlert {
   readonly secondsLeft: number;
 }
 
-const minuteMs = 60_000;
-const dayMs = 1440 * minuteMs;
 /** Shorter than the time for which the fastest announced leak is a candidate. */
 const searchStepMs = 5 * minuteMs;
 

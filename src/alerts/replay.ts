@@ -1,8 +1,7 @@
-import { formatDuration } from '../foundation/time.ts';
+import { dayMs, formatDuration, minuteMs } from '../foundation/time.ts';
 import { nodeQueries } from '../inputs/history/node-hour.ts';
 import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import { askSamples } from '../inputs/queries/ask-in-parts.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
 import { inCluster, series } from '../inputs/queries/scope.ts';
 import { add, subtract } from '../kubelet/headroom.ts';
 import { labelMatcher } from '../prometheus/promql.ts';
@@ -32,9 +31,6 @@ export interface FiredAlert {
 }
 
 export const replayedAlertName = 'EvictrankNodeNearEviction';
-
-const minuteMs = 60_000;
-const dayMs = 24 * hourMs;
 
 /**
  * Finds when the alert about a node would have fired. Applies its rule to the memory of the node instead of

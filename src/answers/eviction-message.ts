@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from '../advice/words/wording.ts';
+import { count } from '../foundation/words.ts';
 import type { Finding } from '../messages/findings.ts';
 import { compareOrder } from '../messages/kubelet-log.ts';
 import type { PodName } from '../messages/logged-order.ts';

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { type KillSizing, killFix } from '../advice/remedies/kill-fix.ts';
 import { killCauseNames, killSentence, killsBeganText } from '../advice/words/kill-wording.ts';
-import { sentences } from '../advice/words/wording.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { formatMoment } from '../foundation/time.ts';
+import { sentences } from '../foundation/words.ts';
 import { momentOf, type PodEnd } from '../history/pod-end.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
 

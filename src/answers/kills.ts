@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { howToTell, killSentence } from '../advice/words/kill-wording.ts';
-import { sentences as present } from '../advice/words/wording.ts';
+import { sentences as present } from '../foundation/words.ts';
 import type { Kill } from '../history/kills.ts';
 import { momentOf } from '../history/pod-end.ts';
 import { killCause, killCauses } from '../kubelet/kill-cause.ts';

@@ -3,7 +3,7 @@
 import type { BasisExplanation, PodExplanation } from '../advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../advice/explain/resources.ts';
 import { fits, placesAfter, placeText } from '../advice/remedies/counterfactuals.ts';
-import { requestText, size } from '../advice/words/wording.ts';
+import { requestText, size } from '../foundation/words.ts';
 import type { Basis, FoundPod } from '../ranking/snapshot.ts';
 
 export const olderKinds = ['request_covers_now', 'request_covers_peak', 'own_peak'] as const;

@@ -1,7 +1,7 @@
 /** What a pool can give up or needs, in words. */
 
-import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
 import type { ClusterCapacity, FailureRemedy, PoolCapacity, SpareLimit } from '../cluster/pool-figures.ts';
+import { count, enumerate, sentences, size } from '../foundation/words.ts';
 import { deletionText, removalAdvice } from './pool-removal.ts';
 import { dayAndTime, listedAsDrained } from './pool-wording.ts';
 import { maxNamedNodes } from './removal-steps.ts';

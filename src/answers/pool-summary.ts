@@ -1,5 +1,5 @@
 /** The sentences that open a capacity review: whether a cluster has enough memory, and how many nodes it can give up. */
-import { count, enumerate, sentences, size } from '../advice/words/wording.ts';
+
 import {
   type ClusterCapacity,
   type FullNode,
@@ -8,6 +8,7 @@ import {
   type Removal,
   type UnscheduledPod,
 } from '../cluster/pool-figures.ts';
+import { count, enumerate, sentences, size } from '../foundation/words.ts';
 import { dayAndTime, isNearlyUsedUp, listedAsDrained, seemsRoomy, wholePercent } from './pool-wording.ts';
 
 /** Returns the price of so much memory, such as `508 EUR a month`. */

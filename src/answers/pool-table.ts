@@ -1,7 +1,8 @@
 /** The table of pools, in the words that the terminal, the report and the web UI share. */
-import { enumerate, sentences, windowName } from '../advice/words/wording.ts';
+
 import { isEvidenceMissing, maxSpareNodes, poolVerdicts } from '../cluster/pool-figures.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import { enumerate, sentences, windowName } from '../foundation/words.ts';
 import { wholePercent } from './pool-wording.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
 import type { Unwritten } from './schema.ts';

@@ -1,7 +1,7 @@
 /** The steps from an offer to fewer nodes: have them named, drain them, wait a week, review again, and delete them. */
 import { kubectl } from '../advice/remedies/commands.ts';
-import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { ClusterCapacity, PoolCapacity, Removal } from '../cluster/pool-figures.ts';
+import { enumerate, sentences } from '../foundation/words.ts';
 
 /** More names would fill the screen. */
 export const maxNamedNodes = 20;

@@ -3,12 +3,13 @@
 import { z } from 'zod';
 import { noteFor } from '../advice/remedies/review-step.ts';
 import { peakName } from '../advice/words/peak-name.ts';
-import { sentences, timesText } from '../advice/words/wording.ts';
+import { timesText } from '../advice/words/wording.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { spanText } from '../dangers/wording.ts';
 import { formatAmount, formatMebibytes } from '../foundation/byte-text.ts';
 import { percentText } from '../foundation/percent-text.ts';
-import { hourAt, hourMs } from '../inputs/queries/hours.ts';
+import { hourAt, hourMs } from '../foundation/time.ts';
+import { sentences } from '../foundation/words.ts';
 import type { Snapshot, WorkloadSummary } from '../ranking/snapshot.ts';
 import { containerChangesText, podTotalText } from '../sizing/container-text.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';

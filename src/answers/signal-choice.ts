@@ -1,8 +1,8 @@
 /** Nodes judged by one chosen signal instead of their worst. */
 import { describeSignal } from '../advice/nodes/signal-sentences.ts';
-import { enumerate } from '../advice/words/wording.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { enumerate } from '../foundation/words.ts';
 import { isDiskOrPidSignal, isSignal, SIGNALS, type Signal } from '../kubelet/threshold.ts';
 import { type RowSignal, rowOf, unknownPods } from '../ranking/signal-row.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';

@@ -1,6 +1,6 @@
-import { enumerate } from '../advice/words/wording.ts';
 import { type AllowList, allowListOf } from '../cluster/allow-list.ts';
 import type { WorkloadLabels } from '../config/workload-labels.ts';
+import { enumerate } from '../foundation/words.ts';
 import { collectLabeledPods, exportedName } from '../inputs/workloads/pod-labels.ts';
 import { keepingExported, readExportedLabels } from './exported-labels.ts';
 import type { Finding, Probing } from './findings.ts';

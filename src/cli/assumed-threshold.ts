@@ -1,5 +1,5 @@
-import { enumerate, size } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
+import { enumerate, size } from '../foundation/words.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { CommandContext } from './command-context.ts';
 

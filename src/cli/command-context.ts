@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { closestName } from '../advice/names/nearest-name.ts';
-import { enumerate } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { EvictrankError, UsageError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
+import { enumerate } from '../foundation/words.ts';
 import { clustersIn, type FoundPod, type RankedNode, type Snapshot } from '../ranking/snapshot.ts';
 import type { Terminal } from './terminal/terminal.ts';
 

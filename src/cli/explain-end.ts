@@ -1,5 +1,4 @@
 import type { KillSizing } from '../advice/remedies/kill-fix.ts';
-import { sentences } from '../advice/words/wording.ts';
 import {
   type EvictionList,
   evictionListOf,
@@ -10,6 +9,7 @@ import {
 import { clusterField, written } from '../answers/schema.ts';
 import { podOrWorkloadMatcher, readWorkloadName } from '../cluster/workload-name.ts';
 import { UsageError } from '../foundation/errors.ts';
+import { sentences } from '../foundation/words.ts';
 import { sizingOfKill } from '../history/kill-sizing.ts';
 import { isEviction, type PodEnd } from '../history/pod-end.ts';
 import { PrometheusError } from '../prometheus/failures.ts';

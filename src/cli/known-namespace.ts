@@ -1,7 +1,7 @@
 import { nearestName } from '../advice/names/nearest-name.ts';
-import { enumerate } from '../advice/words/wording.ts';
 import { describeError, NotFoundError } from '../foundation/errors.ts';
 import { compareText } from '../foundation/text.ts';
+import { enumerate } from '../foundation/words.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import { readNamespaces } from '../sources/namespaces/namespaces.ts';
 import type { Source } from '../sources/source.ts';

@@ -1,5 +1,4 @@
 import { kubectl } from '../advice/remedies/commands.ts';
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { costOrder } from '../cluster/missing-series.ts';
 import { withoutRepeatedClasses } from '../cluster/priority.ts';
 import type { InputProblem } from '../cluster/problem.ts';
@@ -8,6 +7,7 @@ import { fileTitle } from '../foundation/file-limits.ts';
 import { readText } from '../foundation/files.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { formatMoment } from '../foundation/time.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { parseKubeletConfig } from '../kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../kubelet/kubelet-version.ts';
 import {

@@ -1,10 +1,10 @@
 /** The options with which `pods` chooses pods by their node, QoS class and team. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { enumerate } from '../advice/words/wording.ts';
 import { type Pod, podFilter } from '../cluster/pod.ts';
 import { teamOf } from '../cluster/teams.ts';
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
 import { compareText } from '../foundation/text.ts';
+import { enumerate } from '../foundation/words.ts';
 import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { PrometheusSource, Source } from '../sources/source.ts';

@@ -10,7 +10,7 @@
  * Guessed pools that differ only in size are judged together. Nodes that left before pool labels were exported count for
  * every pool with nodes like them.
  */
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 
 export interface Lifetime {
   readonly firstHour: number;

@@ -1,11 +1,11 @@
 /** Evictions and OOM kills that have just happened. */
 import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
-import { count, enumerate } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { count, enumerate } from '../foundation/words.ts';
 import { endedFor } from '../history/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
 import { killCause } from '../kubelet/kill-cause.ts';

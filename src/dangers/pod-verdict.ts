@@ -3,10 +3,10 @@
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { judgePod } from '../advice/threats/judge-pod.ts';
 import type { PodThreat } from '../advice/threats/threat.ts';
-import { count } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { limitsSubject } from '../cluster/problem.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import { count } from '../foundation/words.ts';
 import { hasResult } from '../inputs/refresh/extras.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import type { FoundPod, WorkloadSummary } from '../ranking/snapshot.ts';

@@ -1,8 +1,9 @@
 /** The subject, the time and the pods of a danger, in the words of every output. */
-import { count, enumerate } from '../advice/words/wording.ts';
+
 import { fullName } from '../cluster/names.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
+import { count, enumerate } from '../foundation/words.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { Danger, DangerTime, HitPod } from './danger.ts';
 import { lastEndMs } from './end-dangers.ts';

@@ -5,13 +5,32 @@ export type Clock = () => number;
 
 export const systemClock: Clock = () => Date.now();
 
+export const minuteMs = 60_000;
+export const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
+
+/**
+ * Hours from `first` to `last`, inclusive, numbered by their end: hour h is the 3,600 s until h × 3,600 s after the epoch.
+ * A sample exactly on the hour belongs to the hour that ends, as in Prometheus 3, where a range is (t−1h, t]. In Prometheus
+ * 2 it is [t−1h, t], so the sample counts for both hours.
+ */
+export interface HourRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The number of the hour that contains a time. */
+export function hourAt(timeMs: number): number {
+  return Math.floor(timeMs / hourMs) + 1;
+}
+
 /** Prometheus' duration units (model/time.go of prometheus/common). A day always has 24 hours, a year 365 days. */
 const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
+  m: minuteMs,
+  h: hourMs,
+  d: dayMs,
   w: 604_800_000,
   y: 31_536_000_000,
 };
@@ -39,8 +58,6 @@ export function formatDuration(ms: number): string {
   }
   return text === '' ? '0s' : text;
 }
-
-const dayMs = 86_400_000;
 
 /** Parses a time: `03:10` (the most recent one, UTC), `03:10+01:00`, `-6h`, or RFC 3339. @throws UsageError */
 export function parseMoment(text: string, nowMs: number): number {

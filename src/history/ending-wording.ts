@@ -1,7 +1,7 @@
 import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
 import { type KillSizing, killFix } from '../advice/remedies/kill-fix.ts';
 import { howToTell, killSentence } from '../advice/words/kill-wording.ts';
-import { sentences } from '../advice/words/wording.ts';
+import { sentences } from '../foundation/words.ts';
 import type { EndingCause } from '../kubelet/ending-cause.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
 import type { PodEnd } from './pod-end.ts';

@@ -1,4 +1,4 @@
-import { count, periodText } from '../advice/words/wording.ts';
+import { count, periodText } from '../foundation/words.ts';
 import type { HistoryGap } from '../inputs/history/eviction-series.ts';
 import { isMemorySignal, isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 

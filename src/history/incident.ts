@@ -3,8 +3,8 @@
 import { type NodeTotals, sumUpNode } from '../advice/causes/node-sums.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import type { Shortage } from '../advice/planner/trial.ts';
+import { hourMs, minuteMs } from '../foundation/time.ts';
 import type { NodeHour } from '../inputs/history/node-hour.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
 import { leastFreed, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import { heldMemory } from '../kubelet/memory-kinds.ts';
 import { timesUntil } from '../prometheus/range-until.ts';
@@ -12,7 +12,6 @@ import type { RankedNode, RankedPod } from '../ranking/snapshot.ts';
 import { isForMemory } from './evictions.ts';
 import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
-const minuteMs = 60_000;
 /** An incident is over when its node has evicted no pod for this long. */
 export const calmMs = 30 * minuteMs;
 /** By then, every series has a sample from after an eviction. */

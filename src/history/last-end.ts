@@ -1,6 +1,7 @@
 /** Which of several ends answers a question. All lists are newest first. */
-import { enumerate } from '../advice/words/wording.ts';
+
 import { NotFoundError, UsageError } from '../foundation/errors.ts';
+import { enumerate } from '../foundation/words.ts';
 import { mayBeOfOnePod } from './merge-ends.ts';
 import { isEviction, type PodEnd } from './pod-end.ts';
 

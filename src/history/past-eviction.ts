@@ -5,9 +5,9 @@
 import { explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
 import { summarize } from '../advice/explain/summary.ts';
 import { isRanked, nameOf, rankNodeAgain } from '../advice/nodes/node-order.ts';
-import { sentences } from '../advice/words/wording.ts';
 import type { PodIdentity } from '../cluster/pod-identity.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
+import { sentences } from '../foundation/words.ts';
 import type { CloseSamples } from '../inputs/history/close-samples.ts';
 import type { NodeHour } from '../inputs/history/node-hour.ts';
 import type { PodInOrder } from '../ranking/signal-row.ts';

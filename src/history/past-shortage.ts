@@ -3,8 +3,8 @@
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { mountText } from '../advice/nodes/signal-sentences.ts';
 import { amountText, unitOf } from '../advice/words/signal-wording.ts';
-import { requestText, sentences } from '../advice/words/wording.ts';
 import { mountOf } from '../cluster/disk-and-pids.ts';
+import { requestText, sentences } from '../foundation/words.ts';
 import { availableField } from '../inputs/catalogue/disk-inputs.ts';
 import { isOwnLimitSignal } from '../kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../kubelet/threshold.ts';

@@ -1,4 +1,4 @@
-import { periodText } from '../advice/words/wording.ts';
+import { periodText } from '../foundation/words.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
 /** How often the workload of an evicted pod was evicted; undefined if only this once. */

@@ -8,7 +8,7 @@ import { lastingKinds, noWord } from '../cluster/role.ts';
 import { namePrefixOf } from '../cluster/run-family.ts';
 import { ownerText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
-import { type HourRange, hourAt } from '../inputs/queries/hours.ts';
+import { type HourRange, hourAt } from '../foundation/time.ts';
 import { higherHours, highest, listHours } from './hour-rows.ts';
 import { keyOfPod } from './pod-peaks.ts';
 

@@ -1,6 +1,6 @@
 /** What the ledger drops, so that its memory is bounded. */
 import { workloadText } from '../cluster/workload.ts';
-import { hourAt, hourMs } from '../inputs/queries/hours.ts';
+import { hourAt, hourMs } from '../foundation/time.ts';
 import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';

@@ -1,4 +1,4 @@
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 
 /** The peaks of the last hours. An hour is at its number modulo the length, so nothing moves when a new one begins. */
 export interface HourRow {

@@ -2,7 +2,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { NodeLife } from '../cluster/node-supply.ts';
 import { valueAt } from '../foundation/maps.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { hourMs } from '../foundation/time.ts';
 
 /**
  * Each part is read only if it is needed, and fails alone.

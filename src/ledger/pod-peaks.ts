@@ -2,7 +2,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { requestFromSeries } from '../cluster/series-request.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 import { countHours, type HourRow, listHours, peakAt, placesWithData } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type TemplateSpec, templateAt } from './ledger.ts';
 import { hoursAroundCreation } from './record-peaks.ts';

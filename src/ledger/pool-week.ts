@@ -8,7 +8,7 @@ import { pastNodesLookup, poolsOfLives } from '../cluster/node-supply.ts';
 import { type NodeTraits, taintText } from '../cluster/pools.ts';
 import { valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { hourMs } from '../foundation/time.ts';
 import { livesOf, type NodeHour, type NodeWeek } from './node-week.ts';
 
 /** The columns of the part `moments`. That of requests is followed by the resource. */

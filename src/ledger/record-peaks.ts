@@ -3,9 +3,10 @@
 import { clusterOf, podKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
+import { hourAt, hourMs } from '../foundation/time.ts';
 import type { ColumnName } from '../inputs/ledger/ledger-columns.ts';
 import type { PeaksOfSlice, Slice } from '../inputs/ledger/peak-inputs.ts';
-import { type HourlySeries, hourAt, hourMs } from '../inputs/queries/hours.ts';
+import type { HourlySeries } from '../inputs/queries/hours.ts';
 import type { LabelKeys } from '../inputs/queries/scope.ts';
 import { raise } from './hour-rows.ts';
 import {

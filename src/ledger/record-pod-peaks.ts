@@ -1,7 +1,8 @@
 /** Records the peaks behind a pod's ratio. They need neither specs nor owners. */
 import { clusterOf, podKey } from '../cluster/keys.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { type HourlySeries, hourMs } from '../inputs/queries/hours.ts';
+import { hourMs } from '../foundation/time.ts';
+import type { HourlySeries } from '../inputs/queries/hours.ts';
 import type { LabelKeys } from '../inputs/queries/scope.ts';
 import { raise } from './hour-rows.ts';
 import { type Ledger, lastCompleteHour, podsNamed } from './ledger.ts';

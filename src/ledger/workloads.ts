@@ -4,7 +4,7 @@ import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { rolesOfSiblings } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { valueAt } from '../foundation/maps.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 import { type Families, findFamilies } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';

@@ -1,5 +1,5 @@
 import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
-import { requestText, sentences } from '../advice/words/wording.ts';
+import { requestText, sentences } from '../foundation/words.ts';
 import type { ComparatorGroup } from '../kubelet/rank.ts';
 import { withMargin } from '../sizing/margin.ts';
 import { amountOf, comparableSizes } from './amounts.ts';

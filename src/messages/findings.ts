@@ -1,7 +1,7 @@
 /** Finds and explains everything about ended pods in a pasted text. */
 
-import { sentences } from '../advice/words/wording.ts';
 import { controllerNameOf } from '../cluster/generated-name.ts';
+import { sentences } from '../foundation/words.ts';
 import { amountOf } from './amounts.ts';
 import { noLimit, type PodFacts } from './containers.ts';
 import {

@@ -1,7 +1,7 @@
 /** Reads the log of pkg/kubelet/eviction/eviction_manager.go, as text or JSON. */
 
 import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
-import { sentences } from '../advice/words/wording.ts';
+import { sentences } from '../foundation/words.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { nodeRemedy } from './eviction-message.ts';
 import { RESOURCE } from './kubelet-messages.ts';

@@ -8,7 +8,7 @@ import {
   nameOf,
   rankNodeAgain,
 } from '../advice/nodes/node-order.ts';
-import { count, enumerate, ordinal, sentences } from '../advice/words/wording.ts';
+import { count, enumerate, ordinal, sentences } from '../foundation/words.ts';
 import type { EvictionCandidate } from '../kubelet/rank.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 

@@ -1,5 +1,5 @@
 /** Reads what comes before an eviction: conditions, taints, events and alerts of a node. */
-import { enumerate } from '../advice/words/wording.ts';
+import { enumerate } from '../foundation/words.ts';
 import { isSignal, SIGNALS } from '../kubelet/threshold.ts';
 import { nodeRemedy } from './eviction-message.ts';
 import { type OtherCause, otherCause } from './other-causes.ts';

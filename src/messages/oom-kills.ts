@@ -1,7 +1,7 @@
 /** Reads OOM kills from the kernel's log (mm/oom_kill.c) and from the states of containers. */
 // cspell:ignore memcg
 import { howToTell, nodeKillRemedy } from '../advice/words/kill-wording.ts';
-import { requestText, sentences } from '../advice/words/wording.ts';
+import { requestText, sentences } from '../foundation/words.ts';
 import { killProof } from '../kubelet/kill-cause.ts';
 import { type ContainerFacts, noLimit, type PodFacts } from './containers.ts';
 import { noEviction, type OtherCause, otherCause } from './other-causes.ts';

@@ -2,7 +2,7 @@
  * Adds the raise that is due for a job between its runs to its last run, so that a removal leaves room for the next one.
  * The week has no count of a job's pods. So all pods that came or went around the end of that run are taken to be the job's.
  */
-import { hourAt } from '../inputs/queries/hours.ts';
+import { hourAt } from '../foundation/time.ts';
 import type { ScaledToZeroWorkload } from '../ranking/snapshot.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { type Moment, podsAt, requestedOf } from './pool-moments.ts';

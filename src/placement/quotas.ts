@@ -1,8 +1,8 @@
 /** How ResourceQuotas count pods (pkg/quota/v1/evaluator/core/pods.go). */
 
-import { enumerate } from '../advice/words/wording.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { formatQuantity, parseQuantity, type Quantity } from '../foundation/quantity.ts';
+import { enumerate } from '../foundation/words.ts';
 import { hasPodLevelResources, listContainers, type PodSpec, type Resources } from '../kubelet/pod-spec.ts';
 import type { QosClass } from '../kubelet/qos.ts';
 import { cgroupLimit, cgroupRequest } from '../kubelet/request.ts';

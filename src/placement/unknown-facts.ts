@@ -1,7 +1,7 @@
 /** Names what a placement could not consider. */
 
-import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../cluster/scheduling.ts';
+import { enumerate, sentences } from '../foundation/words.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import { selectsNodes } from './node-filters.ts';
 import { canHost } from './place-pods.ts';

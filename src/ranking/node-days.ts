@@ -1,10 +1,11 @@
 /** How close a node came to its memory threshold on each of the last days. */
+
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { dayMs } from '../foundation/time.ts';
 import { add, type Headroom, nearestThreshold, subtract } from '../kubelet/headroom.ts';
 import type { NodeWeek } from '../ledger/node-week.ts';
 import { isEvictionOff } from './memory-eviction.ts';
@@ -34,8 +35,6 @@ export function headroomWith({ node, headroom }: RankedNode, usage: NodeUsage): 
 
 /** The peaks of a node on each day in UTC, starting with the day of `timeMs`. */
 export type DailyPeaks = (key: string, timeMs: number) => readonly NodeUsage[];
-
-const dayMs = 24 * hourMs;
 
 export function* dailyPeaks(
   { nodes, hours }: NodeWeek,

@@ -1,8 +1,7 @@
 /** When a signal near an eviction is worth a warning. The service and the backtest both decide it here. */
+import { minuteMs } from '../foundation/time.ts';
 import { isNearEviction } from './near-eviction.ts';
 import type { TimedTrend, Trend } from './trend.ts';
-
-const minuteMs = 60_000;
 
 export const waitMinutes = 15;
 

@@ -1,13 +1,13 @@
 /** The changes that a review lists first, and a sentence about the others. */
 
 import { hoursText, shortHistoryHours } from '../advice/words/ratio-wording.ts';
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { isGroup } from '../cluster/role.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { spanText } from '../dangers/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { isForMemory } from '../history/evictions.ts';
 import { type ChangeFigures, mostUrgentFirst } from '../review/change-order.ts';
 import { isNeverEvicted } from '../review/excess.ts';

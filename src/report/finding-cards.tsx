@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { killsBeganText } from '../advice/words/kill-wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { hourMs } from '../foundation/time.ts';
 import { flaggedCutOf } from '../review/flagged-cut.ts';
 import { entryOf } from '../review/plan.ts';
 import type { NodeReview, WorkloadReview } from '../review/review.ts';

@@ -1,7 +1,7 @@
 /** What the HTML and Markdown reports say about each workload and node, in one place. */
 
-import { count } from '../advice/words/wording.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { count } from '../foundation/words.ts';
 import { entryOf } from '../review/plan.ts';
 import { isDanger, isWaste, urgencyOf } from '../review/workload-findings.ts';
 import { cacheNote } from '../sizing/page-cache.ts';

@@ -1,7 +1,7 @@
 /** The first screen of a report and its closing notes. Both include the workloads that `--top` hides. */
 
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { compareText } from '../foundation/text.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { gapCaveat } from '../history/history-wording.ts';
 import { percent } from '../review/findings.ts';
 import { boundsExceededByReview } from '../review/raises.ts';

@@ -1,6 +1,7 @@
 /** A report is passed on and kept, so its heading says which cluster and period it is about. */
-import { count, enumerate } from '../advice/words/wording.ts';
+
 import { formatMoment } from '../foundation/time.ts';
+import { count, enumerate } from '../foundation/words.ts';
 import { clustersIn } from '../ranking/snapshot.ts';
 import type { Report } from './report.ts';
 import { scopeText } from './scope.ts';

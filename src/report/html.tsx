@@ -1,8 +1,8 @@
 /** `--output html`: one file without scripts that needs no network, drawn with the page's own components and styles. */
 
 import { renderToString } from 'preact-render-to-string';
-import { count } from '../advice/words/wording.ts';
 import { printableLine } from '../foundation/text.ts';
+import { count } from '../foundation/words.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';

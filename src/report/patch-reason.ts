@@ -1,6 +1,7 @@
 /** The first comment of a patch, which says why it is worth a restart. */
-import { count, sentences } from '../advice/words/wording.ts';
+
 import { formatMebibytes } from '../foundation/byte-text.ts';
+import { count, sentences } from '../foundation/words.ts';
 import type { ReviewPatch } from '../review/patch-plan.ts';
 import { type RolloutNeeds, rolloutNotes } from '../review/plan-room.ts';
 import { nameOf } from '../review/review.ts';

@@ -1,8 +1,8 @@
 import { podNames } from '../advice/planner/trial.ts';
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { keptLimitText } from '../review/kill-findings.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../review/patch-plan.ts';

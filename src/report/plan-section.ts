@@ -1,8 +1,8 @@
 /** The plan in a report: its headline, and the workloads that need more than a patch. */
 
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { flaggedCutOf } from '../review/flagged-cut.ts';
 import { entryOf } from '../review/plan.ts';
 import { planHeadline } from '../review/plan-totals.ts';

@@ -1,4 +1,4 @@
-import { enumerate } from '../advice/words/wording.ts';
+import { enumerate } from '../foundation/words.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { entryOf } from '../review/plan.ts';
 import { type PlanTotals, planTotalsOf } from '../review/plan-totals.ts';

@@ -1,12 +1,12 @@
 /** The words and columns that all formats of the review share. */
 
 import { requestRatioText, workloadRatio } from '../advice/words/ratio-wording.ts';
-import { sentences } from '../advice/words/wording.ts';
 import { fullName } from '../cluster/names.ts';
 import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { percentText } from '../foundation/percent-text.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { sentences } from '../foundation/words.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { type Finding, percent } from '../review/findings.ts';
 import { entryOf } from '../review/plan.ts';

@@ -3,10 +3,10 @@
 import { type PodPlace, placeOf } from '../advice/planner/chosen-pods.ts';
 import { type Protection, planInSteps } from '../advice/planner/protection.ts';
 import { noRoomText } from '../advice/planner/trial.ts';
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { Steps } from '../foundation/steps.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { isCriticalPod } from '../kubelet/critical.ts';
 import { clustersIn, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
 import type { ScopedReview } from '../review/choice.ts';

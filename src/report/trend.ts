@@ -1,11 +1,12 @@
 /** What changed since an earlier review. */
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
+
 import { clusterNames } from '../cluster/names.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { isOfNamespaces, type ScopedReview } from '../review/choice.ts';
 import { planReviewPatch } from '../review/patch-plan.ts';
 import { nameOf, type WorkloadReview } from '../review/review.ts';

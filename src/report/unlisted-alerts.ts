@@ -1,7 +1,7 @@
 /** Names the workloads that an alert may be about, but that have no row in the review's short list of changes. */
 
-import { enumerate } from '../advice/words/wording.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { enumerate } from '../foundation/words.ts';
 import { belowRequestThresholds, isNeverEvicted, overRequestThresholds } from '../review/excess.ts';
 import { entryOf } from '../review/plan.ts';
 import type { WorkloadReview } from '../review/review.ts';

@@ -1,12 +1,12 @@
 /** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
 
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { isForMemory } from '../history/evictions.ts';
 import type { ScrapedEviction } from '../history/pod-end.ts';
 import { fullNodes } from '../placement/shortage.ts';

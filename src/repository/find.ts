@@ -1,8 +1,8 @@
 /** Finds the rendered object that a running workload was made from. If two could be, none is chosen. */
 import { isDeepStrictEqual } from 'node:util';
-import { enumerate } from '../advice/words/wording.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
+import { enumerate } from '../foundation/words.ts';
 import { at, keyOf, textAt } from './data.ts';
 import { doubtOf, undeclaredDoubt, unexplainedAmount } from './doubts.ts';
 import type { State } from './environments.ts';

@@ -2,8 +2,9 @@
  * Finds a request in the values of a release or custom resource that can't be rendered, because its chart or operator is not
  * available. Only the amount and the keys above it can identify the value.
  */
-import { enumerate } from '../advice/words/wording.ts';
+
 import { formatMebibytes } from '../foundation/byte-text.ts';
+import { enumerate } from '../foundation/words.ts';
 import {
   belongsToAnother,
   type Component,

@@ -1,9 +1,10 @@
 /** Which workloads a report shows, and in which order. */
-import { sentences } from '../advice/words/wording.ts';
+
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { WaitingPod } from '../cluster/workload-facts.ts';
 import { kindMatcher, workloadMatcher } from '../cluster/workload-name.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { sentences } from '../foundation/words.ts';
 import { clusterFindings, type Finding, findAll } from './findings.ts';
 import { dangerOf, nameOf, type Review, unmappedClassesGap, type WorkloadReview } from './review.ts';
 

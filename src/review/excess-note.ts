@@ -1,7 +1,7 @@
 /** What the receiver of a ratio alert must know in addition to the amounts. */
 
-import { sentences } from '../advice/words/wording.ts';
 import type { LastingShare } from '../cluster/workload-figures.ts';
+import { sentences } from '../foundation/words.ts';
 import type { WorkloadSummary } from '../ranking/snapshot.ts';
 import { podTotalNote } from '../sizing/container-text.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';

@@ -1,6 +1,7 @@
 /** What a review says about OOM kills. */
-import { enumerate } from '../advice/words/wording.ts';
+
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { enumerate } from '../foundation/words.ts';
 import { causeByProof, type KillProof, killProof } from '../kubelet/kill-cause.ts';
 import { killedNeedBytes } from '../sizing/gate.ts';
 import type { KilledContainer } from '../sizing/history.ts';

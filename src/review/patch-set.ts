@@ -1,10 +1,10 @@
 /** The part of the plan that is about the chosen workloads, as patches and lists of what is left out. */
 
-import { enumerate } from '../advice/words/wording.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { UsageError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
+import { enumerate } from '../foundation/words.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { mayLowerLimits } from '../sizing/gate.ts';
 import type { Abstention } from '../sizing/recommendation.ts';

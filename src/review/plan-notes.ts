@@ -1,9 +1,9 @@
 /** What the plan says about a change, next to its status. Each note starts in lowercase and has no period. */
 
-import { enumerate, sentences } from '../advice/words/wording.ts';
 import type { AmountSetter } from '../cluster/amount-setters.ts';
 import { hasRole, isGroup } from '../cluster/role.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
+import { enumerate, sentences } from '../foundation/words.ts';
 import { mayLowerLimits } from '../sizing/gate.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
 import { isPatchable } from '../sizing/workload-patch.ts';

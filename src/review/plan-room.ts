@@ -1,10 +1,11 @@
 /** Has the plan's changes rehearsed, and finds out what would make room for those that are held back. */
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
+
 import { possibleFamilyOf } from '../cluster/run-family.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { formatMebibytes } from '../foundation/byte-text.ts';
 import { sortBy } from '../foundation/sort.ts';
 import type { Steps } from '../foundation/steps.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { rolloutModels } from '../placement/pool-model.ts';
 import { type RehearsedChanges, rehearseChanges, type Shortage } from '../rehearsal/changes.ts';
 import { type Changes, changesIn, type PoolModel, podsOf } from '../rehearsal/model.ts';

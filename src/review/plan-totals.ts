@@ -1,6 +1,7 @@
 /** The totals of the plan, and their words. The page computes them too, for the rows that it shows. */
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
+
 import { readableBytes } from '../foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { type PlanEntry, type PlanStatus, planStatusIds } from '../sizing/plan-entry.ts';
 
 export interface PlanTotals {

@@ -1,7 +1,7 @@
 /** Gives a workload its status and note, once the plan has decided on its change. */
 
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { wasKilled } from '../sizing/gate.ts';
 import type { PlanEntry } from '../sizing/plan-entry.ts';

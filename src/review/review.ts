@@ -1,5 +1,4 @@
 import { excessiveSystemUse } from '../advice/causes/system-use.ts';
-import { sentences } from '../advice/words/wording.ts';
 import { providerLookup } from '../cluster/amount-setters.ts';
 import { joinKey } from '../cluster/keys.ts';
 import { fullName } from '../cluster/names.ts';
@@ -9,6 +8,7 @@ import type { Pod } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
 import { extend } from '../foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../foundation/steps.ts';
+import { sentences } from '../foundation/words.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../kubelet/critical.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';

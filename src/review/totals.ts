@@ -1,4 +1,4 @@
-import { count } from '../advice/words/wording.ts';
+import { count } from '../foundation/words.ts';
 import type { PlanTotals } from './plan-totals.ts';
 
 /** What a workload adds to the totals, for all its pods. */

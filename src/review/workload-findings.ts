@@ -1,8 +1,9 @@
-import { count, timesText } from '../advice/words/wording.ts';
+import { timesText } from '../advice/words/wording.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { formatAmount, formatMebibytes, readableBytes } from '../foundation/byte-text.ts';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { count } from '../foundation/words.ts';
 import type { RankedPod } from '../ranking/snapshot.ts';
 import { capOf } from '../sizing/gate.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';

@@ -7,7 +7,7 @@ import { valueAt } from '../foundation/maps.ts';
 import { extend } from '../foundation/objects.ts';
 import type { Steps } from '../foundation/steps.ts';
 import { compareText } from '../foundation/text.ts';
-import { hourAt } from '../inputs/queries/hours.ts';
+import { hourAt } from '../foundation/time.ts';
 import { highest } from '../ledger/hour-rows.ts';
 import {
   clustersIn,

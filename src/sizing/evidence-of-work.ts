@@ -1,7 +1,7 @@
 /** Whether samples show what a workload needs. Not every sample does: a container may die, or end, before it gets that far. */
 
+import type { HourRange } from '../foundation/time.ts';
 import { type ColumnName, crashesPerHour } from '../inputs/ledger/ledger-columns.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
 import { listHours } from '../ledger/hour-rows.ts';
 import { isService, minAgeHours, type Template } from '../ledger/ledger.ts';
 import type { MissingEvidence } from './gate.ts';

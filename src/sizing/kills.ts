@@ -1,8 +1,8 @@
 /** What the OOM kills of a workload say about its need. */
 
 import { groupBy } from '../foundation/maps.ts';
+import { type HourRange, hourAt } from '../foundation/time.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
-import { type HourRange, hourAt } from '../inputs/queries/hours.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../kubelet/kill-cause.ts';
 import { listHours } from '../ledger/hour-rows.ts';
 import { lastKills } from '../ledger/kills.ts';

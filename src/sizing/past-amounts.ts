@@ -6,7 +6,7 @@
 
 import type { Pod } from '../cluster/pod.ts';
 import { sortBy } from '../foundation/sort.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import type { Ledger, Template, TemplateContainer } from '../ledger/ledger.ts';
 import { peakOfPod, requestOfSpec } from '../ledger/pod-peaks.ts';

@@ -1,7 +1,7 @@
 /** Which revisions of a workload were rolled back. */
 import { joinKey } from '../cluster/keys.ts';
 import { valueAt } from '../foundation/maps.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 import { higherHours, listHours, placesWithData } from '../ledger/hour-rows.ts';
 import type { Template } from '../ledger/ledger.ts';
 import type { WorkloadTemplates } from '../ledger/workloads.ts';

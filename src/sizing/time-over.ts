@@ -10,7 +10,7 @@
 import type { WorkloadKey } from '../cluster/pod.ts';
 import type { Excess, LastingShare } from '../cluster/workload-figures.ts';
 import { percentText } from '../foundation/percent-text.ts';
-import { hourMs } from '../inputs/queries/hours.ts';
+import { hourMs } from '../foundation/time.ts';
 import { usageStepMs } from '../inputs/workloads/usage-steps.ts';
 import type { WorkloadHistory } from './history.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';

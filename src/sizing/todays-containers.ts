@@ -1,6 +1,6 @@
 /** What the usage of an earlier template means for the containers that a workload has today. */
 import { type ContainerSizes, findSuccessors } from '../cluster/successors.ts';
-import type { HourRange } from '../inputs/queries/hours.ts';
+import type { HourRange } from '../foundation/time.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import type { Template } from '../ledger/ledger.ts';
 

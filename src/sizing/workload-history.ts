@@ -7,8 +7,8 @@
 
 import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
+import { type HourRange, hourMs } from '../foundation/time.ts';
 import type { KillStep } from '../inputs/history/kill-series.ts';
-import { type HourRange, hourMs } from '../inputs/queries/hours.ts';
 import { changedRequests } from '../ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../ledger/hour-states.ts';

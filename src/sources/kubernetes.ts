@@ -1,8 +1,8 @@
-import { count, enumerate, sentences } from '../advice/words/wording.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../cluster/kubernetes-cluster.ts';
 import { ownerText, workloadText } from '../cluster/workload.ts';
 import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { groupBy } from '../foundation/maps.ts';
+import { count, enumerate, sentences } from '../foundation/words.ts';
 import { endsInObjects, killsInObjects } from '../history/object-ends.ts';
 import { memoryLimit } from '../kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';

@@ -1,6 +1,6 @@
 import { type ComponentType, render } from 'preact';
-import { count, windowName } from '../advice/words/wording.ts';
 import type { Status } from '../answers/status.ts';
+import { count, windowName } from '../foundation/words.ts';
 import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../ranking/snapshot.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
 import { currentAddress } from './older-addresses.ts';

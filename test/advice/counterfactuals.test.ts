@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findCounterfactuals } from '../../src/advice/remedies/counterfactuals.ts';
-import { requestText } from '../../src/advice/words/wording.ts';
 import type { Pod } from '../../src/cluster/pod.ts';
 import { problem } from '../../src/cluster/problem.ts';
 import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
+import { requestText } from '../../src/foundation/words.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../../src/ranking/snapshot.ts';
 import { buildSnapshot } from '../../src/review/sized-snapshot.ts';
 import { assertProperty } from '../property.ts';

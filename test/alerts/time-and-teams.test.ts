@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { teamOf } from '../../src/cluster/teams.ts';
 import { loadConfig } from '../../src/config/options.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import { hourMs } from '../../src/inputs/queries/hours.ts';
+import { hourMs } from '../../src/foundation/time.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
 import type { PrometheusClient, RangeQuery } from '../../src/prometheus/client.ts';
 import { incompleteAnswer } from '../../src/prometheus/witness.ts';

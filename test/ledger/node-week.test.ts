@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hourMs } from '../../src/inputs/queries/hours.ts';
+import { hourMs } from '../../src/foundation/time.ts';
 import { hoursIn } from '../../src/ledger/hour-states.ts';
 import { createLedger } from '../../src/ledger/ledger.ts';
 import { type NodeWeek, recordLife } from '../../src/ledger/node-week.ts';

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
+import { type HourRange, hourAt } from '../../src/foundation/time.ts';
 import { askSpecs } from '../../src/inputs/ledger/spec-inputs.ts';
-import { type HourRange, hourAt } from '../../src/inputs/queries/hours.ts';
 import { hoursIn, rangesOf } from '../../src/ledger/hour-states.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { capacityRows } from '../../src/answers/pool-rows.ts';
 import { joinKey } from '../../src/cluster/keys.ts';
-import { hourAt } from '../../src/inputs/queries/hours.ts';
+import { hourAt } from '../../src/foundation/time.ts';
 import type { PoolWeek } from '../../src/ledger/pool-week.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { PrometheusError } from '../../src/prometheus/failures.ts';

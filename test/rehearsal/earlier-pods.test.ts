@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hourMs } from '../../src/inputs/queries/hours.ts';
+import { hourMs } from '../../src/foundation/time.ts';
 import { type ChangedRequest, creatorKey } from '../../src/ledger/changed-requests.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { type KnownPods, readEarlierPods } from '../../src/sources/nodes/earlier-pods.ts';

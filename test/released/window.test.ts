@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
-import type { HourRange } from '../../src/inputs/queries/hours.ts';
+import type { HourRange } from '../../src/foundation/time.ts';
 import { listHours } from '../../src/ledger/hour-rows.ts';
 import type { Ledger } from '../../src/ledger/ledger.ts';
 import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';

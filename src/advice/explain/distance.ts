@@ -1,10 +1,11 @@
+import { size } from '../../foundation/words.ts';
 import { type NearestThreshold, nearestThreshold } from '../../kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { evictableOf, type NodeOrder } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
 import { verbsFor } from '../words/tense.ts';
-import { limitNames, size } from '../words/wording.ts';
+import { limitNames } from '../words/wording.ts';
 import { whyIncomplete, whyProtected, whyUnplaced } from './summary.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { orderWarning } from '../../cluster/order-doubts.ts';
 import type { PodDetail } from '../../cluster/pod-detail.ts';
+import { requestText, sentences } from '../../foundation/words.ts';
 import { explainQosClass } from '../../kubelet/qos.ts';
 import {
   arePeaksKnown,
@@ -27,7 +28,6 @@ import { podActions, whyNoRequest } from '../planner/actions.ts';
 import { findCounterfactuals } from '../remedies/counterfactuals.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
 import { uncertainRankText } from '../words/uncertain-rank.ts';
-import { requestText, sentences } from '../words/wording.ts';
 import { explainDistance, pageCacheNote } from './distance.ts';
 import { explainResources, type MemoryQosChoice } from './resources.ts';
 import { summarize } from './summary.ts';

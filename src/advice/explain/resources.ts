@@ -1,6 +1,7 @@
 /** What follows from a pod's containers: its QoS class, the kernel's order, and what Memory QoS would write. */
 import type { PodDetail } from '../../cluster/pod-detail.ts';
 import { compareQuantities, formatQuantity, quantityOfBytes, wholeValue } from '../../foundation/quantity.ts';
+import { sentences, size } from '../../foundation/words.ts';
 import {
   ancestorMemoryQos,
   isSparedByOomKiller,
@@ -14,7 +15,6 @@ import { explainQosClass, explainReportedClass, type QosClass } from '../../kube
 import { cgroupRequest, podRequest } from '../../kubelet/request.ts';
 import type { FoundPod, RankedPod } from '../../ranking/snapshot.ts';
 import { describeKernelPlace } from '../nodes/kernel-victim.ts';
-import { sentences, size } from '../words/wording.ts';
 
 export type ResourceExplanation = ReturnType<typeof explainResources>;
 

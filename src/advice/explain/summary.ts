@@ -1,11 +1,12 @@
 /** The first sentence of an explanation. */
+
+import { count, enumerate, ordinalWord, sentences, size } from '../../foundation/words.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../kubelet/critical.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import { exceptionReasons, isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { evictableOf, findPod, type NodeOrder } from '../nodes/node-order.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
-import { count, enumerate, ordinalWord, sentences, size } from '../words/wording.ts';
 
 interface Moment {
   readonly isPast?: boolean | undefined;

@@ -4,8 +4,8 @@ import type { Pod } from '../../cluster/pod.ts';
 import { hasRole, ownerNameOf } from '../../cluster/role.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { enumerate } from '../../foundation/words.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
-import { enumerate } from '../words/wording.ts';
 import { closestName } from './nearest-name.ts';
 
 export type NamedSubject =

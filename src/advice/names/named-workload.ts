@@ -4,10 +4,10 @@ import type { Pod } from '../../cluster/pod.ts';
 import { readWorkloadName, workloadMatcher } from '../../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { enumerate } from '../../foundation/words.ts';
 import type { RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { judgePod } from '../threats/judge-pod.ts';
 import { nearestFirst } from '../threats/threat.ts';
-import { enumerate } from '../words/wording.ts';
 
 function workloadPath({ namespace, workload }: Pod): string {
   return `${namespace}/${workload.kind}/${workload.name}`;

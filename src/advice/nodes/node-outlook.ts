@@ -1,11 +1,11 @@
 /** Sentences about where a node is heading, and how its last days went. */
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { count } from '../../foundation/words.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../../ranking/near-eviction.ts';
 import type { SignalRow } from '../../ranking/signal-row.ts';
 import type { NodeDays } from '../../ranking/snapshot.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { verbsFor } from '../words/tense.ts';
-import { count } from '../words/wording.ts';
 
 /** Undefined unless growth is known, and the node is near an eviction or would be without the limits of its pods. */
 export function describeGrowth(row: SignalRow, isPast = false): string | undefined {

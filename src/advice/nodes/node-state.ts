@@ -1,11 +1,11 @@
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { sentences } from '../../foundation/words.ts';
 import { nearestThreshold } from '../../kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../../ranking/memory-eviction.ts';
 import type { NodeState } from '../../ranking/signal-row.ts';
 import { isHeadroomUpperBound } from '../../ranking/signal-state.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { describeWait } from '../threats/need-for-action.ts';
-import { sentences } from '../words/wording.ts';
 import { describeKernelVictim } from './kernel-victim.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';

@@ -1,9 +1,9 @@
 /** The state of a node at a past time, worded so that it is not taken for the present. */
 
+import { enumerate, sentences } from '../../foundation/words.ts';
 import { largestUser, nextPodOf, type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { amountText } from '../words/signal-wording.ts';
-import { enumerate, sentences } from '../words/wording.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { mountText } from './signal-sentences.ts';

@@ -1,5 +1,6 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
 import { mountOf } from '../../cluster/disk-and-pids.ts';
+import { enumerate, sentences } from '../../foundation/words.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import {
   type PodInOrder,
@@ -18,7 +19,6 @@ import {
 import { diskCulpritOf } from '../causes/disk-culprit.ts';
 import { describeWait } from '../threats/need-for-action.ts';
 import { amountText, resourceTitles } from '../words/signal-wording.ts';
-import { enumerate, sentences } from '../words/wording.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { describeNode } from './node-state.ts';

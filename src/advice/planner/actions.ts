@@ -2,6 +2,7 @@
 
 import { type NamespaceBounds, noBounds } from '../../cluster/namespace-bounds.ts';
 import { hasInputDoubt } from '../../cluster/order-doubts.ts';
+import { ordinal } from '../../foundation/words.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
 import { type RowSignal, rowOf, type SignalRow } from '../../ranking/signal-row.ts';
 import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
@@ -18,7 +19,6 @@ import { type Action, cordon, listProcesses, requestActions, type Target } from 
 import { fits, placeText } from '../remedies/counterfactuals.ts';
 import { workloadOfPod } from '../remedies/covering-request.ts';
 import { needsAction } from '../threats/need-for-action.ts';
-import { ordinal } from '../words/wording.ts';
 import { diskPodActions, kubeletCheck, outsidePodsActions } from './disk-actions.ts';
 import { plannedActions, plannedRaise } from './planned-raise.ts';
 import { type HelpfulRequest, needsRequest, obstacleTexts, planRequest } from './pod-request.ts';

@@ -3,6 +3,7 @@
 import { type NamespaceBounds, noBounds } from '../../cluster/namespace-bounds.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { quantityOfBytes, quantityToNumber } from '../../foundation/quantity.ts';
+import { requestText } from '../../foundation/words.ts';
 import {
   type ContainerSpec,
   hasPodLevelResources,
@@ -30,7 +31,6 @@ import {
 import { summaryOfPod, workloadOfPod } from '../remedies/covering-request.ts';
 import { limitToSet } from '../remedies/kill-fix.ts';
 import { nearestLimitDanger } from '../threats/near-limit.ts';
-import { requestText } from '../words/wording.ts';
 import { plannedActions, plannedRaise, roomWarnings } from './planned-raise.ts';
 import { outgrowsNode } from './raise-room.ts';
 

@@ -1,6 +1,7 @@
 /** If there is a plan, a command that changes a pod's template is the plan's patch, with the plan's notes. */
 
 import { ownerText } from '../../cluster/workload.ts';
+import { sentences } from '../../foundation/words.ts';
 import type { FoundPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
@@ -9,7 +10,6 @@ import { abstentions } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
 import { noteFor, reviewStep } from '../remedies/review-step.ts';
-import { sentences } from '../words/wording.ts';
 
 export interface PlannedRaise {
   readonly entry: PlanEntry | undefined;

@@ -12,6 +12,7 @@ import { readableBytes } from '../../foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../../foundation/steps.ts';
+import { count, enumerate, requestText, sentences } from '../../foundation/words.ts';
 import {
   arePeaksKnown,
   type Basis,
@@ -25,7 +26,6 @@ import { coveringRequest, highestUsage } from '../remedies/covering-request.ts';
 import { type FailedCheck, failedCheck, failedChecks } from '../remedies/proposals.ts';
 import { preemptionEffect } from '../remedies/side-effects.ts';
 import { peakName } from '../words/peak-name.ts';
-import { count, enumerate, requestText, sentences } from '../words/wording.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
 import { insteadText, noRoomText, podNames, tryChanges } from './trial.ts';

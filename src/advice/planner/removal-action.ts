@@ -1,11 +1,12 @@
 /** The command for a planned deletion, with what it achieves and costs. */
+
+import { count, enumerate } from '../../foundation/words.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
 import type { RowSignal } from '../../ranking/signal-row.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { type Action, deletePod, interruption, type Target } from '../remedies/commands.ts';
 import { openShell } from '../remedies/disk-commands.ts';
 import { amountText } from '../words/signal-wording.ts';
-import { count, enumerate } from '../words/wording.ts';
 import type { Removal } from './removal.ts';
 
 export function removalActions(removal: Removal, signal: RowSignal, target: Target): readonly Action[] {

@@ -1,10 +1,10 @@
 /** Tests a change by simulating a node with and without it. */
 
 import type { PodFigures } from '../../cluster/memory-candidates.ts';
+import { enumerate } from '../../foundation/words.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { canSimulate, simulateEvictions } from '../simulation/simulate.ts';
-import { enumerate } from '../words/wording.ts';
 
 /** A node with more memory in use. Amounts are relative to its snapshot. */
 export interface Shortage {

@@ -9,6 +9,7 @@
 import type { Node } from '../../cluster/cluster.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { toleratedLagMs } from '../../cluster/store-lag.ts';
+import { enumerate, sentences } from '../../foundation/words.ts';
 import { minorVersion } from '../../kubelet/kubelet-version.ts';
 import { listContainers } from '../../kubelet/pod-spec.ts';
 import { computeQosClass } from '../../kubelet/qos.ts';
@@ -20,7 +21,6 @@ import {
   type WorkloadPatch,
   workloadPatch,
 } from '../../sizing/workload-patch.ts';
-import { enumerate, sentences } from '../words/wording.ts';
 
 export const actionKinds = ['delete_pod', 'set_memory'] as const;
 

@@ -1,10 +1,10 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 
 import type { PodFigures } from '../../cluster/memory-candidates.ts';
+import { ordinal, requestText } from '../../foundation/words.ts';
 import type { Basis, RankedNode, RankedPod, Snapshot } from '../../ranking/snapshot.ts';
 import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';
 import { peakName } from '../words/peak-name.ts';
-import { ordinal, requestText } from '../words/wording.ts';
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
 import { type ClassPriority, otherPriorities, proposeChanges } from './proposals.ts';
 

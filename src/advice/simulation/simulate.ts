@@ -2,6 +2,7 @@ import { memoryCandidates, type PodCandidate, type RankablePod } from '../../clu
 import type { Platform } from '../../cluster/platform.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { type Eviction, evictUntilRelieved } from '../../kubelet/evictions.ts';
 import {
   type Headroom,
@@ -24,7 +25,6 @@ import { readMinimumReclaim, readThreshold, type ThresholdValue } from '../../ku
 import { exceptionReasons } from '../../ranking/memory-eviction.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { softText } from '../nodes/node-state.ts';
-import { count, sentences } from '../words/wording.ts';
 import { type PodChange, type Scenario, ScenarioError } from './scenario.ts';
 
 interface SimulatedNode

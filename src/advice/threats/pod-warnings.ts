@@ -1,6 +1,7 @@
 /** What threatens a pod other than an eviction for memory. */
 
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { ordinal, sentences } from '../../foundation/words.ts';
 import { conditionOf } from '../../kubelet/conditions.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { isDiskOrPidSignal, SIGNALS } from '../../kubelet/threshold.ts';
@@ -10,7 +11,6 @@ import { isDanger, verdictsByCondition } from '../../ranking/worst-signal.ts';
 import { diskCulpritOf } from '../causes/disk-culprit.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
-import { ordinal, sentences } from '../words/wording.ts';
 import { judgePod } from './judge-pod.ts';
 import { nearestLimitDanger } from './near-limit.ts';
 import { nearStorageLimit } from './own-limits.ts';

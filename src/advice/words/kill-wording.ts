@@ -1,9 +1,9 @@
 /** What every output says about the cause of an OOM kill. */
 import { readableBytes } from '../../foundation/byte-text.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { hourMs } from '../../foundation/time.ts';
+import { periodText } from '../../foundation/words.ts';
 import { type KillCause, type KillEvidence, killProof } from '../../kubelet/kill-cause.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
-import { periodText } from './wording.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
   limit: 'its limit',

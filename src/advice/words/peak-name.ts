@@ -1,5 +1,5 @@
+import { count, windowName } from '../../foundation/words.ts';
 import type { WorkloadSummary } from '../../ranking/snapshot.ts';
-import { count, windowName } from './wording.ts';
 
 /** With data for this share of the window, a peak is named after the window. */
 export const wholeRatio = 0.9;

@@ -1,6 +1,6 @@
+import { enumerate } from '../../foundation/words.ts';
 import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
 import { unknownClassesOn } from '../../ranking/uncertain-order.ts';
-import { enumerate } from './wording.ts';
 
 /** Returns the sentence that must follow a rank on these nodes, if any. */
 export function uncertainRankText(nodes: readonly RankedNode[], snapshot: Snapshot): string | undefined {

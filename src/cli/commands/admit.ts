@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { enumerate, sentences } from '../../advice/words/wording.ts';
+import { enumerate, sentences } from '../../foundation/words.ts';
 import { readManifests } from '../../kubernetes/manifest-files.ts';
 import { manifestName } from '../../kubernetes/manifests.ts';
 import { admitWorkloads, isPartlyChecked } from '../../placement/admission.ts';

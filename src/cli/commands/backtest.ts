@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { count, sentences } from '../../advice/words/wording.ts';
 import { type BacktestRow, backtest } from '../../alerts/backtest.ts';
 import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
@@ -10,6 +9,7 @@ import { joinKey } from '../../cluster/keys.ts';
 import { fullName } from '../../cluster/names.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { unattributedTitle } from '../../history/history-wording.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { backtestSizing } from '../../sources/review/sizing-backtest.ts';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { enumerate } from '../../advice/words/wording.ts';
 import { checkCluster } from '../../check/cluster.ts';
 import { isProblem } from '../../check/findings.ts';
 import { type CheckReport, checkInputs } from '../../check/report.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { readPodSpecs } from '../../sources/pod-specs.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';

@@ -3,7 +3,6 @@ import { namesWorkload, requireWorkload } from '../../advice/names/named-workloa
 import { nearestLimitDanger, soonestFirst } from '../../advice/threats/near-limit.ts';
 import { type LimitUse, nearLimits } from '../../advice/threats/own-limits.ts';
 import { shortHistoryHours } from '../../advice/words/ratio-wording.ts';
-import { enumerate } from '../../advice/words/wording.ts';
 import { evictableRows } from '../../answers/disk-and-pids.ts';
 import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
 import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
@@ -12,6 +11,7 @@ import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
 import { type Pod, podFilter } from '../../cluster/pod.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { isCriticalPod } from '../../kubelet/critical.ts';
 import { readSelector } from '../../kubernetes/label-selector.ts';
 import { kernelRankLookup } from '../../ranking/kernel-order.ts';

@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { requireWorkload } from '../../advice/names/named-workload.ts';
 import { canReview, kubectl } from '../../advice/remedies/commands.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { workloadMatcher } from '../../cluster/workload-name.ts';
 import { UsageError } from '../../foundation/errors.ts';
+import { sentences } from '../../foundation/words.ts';
 import { clustersIn, type RankedNode, type Snapshot } from '../../ranking/snapshot.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';

@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
 import { scenarioOf } from '../../advice/simulation/scenario.ts';
 import { describeKill, simulateWithinLimits } from '../../advice/simulation/scenario-limits.ts';
-import { enumerate, sentences } from '../../advice/words/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { signalChoice, signalGaps, signalNamed } from '../../answers/signal-choice.ts';
 import { extraUsageOf, simulateSignal } from '../../answers/signal-simulation.ts';
 import { fullName } from '../../cluster/names.ts';
+import { enumerate, sentences } from '../../foundation/words.ts';
 import { limitScenario } from '../../sources/pods/limited-scenario.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';

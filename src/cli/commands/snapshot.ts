@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { count } from '../../advice/words/wording.ts';
+import { count } from '../../foundation/words.ts';
 import { withScheduling } from '../../ranking/kept-scheduling.ts';
 import { redactSnapshot } from '../../sources/redact.ts';
 import { readScheduling } from '../../sources/review/scheduling.ts';

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { asUsage, bytesOf } from '../../advice/simulation/scenario.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { FileError, fileTitle, inFile } from '../../foundation/file-limits.ts';
 import { readText } from '../../foundation/files.ts';
+import { sentences } from '../../foundation/words.ts';
 import { type FoundSettings, findKubeletSettings, type Search } from '../../kubelet/find-settings.ts';
 import { KubeletConfigError, kubeletConfigOf } from '../../kubelet/kubelet-config.ts';
 import { type KubeletRules, minorVersion, rulesOfKubelet } from '../../kubelet/kubelet-version.ts';

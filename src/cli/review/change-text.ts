@@ -1,5 +1,5 @@
-import { enumerate } from '../../advice/words/wording.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { enumerate } from '../../foundation/words.ts';
 import type { Outcome } from '../../repository/edit.ts';
 import type { AmountChange } from '../../repository/workload.ts';
 

@@ -1,7 +1,7 @@
 /** What `review --write` tells the user about the workloads that are not in the pull request. */
 
-import { enumerate, sentences } from '../../advice/words/wording.ts';
 import type { Pod } from '../../cluster/pod.ts';
+import { enumerate, sentences } from '../../foundation/words.ts';
 import type { Section } from '../../report/report.ts';
 import { nameOf } from '../../review/review.ts';
 import { memoryList } from '../../sizing/workload-patch.ts';

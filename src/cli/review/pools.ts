@@ -1,6 +1,5 @@
 /** The opening of a review in a terminal: the answer, the table of pools, and what each pool needs. */
 
-import { sentences } from '../../advice/words/wording.ts';
 import { maxNames } from '../../answers/pool-summary.ts';
 import {
   clusterTable,
@@ -12,6 +11,7 @@ import {
 } from '../../answers/pool-table.ts';
 import { summaryLines } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
+import { sentences } from '../../foundation/words.ts';
 import { openingCapacity, type Report, removalNotes } from '../../report/report.ts';
 import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';

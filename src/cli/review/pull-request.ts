@@ -1,9 +1,9 @@
 /** The text of the pull request that `review --write` prepares, in Markdown. It has only the workloads that are edited. */
 
-import { count, sentences, windowName } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { count, sentences, windowName } from '../../foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';

@@ -1,12 +1,12 @@
 /** The options of `review` that shape its report, and the data that they need. */
 
 import type { Command } from 'commander';
-import { enumerate } from '../../advice/words/wording.ts';
 import { teamOf } from '../../cluster/teams.ts';
 import { teamLabelKey } from '../../config/workload-labels.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import { finishAtOnce } from '../../foundation/steps.ts';
 import { compareText } from '../../foundation/text.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { currentContext } from '../../kubernetes/kubectl-classes.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { type Price, parsePrice } from '../../report/price.ts';

@@ -1,9 +1,9 @@
 /** The review on one screen: its pools, and the most important changes. */
 
 import { findSystemUse } from '../../advice/causes/system-use.ts';
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import {
   type Change,
   type ChangeGroup,

@@ -1,9 +1,9 @@
 /** The review in a terminal and in Markdown. */
 
-import { count, sentences } from '../../advice/words/wording.ts';
 import { poolTable, tableNotes } from '../../answers/pool-table.ts';
 import { summaryLines } from '../../answers/pool-wording.ts';
 import { printable } from '../../foundation/text.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
 import {
   findingList,

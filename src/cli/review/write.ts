@@ -2,12 +2,12 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import { count, enumerate } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
 import { describeFileFailure } from '../../foundation/files.ts';
 import { withCleanup } from '../../foundation/scratch-folder.ts';
 import { printable } from '../../foundation/text.ts';
+import { count, enumerate } from '../../foundation/words.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';

@@ -1,5 +1,5 @@
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import { manifestName, type UncheckedObject } from '../../kubernetes/manifests.ts';
 import type { Admission } from '../../placement/admission.ts';
 import { type Answer, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';

@@ -1,9 +1,9 @@
-import { count } from '../../advice/words/wording.ts';
 import type { PreviewedAlert, PreviewedWorkload, SilentWorkload, TeamPreview } from '../../alerts/preview.ts';
 import { highestFirst, otherRatios } from '../../alerts/preview.ts';
 import { fullName } from '../../cluster/names.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { count } from '../../foundation/words.ts';
 import { timeOverText } from '../../sizing/time-over.ts';
 import type { Column } from '../terminal/table.ts';
 import { mebibytes, table, wrap } from '../terminal/table.ts';

@@ -1,6 +1,6 @@
-import { count } from '../../advice/words/wording.ts';
 import type { InputRow, SourceReport } from '../../check/cluster.ts';
 import { type Finding, isProblem } from '../../check/findings.ts';
+import { count } from '../../foundation/words.ts';
 import { csvText } from '../terminal/output.ts';
 import { type Column, foldedLines, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';

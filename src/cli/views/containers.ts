@@ -1,10 +1,10 @@
 import type { LimitDanger } from '../../advice/threats/near-limit.ts';
-import { count } from '../../advice/words/wording.ts';
 import type { ContainerUse } from '../../answers/containers.ts';
 import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';
 import type { Unwritten } from '../../answers/schema.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
+import { count } from '../../foundation/words.ts';
 import { bullets, type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 

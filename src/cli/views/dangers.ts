@@ -2,7 +2,7 @@
 import { canReview, kubectl } from '../../advice/remedies/commands.ts';
 import { amountText } from '../../advice/words/signal-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
-import { count, enumerate, overRequestSentence, sentences } from '../../advice/words/wording.ts';
+import { overRequestSentence } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import type { Danger, DangerTime, WatchedSnapshot } from '../../dangers/danger.ts';
 import { isRecent, lastEndMs } from '../../dangers/end-dangers.ts';
@@ -11,6 +11,7 @@ import { commandName, hitText, spanText, subjectName, whenText } from '../../dan
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import { isEviction } from '../../history/pod-end.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';

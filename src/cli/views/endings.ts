@@ -1,7 +1,7 @@
-import { sentences } from '../../advice/words/wording.ts';
 import { type EndingRow, endingRow } from '../../answers/endings.ts';
 import { killLeadOf } from '../../answers/kill-lead.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { sentences } from '../../foundation/words.ts';
 import { endingTitle, explainEnding } from '../../history/ending-wording.ts';
 import { explainEvictedPod } from '../../history/evicted-pod.ts';
 import type { PodEnd } from '../../history/pod-end.ts';

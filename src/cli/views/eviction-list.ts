@@ -1,9 +1,10 @@
-import { count, noEvictions, sentences } from '../../advice/words/wording.ts';
+import { noEvictions } from '../../advice/words/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import type { EvictionList, EvictionRow, UnattributedRow } from '../../answers/past.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { countedText, unattributedTitle } from '../../history/history-wording.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';

@@ -1,8 +1,8 @@
 import { describeWithoutCause } from '../../advice/causes/node-memory.ts';
 import { amountText } from '../../advice/words/signal-wording.ts';
-import { periodText, sentences } from '../../advice/words/wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
+import { periodText, sentences } from '../../foundation/words.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';

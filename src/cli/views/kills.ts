@@ -1,11 +1,11 @@
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
-import { count, enumerate } from '../../advice/words/wording.ts';
 import { endingRow } from '../../answers/endings.ts';
 import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { fullName } from '../../cluster/names.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { count, enumerate } from '../../foundation/words.ts';
 import { explainEnding } from '../../history/ending-wording.ts';
 import type { Kill } from '../../history/kills.ts';
 import type { PodEnd } from '../../history/pod-end.ts';

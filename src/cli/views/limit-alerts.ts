@@ -1,8 +1,8 @@
-import { count } from '../../advice/words/wording.ts';
 import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
 import type { LimitAlert } from '../../alerts/replay-limits.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
+import { count } from '../../foundation/words.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 

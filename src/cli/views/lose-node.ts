@@ -1,5 +1,5 @@
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import type { HostOutcome, PodSummary } from '../../placement/host-outcome.ts';
 import type { NodeLoss } from '../../placement/node-loss.ts';
 import type { Obstacle } from '../../placement/place-pods.ts';

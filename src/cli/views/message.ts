@@ -1,6 +1,6 @@
 import type { EndingAdvice } from '../../advice/remedies/ending-advice.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { NotFoundError } from '../../foundation/errors.ts';
+import { sentences } from '../../foundation/words.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../messages/findings.ts';
 import { compareOrder } from '../../messages/kubelet-log.ts';
 import { askForMore } from '../../messages/next-text.ts';

@@ -1,8 +1,8 @@
 import { nameOf } from '../../advice/nodes/node-order.ts';
 import { daysText, describeDays, describeGrowth } from '../../advice/nodes/node-outlook.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
+import { sentences } from '../../foundation/words.ts';
 import { firstAtPeaks } from '../../ranking/node-days.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import type { NodeHistory } from '../../sources/node-history.ts';

@@ -1,6 +1,5 @@
 import { pastStateNames, stateNames } from '../../advice/nodes/node-state.ts';
 import { causeName } from '../../advice/threats/threat-names.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
 import { listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { PoolNames } from '../../answers/pool-rows.ts';
@@ -9,6 +8,7 @@ import { fullName } from '../../cluster/names.ts';
 import type { WatchedSnapshot } from '../../dangers/danger.ts';
 import { findDangers } from '../../dangers/list.ts';
 import { formatBounds } from '../../foundation/byte-text.ts';
+import { sentences } from '../../foundation/words.ts';
 import type { MemorySignal } from '../../kubelet/headroom.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';

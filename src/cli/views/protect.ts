@@ -1,6 +1,6 @@
 import type { Protection } from '../../advice/planner/protection.ts';
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import { patchFile } from '../../report/patch-file.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../review/protection-rollout.ts';
 import { nameOf } from '../../review/review.ts';

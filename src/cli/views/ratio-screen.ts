@@ -2,7 +2,6 @@
 import { kubectl } from '../../advice/remedies/commands.ts';
 import { hoursText, shortHistoryHours } from '../../advice/words/ratio-wording.ts';
 import { verbsFor } from '../../advice/words/tense.ts';
-import { count, sentences } from '../../advice/words/wording.ts';
 import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { fullName } from '../../cluster/names.ts';
@@ -10,6 +9,7 @@ import { ownerText, workloadText } from '../../cluster/workload.ts';
 import { findDangers } from '../../dangers/list.ts';
 import { subjectName } from '../../dangers/wording.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import type { WorkloadPeak } from '../../ranking/workload-standings.ts';

@@ -1,8 +1,8 @@
 /** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
 import { type RatioFacts, requestRatioText } from '../../advice/words/ratio-wording.ts';
-import { windowName } from '../../advice/words/wording.ts';
 import { fullName } from '../../cluster/names.ts';
 import { percentText } from '../../foundation/percent-text.ts';
+import { windowName } from '../../foundation/words.ts';
 import type { ComparatorGroup } from '../../kubelet/rank.ts';
 import type { WorkloadStanding } from '../../ranking/workload-standings.ts';
 import { type Column, table } from '../terminal/table.ts';

@@ -1,7 +1,7 @@
 /** Cells and lines about disk and process IDs that several commands share. */
 import type { LimitUse } from '../../advice/threats/own-limits.ts';
 import { unitOf } from '../../advice/words/signal-wording.ts';
-import { count } from '../../advice/words/wording.ts';
+import { count } from '../../foundation/words.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import { bullets, sizeCell, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';

@@ -3,10 +3,10 @@
 import type { LimitUse } from '../../advice/threats/own-limits.ts';
 import { causeName } from '../../advice/threats/threat-names.ts';
 import { amountText } from '../../advice/words/signal-wording.ts';
-import { count } from '../../advice/words/wording.ts';
 import type { PlaceRow } from '../../answers/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signal-simulation.ts';
 import { podFilter } from '../../cluster/pod.ts';
+import { count } from '../../foundation/words.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';

@@ -5,9 +5,10 @@ import {
   type Simulation,
   simulateEvictions,
 } from '../../advice/simulation/simulate.ts';
-import { count, enumerate, groupNames, limitNames } from '../../advice/words/wording.ts';
+import { groupNames, limitNames } from '../../advice/words/wording.ts';
 import { orderedPodFields } from '../../answers/memory-order.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
+import { count, enumerate } from '../../foundation/words.ts';
 import type { RankedNode, RankedPod } from '../../ranking/snapshot.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';

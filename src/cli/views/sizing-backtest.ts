@@ -1,9 +1,9 @@
 /** The part of `backtest` about recommended requests. */
 
-import { count, sentences } from '../../advice/words/wording.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { formatMoment } from '../../foundation/time.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import { nameOf } from '../../review/review.ts';
 import type { TrialTotals, TriedWorkload } from '../../review/sizing-trial.ts';
 import type { SizingBacktest, TestedSizing } from '../../sources/review/sizing-backtest.ts';

@@ -1,12 +1,11 @@
 import pLimit from 'p-limit';
 import { groupBy as groupItems } from '../../foundation/maps.ts';
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourMs } from '../../foundation/time.ts';
 import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import { together } from '../../prometheus/together.ts';
 import { askByName, askInParts, askSamples, historySplits, type Question } from '../queries/ask-in-parts.ts';
-import { hourMs } from '../queries/hours.ts';
 import { lengthOf, piecesOf } from '../queries/periods.ts';
 import { type LabelKeys, labelNames, narrow, series } from '../queries/scope.ts';
 import { ofPod } from '../queries/source.ts';

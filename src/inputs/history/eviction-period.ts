@@ -1,9 +1,9 @@
+import { hourMs } from '../../foundation/time.ts';
 import { evictedReason, terminatedByKubelet } from '../../kubelet/eviction-evidence.ts';
 import type { Sample, Series } from '../../prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../prometheus/promql.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
-import { hourMs } from '../queries/hours.ts';
 import { type LabelKeys, series } from '../queries/scope.ts';
 import { creationTime } from '../queries/substitutes.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';

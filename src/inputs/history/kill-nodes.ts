@@ -3,12 +3,12 @@
  * node-exporter counts them for each node, and shows where there is nothing to find.
  */
 import { groupBy as groupItems, valueAt } from '../../foundation/maps.ts';
+import { hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { groupBy, labelList, overRange } from '../../prometheus/promql.ts';
 import { oomEventsMetric } from '../ledger/sizing-inputs.ts';
 import { askSamples, type Backend, type Question } from '../queries/ask-in-parts.ts';
 import { onKubelets, shortHostName } from '../queries/host-name.ts';
-import { hourMs } from '../queries/hours.ts';
 import { lengthOf, type Period } from '../queries/periods.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
 

@@ -3,7 +3,7 @@
 import pLimit from 'p-limit';
 import { valueAt } from '../../foundation/maps.ts';
 import { compareText } from '../../foundation/text.ts';
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourAt, hourMs } from '../../foundation/time.ts';
 import type { Labels, Series } from '../../prometheus/client.ts';
 import { labelMatcher, oneOf } from '../../prometheus/promql.ts';
 import {
@@ -13,7 +13,6 @@ import {
   namesBytesFor,
   type Question,
 } from '../queries/ask-in-parts.ts';
-import { hourAt, hourMs } from '../queries/hours.ts';
 import type { LabelKeys } from '../queries/scope.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';
 import type { KillSign, Search } from './kill-queries.ts';

@@ -1,5 +1,6 @@
 /** Finds the few pods that show a kill, so that no query counts the kills of all containers. */
 
+import { hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { groupBy, labelMatcher, overRange, withLabel } from '../../prometheus/promql.ts';
 import {
@@ -11,7 +12,6 @@ import {
   type Splits,
 } from '../queries/ask-in-parts.ts';
 import { onKubelets } from '../queries/host-name.ts';
-import { hourMs } from '../queries/hours.ts';
 import { lengthOf, type Period, piecesOf, scrapesApartMs } from '../queries/periods.ts';
 import type { LabelKeys, QueryScope } from '../queries/scope.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';

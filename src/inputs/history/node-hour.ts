@@ -1,4 +1,5 @@
 import type { Filesystem } from '../../config/disk-settings.ts';
+import { hourMs } from '../../foundation/time.ts';
 import type { Series } from '../../prometheus/client.ts';
 import {
   groupBy,
@@ -14,7 +15,6 @@ import { inputCatalogue } from '../catalogue/catalogue.ts';
 import { nodeInputs } from '../catalogue/node-inputs.ts';
 import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { onKubelets } from '../queries/host-name.ts';
-import { hourMs } from '../queries/hours.ts';
 import {
   askOfEach,
   type CreatedPod,

@@ -1,6 +1,6 @@
 /** Queries that show which pods have changed since the ledger last read them. */
 
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourAt, hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { groupBy, maxBy } from '../../prometheus/promql.ts';
 import {
@@ -10,7 +10,7 @@ import {
   askSamples,
   type Question,
 } from '../queries/ask-in-parts.ts';
-import { type HourlySeries, type HoursQuestion, hourAt, hourMs } from '../queries/hours.ts';
+import type { HourlySeries, HoursQuestion } from '../queries/hours.ts';
 import { labelNames, narrow, series } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
 import type { UsageSource } from '../queries/usage-sources.ts';

@@ -1,10 +1,10 @@
 /** The owners of ReplicaSets and Jobs in past hours of the ledger. */
 
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { oneOf } from '../../prometheus/promql.ts';
 import { askByName, askDownsampled, askHistoryInParts, maxObjectsByName } from '../queries/ask-in-parts.ts';
-import { type HoursQuestion, hourMs } from '../queries/hours.ts';
+import type { HoursQuestion } from '../queries/hours.ts';
 import { narrow } from '../queries/scope.ts';
 import { ownerQuery } from '../workloads/owner-inputs.ts';
 

@@ -2,7 +2,7 @@
 
 import { groupBy as groupRows } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
 import { groupBy, maxBy, minBy, oneOf, overRange, withLabel } from '../../prometheus/promql.ts';
@@ -15,13 +15,7 @@ import {
   maxObjectsByName,
   type Question,
 } from '../queries/ask-in-parts.ts';
-import {
-  askHours,
-  type HourlyQuery,
-  type HourlySeries,
-  type HoursQuestion,
-  hourMs,
-} from '../queries/hours.ts';
+import { askHours, type HourlyQuery, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
 import { type LabelKeys, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer, ofPod } from '../queries/source.ts';
 import { withWorkloadLabels } from '../workloads/role-inputs.ts';

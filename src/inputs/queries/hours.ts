@@ -1,25 +1,8 @@
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, type HourRange, hourAt, hourMs } from '../../foundation/time.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { isTimeout, isTooLarge } from '../../prometheus/failures.ts';
 import { askInParts, askSamples, historySplits, type Question } from './ask-in-parts.ts';
 import { type Exporter, narrow, type QueryScope } from './scope.ts';
-
-export const hourMs = 3_600_000;
-
-/**
- * Hours from `first` to `last`, inclusive, numbered by their end: hour h is the 3,600 s until h × 3,600 s after the epoch.
- * A sample exactly on the hour belongs to the hour that ends, as in Prometheus 3, where a range is (t−1h, t]. In Prometheus
- * 2 it is [t−1h, t], so the sample counts for both hours.
- */
-export interface HourRange {
-  readonly first: number;
-  readonly last: number;
-}
-
-/** The number of the hour that contains a time. */
-export function hourAt(timeMs: number): number {
-  return Math.floor(timeMs / hourMs) + 1;
-}
 
 /** A question about a range of hours, of which the last may still be in progress. */
 export interface HoursQuestion extends Question {

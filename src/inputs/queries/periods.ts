@@ -1,5 +1,5 @@
 /** A search of all pods reads its period in pieces, so that no query grows with both the period and the cluster. */
-import { hourMs } from './hours.ts';
+import { hourMs } from '../../foundation/time.ts';
 
 export interface Period {
   readonly sinceMs: number;

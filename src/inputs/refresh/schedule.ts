@@ -1,6 +1,6 @@
 /** When the service reads the core, the ledger and the slow parts of extras. The reference prints it with the extras' intervals. */
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
+
+import { hourMs, minuteMs } from '../../foundation/time.ts';
 
 export interface ScheduledTask {
   /** What the task reads, as printed in the reference manual. */

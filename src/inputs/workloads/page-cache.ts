@@ -1,8 +1,9 @@
 /** Queries for the active page cache of pods. They are empty if the kubelet doesn't export it. */
+
+import { hourMs } from '../../foundation/time.ts';
 import type { Sample } from '../../prometheus/client.ts';
 import { labelMatcher, maxBy, oneOf, sumBy } from '../../prometheus/promql.ts';
 import type { Question } from '../queries/ask-in-parts.ts';
-import { hourMs } from '../queries/hours.ts';
 import { activeCacheMetric, workingSetMetric } from '../queries/memory-kinds.ts';
 import { inCluster, narrow, type QueryScope } from '../queries/scope.ts';
 import { containerSeries, usageKeys } from '../queries/usage-sources.ts';

@@ -1,8 +1,7 @@
+import { type HourRange, hourMs } from '../../foundation/time.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { labelMatcher, quoteRegex } from '../../prometheus/promql.ts';
 import type { Backend } from '../queries/ask-in-parts.ts';
-import type { HourRange } from '../queries/hours.ts';
-import { hourMs } from '../queries/hours.ts';
 import { inCluster, narrow } from '../queries/scope.ts';
 import type { UsageSource } from '../queries/usage-sources.ts';
 

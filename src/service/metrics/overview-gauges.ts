@@ -1,12 +1,12 @@
 /** Ready-made series for the top panels of the dashboards, so that those panels need no logic in PromQL. */
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { type Danger, type DangerKind, dangerTimes, type WatchedSnapshot } from '../../dangers/danger.ts';
 import { isRecent } from '../../dangers/end-dangers.ts';
 import { unknownNodes } from '../../dangers/list.ts';
 import { kindOfSignal } from '../../dangers/node-dangers.ts';
 import { subjectName, workloadName } from '../../dangers/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { sentences } from '../../foundation/words.ts';
 import { endedFor } from '../../history/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../../history/pod-end.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';

@@ -1,10 +1,10 @@
 /** The plan of changes. Workloads that can stay as they are have no series. */
 
-import { sentences } from '../../advice/words/wording.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatAmount } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
 import { percentText } from '../../foundation/percent-text.ts';
+import { sentences } from '../../foundation/words.ts';
 import type { Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
 import { podTotalNote } from '../../sizing/container-text.ts';
 import { largeRaiseOf } from '../../sizing/large-raise.ts';

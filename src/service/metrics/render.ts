@@ -1,12 +1,12 @@
 import { killFix } from '../../advice/remedies/kill-fix.ts';
 import { killsBeganText } from '../../advice/words/kill-wording.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import type { NearMemoryLimit } from '../../cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../cluster/pod.ts';
 import { noAlertState, type ServedSnapshot } from '../../dangers/alert-state.ts';
 import { endDangers } from '../../dangers/end-dangers.ts';
 import { stepFor } from '../../dangers/steps.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { sentences } from '../../foundation/words.ts';
 import { sizingOfKill } from '../../history/kill-sizing.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import type { Labels } from '../../prometheus/client.ts';

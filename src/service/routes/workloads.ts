@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { summaryOfPod } from '../../advice/remedies/covering-request.ts';
-import { sentences } from '../../advice/words/wording.ts';
 import { type RequestAdvice, requestAdviceOf } from '../../answers/request-advice.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
 import { workloadRatios, workloadRatiosOf } from '../../answers/workload-ratios.ts';
@@ -13,7 +12,8 @@ import {
 } from '../../answers/workloads.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
+import { hourAt, hourMs } from '../../foundation/time.ts';
+import { sentences } from '../../foundation/words.ts';
 import { allWorkloads, type Snapshot } from '../../ranking/snapshot.ts';
 import { yamlText } from '../../report/yaml-text.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';

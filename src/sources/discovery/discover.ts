@@ -2,9 +2,10 @@
  * Finds the cluster's Prometheus among its Services. It accepts a Service that has current series of this cluster's pods,
  * and no nodes of another cluster. If a label tells this cluster apart from others, evictrank adds it to every query.
  */
-import { count, enumerate, sentences } from '../../advice/words/wording.ts';
+
 import type { NamedService } from '../../config/service-choice.ts';
 import { describeError, EvictrankError } from '../../foundation/errors.ts';
+import { count, enumerate, sentences } from '../../foundation/words.ts';
 import { isDenied, type KubernetesApi } from '../../kubernetes/api.ts';
 import { type ClusterIdentity, readClusterIdentity } from '../../kubernetes/cluster-identity.ts';
 import { addressText } from '../../kubernetes/services.ts';

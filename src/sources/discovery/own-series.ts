@@ -1,9 +1,9 @@
 /** Finds the series of one cluster in a store that may have several, or only others. */
 
-import { enumerate } from '../../advice/words/wording.ts';
 import { targetLabel, usualClusterLabels } from '../../config/cluster-selector.ts';
 import { EvictrankError } from '../../foundation/errors.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { inputCatalogue } from '../../inputs/catalogue/catalogue.ts';
 import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import { type LabelKeys, narrow, series } from '../../inputs/queries/scope.ts';

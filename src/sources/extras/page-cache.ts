@@ -7,8 +7,8 @@ import { isPodOf, type PodPrefixes, prefixLookup } from '../../cluster/pod-prefi
 import { workloadText } from '../../cluster/workload.ts';
 import { extend } from '../../foundation/objects.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { hourAt } from '../../foundation/time.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { hourAt } from '../../inputs/queries/hours.ts';
 import { every } from '../../inputs/refresh/schedule.ts';
 import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../inputs/workloads/page-cache.ts';
 import { highest } from '../../ledger/hour-rows.ts';

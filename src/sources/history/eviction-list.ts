@@ -1,6 +1,6 @@
-import { count, sentences } from '../../advice/words/wording.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { describeError } from '../../foundation/errors.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import type { EvictionHistory } from '../../history/evictions.ts';
 import { type Kill, mergeKills } from '../../history/kills.ts';
 import { isEviction, type PodEnd } from '../../history/pod-end.ts';

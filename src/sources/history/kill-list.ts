@@ -1,7 +1,7 @@
 /** OOM kills from each record that a source has. */
 
-import { sentences } from '../../advice/words/wording.ts';
 import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
+import { sentences } from '../../foundation/words.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../history/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';

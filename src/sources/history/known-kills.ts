@@ -1,7 +1,8 @@
 /** The part of a search for OOM kills that the service's ledger answers without a query. */
+
+import { hourAt, hourMs } from '../../foundation/time.ts';
 import type { ScrapedKill } from '../../history/kills.ts';
 import type { SearchRange } from '../../inputs/history/last-samples.ts';
-import { hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 
 export interface KnownKills {

@@ -1,7 +1,8 @@
 /** The last eviction of a pod or workload, or else how it ended. */
-import { enumerate } from '../../advice/words/wording.ts';
+
 import { asPodName, podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
 import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { lastEvictionOrEnd, noEvictionError } from '../../history/last-end.ts';
 import { isEviction, isScrapedEviction, type PodEnd } from '../../history/pod-end.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';

@@ -2,9 +2,10 @@
  * A running cluster has two records of ends. Its Prometheus goes back further, and has the node before an eviction.
  * Pods and events have the kubelet's own message, and ends that were never scraped.
  */
-import { count, sentences } from '../../advice/words/wording.ts';
+
 import { asPodName } from '../../cluster/workload-name.ts';
 import { describeError } from '../../foundation/errors.ts';
+import { count, sentences } from '../../foundation/words.ts';
 import type { PodEnd } from '../../history/pod-end.ts';
 import { KubernetesApiError } from '../../kubernetes/api.ts';
 import type { EndingScope } from '../../kubernetes/live-endings.ts';

@@ -7,8 +7,9 @@
  * hourly, and every other hour once a day. If it finds a difference, as after a backfill, it checks all hours and rereads
  * those that changed.
  */
+
+import { type HourRange, hourMs } from '../../foundation/time.ts';
 import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
-import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';

@@ -1,5 +1,5 @@
 /** What the reader does for the core. These tasks have their own lane, so they never wait for those in steps.ts. */
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { hourMs } from '../../foundation/time.ts';
 import { schedule, type TaskName } from '../../inputs/refresh/schedule.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';

@@ -1,6 +1,6 @@
+import { hourMs } from '../../foundation/time.ts';
 import type { HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import type { UsageQuestion } from './read-usage.ts';

@@ -3,9 +3,8 @@
 import { type InputProblem, problem } from '../../cluster/problem.ts';
 import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
 import { workloadText } from '../../cluster/workload.ts';
-import { formatMoment } from '../../foundation/time.ts';
+import { formatMoment, type HourRange, hourMs } from '../../foundation/time.ts';
 import { describeKills, type ScrapedKill } from '../../history/kills.ts';
-import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
 import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../inputs/refresh/extras.ts';
 import type { TaskName } from '../../inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';

@@ -6,8 +6,8 @@
 
 import { recentMs } from '../../dangers/danger.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { hourAt } from '../../foundation/time.ts';
 import { askResizedLimits } from '../../inputs/ledger/changed-pods.ts';
-import { hourAt } from '../../inputs/queries/hours.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { killsOf } from '../../ledger/kills.ts';
 import { findLife, windowAt } from '../../ledger/ledger.ts';

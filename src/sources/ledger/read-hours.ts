@@ -1,6 +1,6 @@
 /** Reads some hours of all pods in question, and notes that they were read. */
 
-import { type HourRange, hourAt, hourMs } from '../../inputs/queries/hours.ts';
+import { type HourRange, hourAt, hourMs } from '../../foundation/time.ts';
 import { forget } from '../../ledger/forget.ts';
 import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
 import { killKey, killsOf } from '../../ledger/kills.ts';

@@ -1,11 +1,12 @@
 /** Reads all that the core needs of the past: the hourly peaks of pods, and the requests of those that were resized. */
 
 import { finishInBackground } from '../../foundation/background.ts';
+import { type HourRange, hourAt } from '../../foundation/time.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
 import { askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
 import { partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
-import { type HourlySeries, type HourRange, hourAt } from '../../inputs/queries/hours.ts';
+import type { HourlySeries } from '../../inputs/queries/hours.ts';
 import { narrow } from '../../inputs/queries/scope.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import { hoursIn, rangesOf, recordTotal } from '../../ledger/hour-states.ts';

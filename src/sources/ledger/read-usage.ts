@@ -3,20 +3,14 @@
 import { podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
-import { formatDuration } from '../../foundation/time.ts';
+import { formatDuration, hourAt, hourMs } from '../../foundation/time.ts';
 import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
 import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger/ledger-columns.ts';
 import { askOwners, type OwnedKind, ownedLabels } from '../../inputs/ledger/past-owners.ts';
 import { askContainerPeaks, askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
 import { askLoweredSpecs, askSomeSpecs, askSpecs } from '../../inputs/ledger/spec-inputs.ts';
 import { askByName } from '../../inputs/queries/ask-in-parts.ts';
-import {
-  askHours,
-  type HourlySeries,
-  type HoursQuestion,
-  hourAt,
-  hourMs,
-} from '../../inputs/queries/hours.ts';
+import { askHours, type HourlySeries, type HoursQuestion } from '../../inputs/queries/hours.ts';
 import { narrow, type QueryScope } from '../../inputs/queries/scope.ts';
 import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
 import { askCreationTimes } from '../../inputs/workloads/owner-inputs.ts';

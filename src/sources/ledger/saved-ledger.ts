@@ -4,7 +4,7 @@ import type { Config } from '../../config/options.ts';
 import { tenantOf } from '../../config/tenant.ts';
 import { describeError } from '../../foundation/errors.ts';
 import type { Logger } from '../../foundation/logger.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { hourMs } from '../../foundation/time.ts';
 import { queryScope } from '../../inputs/queries/scope.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import { readWindowFile, setWindowFileAside, writeWindowFile } from './window-file.ts';

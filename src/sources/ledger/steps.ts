@@ -1,6 +1,6 @@
 /** What the reader has to do for the extras. The intervals are in inputs/refresh/schedule.ts. */
 
-import { type HourRange, hourAt } from '../../inputs/queries/hours.ts';
+import { type HourRange, hourAt } from '../../foundation/time.ts';
 import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import { windowAt } from '../../ledger/ledger.ts';

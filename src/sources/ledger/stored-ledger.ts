@@ -1,7 +1,7 @@
 /** The facts of a ledger in a window file of format 2 or 3. Rows are stored next to them, in the order in which they are named here. */
 import { z } from 'zod';
 import { joinKey } from '../../cluster/keys.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { hourMs } from '../../foundation/time.ts';
 import type { HourRow } from '../../ledger/hour-rows.ts';
 import { killStepsOf, recordKills } from '../../ledger/kills.ts';
 import { type Ledger, type Life, noteTemplate, podsNamed, type TemplateSpec } from '../../ledger/ledger.ts';

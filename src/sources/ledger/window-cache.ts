@@ -12,10 +12,10 @@
 import { createHash } from 'node:crypto';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { describeError } from '../../foundation/errors.ts';
+import { hourMs } from '../../foundation/time.ts';
 import { askDigests, emptyDigest } from '../../inputs/history/hour-digests.ts';
 import { askTotal, type TotalQuestion } from '../../inputs/history/hour-totals.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
 import { discardAfter, forget } from '../../ledger/forget.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { killKey, killsOf } from '../../ledger/kills.ts';

@@ -3,14 +3,9 @@ import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { type NodeLife, type PastNodesLookup, pastNodesLookup } from '../../cluster/node-supply.ts';
 import { poolLabelsOf, traitsOf } from '../../cluster/node-traits.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { type HourRange, hourMs } from '../../foundation/time.ts';
 import { allocatableQuery, traitsQuery } from '../../inputs/pools/pool-queries.ts';
-import {
-  askHours,
-  type HourlyQuery,
-  type HourlySeries,
-  type HourRange,
-  hourMs,
-} from '../../inputs/queries/hours.ts';
+import { askHours, type HourlyQuery, type HourlySeries } from '../../inputs/queries/hours.ts';
 import { livesOf, type NodeSeries, recordLife } from '../../ledger/node-week.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 

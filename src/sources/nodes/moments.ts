@@ -4,6 +4,7 @@
  * Allocatable and used memory are sampled every 5 minutes, or every 30 above 1,000 nodes. Requests are sampled every 5
  * minutes up to 333 pods, 15 up to 1,000, 30 up to 2,000, and 60 above that.
  */
+
 import pLimit from 'p-limit';
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
 import { nodeFinder } from '../../cluster/nodes.ts';
@@ -11,6 +12,7 @@ import type { NodeTraits } from '../../cluster/pools.ts';
 import { amountOf } from '../../cluster/scheduling.ts';
 import { finishInBackground } from '../../foundation/background.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { type HourRange, hourMs, minuteMs } from '../../foundation/time.ts';
 import {
   allocatableQuery,
   hostsQuery,
@@ -18,7 +20,6 @@ import {
   nodeUsageSources,
 } from '../../inputs/pools/pool-queries.ts';
 import { askHistoryInParts, askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { type HourRange, hourMs } from '../../inputs/queries/hours.ts';
 import { narrow } from '../../inputs/queries/scope.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import type { NodeSeries } from '../../ledger/node-week.ts';
@@ -42,7 +43,6 @@ interface SizedNode extends NodeSeries {
   readonly labels: Labels;
 }
 
-const minuteMs = 60_000;
 /** One query of requests evaluates at most this many pods times steps. */
 const maxPodSteps = 72_000;
 const requestQueriesAtOnce = 2;

@@ -2,9 +2,9 @@
 import { joinKey } from '../../cluster/keys.ts';
 import type { FindNode } from '../../cluster/nodes.ts';
 import { finishInBackground } from '../../foundation/background.ts';
-import { parseDurationMs } from '../../foundation/time.ts';
+import { type HourRange, hourMs, parseDurationMs } from '../../foundation/time.ts';
 import { nodeUsageQueries, onFewNodes } from '../../inputs/catalogue/node-peaks.ts';
-import { askHours, type HourlyQuery, type HourRange, hourMs } from '../../inputs/queries/hours.ts';
+import { askHours, type HourlyQuery } from '../../inputs/queries/hours.ts';
 import { narrow } from '../../inputs/queries/scope.ts';
 import type { NodeSeries } from '../../ledger/node-week.ts';
 import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../ranking/node-days.ts';

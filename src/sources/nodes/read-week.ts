@@ -1,8 +1,8 @@
 /** The only code that advances the week of nodes. */
 import { finishInBackground } from '../../foundation/background.ts';
 import type { Steps } from '../../foundation/steps.ts';
+import { type HourRange, hourAt, hourMs } from '../../foundation/time.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { type HourRange, hourAt, hourMs } from '../../inputs/queries/hours.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import {
   forgetNodesBefore,

@@ -1,5 +1,7 @@
 /** The history of containers that may be growing into their limit. */
+
 import { groupBy, valueAt } from '../../foundation/maps.ts';
+import { minuteMs } from '../../foundation/time.ts';
 import { containerRunsQuery } from '../../inputs/containers/limit-queries.ts';
 import { askByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
 import type { Series } from '../../prometheus/client.ts';
@@ -12,7 +14,6 @@ type Run = (readonly [atMs: number, bytes: number])[];
 /** The runs of one container, by the cgroup id of each. */
 export type Runs = ReadonlyMap<string | undefined, Run>;
 
-const minuteMs = 60_000;
 const [fast, , slow] = timeScales;
 
 /**

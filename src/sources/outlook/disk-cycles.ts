@@ -1,7 +1,8 @@
 /** Reads at which levels the disks of nodes stopped filling in the last week. */
 import { clusterOf, joinKey } from '../../cluster/keys.ts';
+import { hourAt } from '../../foundation/time.ts';
 import { leastAvailableQuery } from '../../inputs/catalogue/disk-inputs.ts';
-import { askHours, type HourlySeries, hourAt } from '../../inputs/queries/hours.ts';
+import { askHours, type HourlySeries } from '../../inputs/queries/hours.ts';
 import { type QueryScope, series } from '../../inputs/queries/scope.ts';
 import { createTimer, runTimed } from '../../inputs/refresh/schedule.ts';
 import { maxBy } from '../../prometheus/promql.ts';

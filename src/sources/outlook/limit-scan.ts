@@ -3,9 +3,9 @@
  */
 
 import { sortBy } from '../../foundation/sort.ts';
+import { hourAt } from '../../foundation/time.ts';
 import { limitRatioQuery, podRunsQuery } from '../../inputs/containers/limit-queries.ts';
 import { askByName, askSamples, maxObjectsByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { hourAt } from '../../inputs/queries/hours.ts';
 import { createTimer } from '../../inputs/refresh/schedule.ts';
 import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
 import type { Sample } from '../../prometheus/client.ts';

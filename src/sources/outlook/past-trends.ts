@@ -2,11 +2,13 @@
  * Reads the signals of nodes with little headroom over the last hour. A service that has just started uses them to tell how long
  * each warning has been pending, so that it warns at the same time as one that kept running.
  */
+
 import { mountOf } from '../../cluster/disk-and-pids.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { configurableDiskSignals } from '../../config/disk-settings.ts';
 import { valueAt } from '../../foundation/maps.ts';
 import { extend } from '../../foundation/objects.ts';
+import { minuteMs } from '../../foundation/time.ts';
 import { availableField } from '../../inputs/catalogue/disk-inputs.ts';
 import { subtract } from '../../kubelet/headroom.ts';
 import type { Answer, PrometheusClient, Series } from '../../prometheus/client.ts';
@@ -21,7 +23,6 @@ import { readAvailable } from './disk-growth.ts';
 import { fallSince } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
-const minuteMs = 60_000;
 /** With more nodes than this, the queries cover all nodes, and use a longer step to stay small. */
 const fewNodes = 20;
 

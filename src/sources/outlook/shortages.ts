@@ -6,14 +6,15 @@
  * day if its last sample looked bad: less than 5% of its capacity was left, or less than its usage had just grown by. Other
  * silent nodes have the state unknown.
  */
+
 import { causeOfShortage } from '../../advice/causes/node-memory.ts';
 import type { LastShortage, Node, ShortageCause } from '../../cluster/cluster.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { groupBy } from '../../foundation/maps.ts';
+import { hourMs, minuteMs } from '../../foundation/time.ts';
 import { momentOf, newestFirst, type PodEnd } from '../../history/pod-end.ts';
 import { collectNodeHour, nodeQueries } from '../../inputs/history/node-hour.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { PrometheusError } from '../../prometheus/failures.ts';
@@ -22,7 +23,6 @@ import { tightAmount } from '../../ranking/signal-state.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
 import { keyOfNode } from './node-usage.ts';
 
-const minuteMs = 60_000;
 /** How far back the last samples of a silent node are looked for. */
 const longestSilenceMs = 24 * hourMs;
 /** The most nodes or kills to analyze at once, at about ten queries each. */

@@ -1,4 +1,4 @@
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { hourMs } from '../../foundation/time.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 
 /** After `sinceMs`, up to and including `untilMs`. */

@@ -2,14 +2,13 @@
 
 import type { AlertState } from '../../dangers/alert-state.ts';
 import { type EndKind, type EndProgress, progressKeptMs } from '../../dangers/end-progress.ts';
+import { minuteMs } from '../../foundation/time.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { series } from '../../inputs/queries/scope.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { rangeUntil } from '../../prometheus/range-until.ts';
 import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
 import type { AlertFacts } from './recent-ends.ts';
-
-const minuteMs = 60_000;
 
 /** Its result says whether the state has been restored. */
 export const earlierAlerts: SnapshotExtra<boolean, AlertFacts> = {

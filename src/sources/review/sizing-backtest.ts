@@ -3,8 +3,7 @@
 import type { WorkloadKey } from '../../cluster/pod.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { describeError } from '../../foundation/errors.ts';
-import { formatMoment } from '../../foundation/time.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
+import { dayMs, formatMoment, hourMs } from '../../foundation/time.ts';
 import { series } from '../../inputs/queries/scope.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
@@ -36,7 +35,6 @@ interface TestRange {
   readonly nowMs: number;
 }
 
-const dayMs = 24 * hourMs;
 const minHistoryDays = 3;
 /** Three of ten days. A shorter history is split in the same way, and sized from less than the window. */
 const minLaterShare = 0.3;

@@ -8,8 +8,8 @@ import { commonestValue } from '../../cluster/teams.ts';
 import { workloadLookup, workloadText } from '../../cluster/workload.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { hourMs } from '../../foundation/time.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { hourMs } from '../../inputs/queries/hours.ts';
 import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
 import { askPastLabels, exportedName } from '../../inputs/workloads/pod-labels.ts';
 

@@ -2,9 +2,9 @@
 import { joinKey } from '../../cluster/keys.ts';
 import { isPodOf, type PodPrefixes } from '../../cluster/pod-prefixes.ts';
 import { groupBy, valueAt } from '../../foundation/maps.ts';
+import { hourAt } from '../../foundation/time.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
-import { hourAt } from '../../inputs/queries/hours.ts';
 import type { StepsQuestion } from '../../inputs/workloads/usage-steps.ts';
 import { askUsageSteps, usageStepMs } from '../../inputs/workloads/usage-steps.ts';
 import type { Series } from '../../prometheus/client.ts';

@@ -1,5 +1,5 @@
-import { periodText } from '../../advice/words/wording.ts';
 import type { PastEviction } from '../../answers/past.ts';
+import { periodText } from '../../foundation/words.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
-import { count } from '../../advice/words/wording.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import type { EvictionList, EvictionRow } from '../../answers/past.ts';
 import { searchMatcher } from '../../cluster/workload-name.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { compareText } from '../../foundation/text.ts';
 import { parseDurationMs } from '../../foundation/time.ts';
+import { count } from '../../foundation/words.ts';
 import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
 import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

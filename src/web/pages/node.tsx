@@ -1,9 +1,10 @@
 import { describeDays } from '../../advice/nodes/node-outlook.ts';
 import { causeName } from '../../advice/threats/threat-names.ts';
-import { thresholdNames, windowName } from '../../advice/words/wording.ts';
+import { thresholdNames } from '../../advice/words/wording.ts';
 import type { DangerRow } from '../../answers/dangers.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { NodeMemory } from '../../answers/past.ts';
+import { windowName } from '../../foundation/words.ts';
 import {
   type Address,
   apiPath,

@@ -1,8 +1,8 @@
 import { describeDays } from '../../advice/nodes/node-outlook.ts';
 import { resourceTitles } from '../../advice/words/signal-wording.ts';
-import { count } from '../../advice/words/wording.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes.ts';
 import { compareText } from '../../foundation/text.ts';
+import { count } from '../../foundation/words.ts';
 import { SIGNALS } from '../../kubelet/threshold.ts';
 import { exceptionNames } from '../../ranking/memory-eviction.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';

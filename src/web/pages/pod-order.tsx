@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { isHelpful } from '../../advice/remedies/helpful-change.ts';
 import { preemptionEffect } from '../../advice/remedies/side-effects.ts';
-import { requestText, windowName } from '../../advice/words/wording.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import { requestText, windowName } from '../../foundation/words.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
-import { count } from '../../advice/words/wording.ts';
 import type { NodeDetail } from '../../answers/nodes.ts';
 import type { Simulation } from '../../answers/simulation.ts';
+import { count } from '../../foundation/words.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { Absent, Card, Notice, PageHead, Result } from '../parts/layout.tsx';

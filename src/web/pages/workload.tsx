@@ -1,7 +1,6 @@
 /** One workload: its step, its week and its pods. The alerts about workloads link here. */
 
 import type { ComponentChildren } from 'preact';
-import { count } from '../../advice/words/wording.ts';
 import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList } from '../../answers/kills.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
@@ -9,6 +8,7 @@ import type { PodList } from '../../answers/pods.ts';
 import { noStepText, usageText } from '../../answers/workload-lead.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
 import { ownerNameOf } from '../../cluster/role.ts';
+import { count } from '../../foundation/words.ts';
 import type { Address } from '../address.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';

@@ -1,10 +1,10 @@
 import { requestRatioText, workloadRatio } from '../../advice/words/ratio-wording.ts';
-import { count } from '../../advice/words/wording.ts';
 import type { EvictionList } from '../../answers/past.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { kindMatcher, searchMatcher } from '../../cluster/workload-name.ts';
 import { formatAmount, formatMebibytes } from '../../foundation/byte-text.ts';
 import { compareText } from '../../foundation/text.ts';
+import { count } from '../../foundation/words.ts';
 import { aboveLimitText, totalsOf } from '../../review/totals.ts';
 import {
   heldRequestText,

@@ -1,4 +1,4 @@
-import { enumerate } from '../../advice/words/wording.ts';
+import { enumerate } from '../../foundation/words.ts';
 import { type Address, replaceParameters } from '../address.ts';
 import { useService } from '../service.tsx';
 import { SelectField } from './fields.tsx';

@@ -1,8 +1,8 @@
 /** An entry of the list of dangers, as the page of its node shows it. */
 import type { ComponentChildren } from 'preact';
-import { count } from '../../advice/words/wording.ts';
 import type { DangerList, DangerRow } from '../../answers/dangers.ts';
 import type { DangerTime } from '../../dangers/danger.ts';
+import { count } from '../../foundation/words.ts';
 import { type Address, apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { CommandStep } from './actions.tsx';

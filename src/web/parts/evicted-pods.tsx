@@ -1,6 +1,6 @@
-import { count, periodText } from '../../advice/words/wording.ts';
 import type { EvictionList, EvictionRow } from '../../answers/past.ts';
 import { searchMatcher } from '../../cluster/workload-name.ts';
+import { count, periodText } from '../../foundation/words.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Notice } from './layout.tsx';

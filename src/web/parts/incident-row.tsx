@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
-import { count, enumerate, periodText } from '../../advice/words/wording.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { fullName } from '../../cluster/names.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { count, enumerate, periodText } from '../../foundation/words.ts';
 import { countedText, otherCauseText, signalText } from '../../history/history-wording.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';

@@ -1,7 +1,7 @@
 import { killCauseNames } from '../../advice/words/kill-wording.ts';
-import { count } from '../../advice/words/wording.ts';
 import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList, KillRow } from '../../answers/kills.ts';
+import { count } from '../../foundation/words.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Absent, capitalized, Fold, Sentences } from './layout.tsx';

@@ -1,9 +1,8 @@
-import { count } from '../../advice/words/wording.ts';
 import type { PodPeaks } from '../../answers/pods.ts';
+import { hourMs } from '../../foundation/time.ts';
+import { count } from '../../foundation/words.ts';
 import { bytesText } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
-
-const hourMs = 3_600_000;
 
 interface PeakChartProps extends Pick<PodPeaks, 'hours' | 'requestBytes'> {
   readonly limitBytes?: number | undefined;

@@ -1,8 +1,7 @@
 import type { JSX } from 'preact';
 import type { PoolWeek } from '../../answers/pools.ts';
+import { dayMs } from '../../foundation/time.ts';
 import { BarChart } from './bar-chart.tsx';
-
-const dayMs = 86_400_000;
 
 /** The allocatable, requested and used memory of a pool, hour by hour. An unknown hour stays empty. */
 export function PoolChart({ pool, week }: { readonly pool: string; readonly week: PoolWeek }): JSX.Element {

@@ -1,8 +1,8 @@
 /** A node as a bar: what is outside pods, then its pods in front of the threshold, the next to be evicted nearest to it. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { count } from '../../advice/words/wording.ts';
 import type { DangerRow } from '../../answers/dangers.ts';
+import { count } from '../../foundation/words.ts';
 import type { Signal } from '../../kubelet/threshold.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText } from './amount.tsx';

@@ -1,7 +1,6 @@
+import { hourMs } from '../../foundation/time.ts';
 import { type Address, replaceParameters } from '../address.ts';
 import { SelectField } from './fields.tsx';
-
-const hourMs = 3_600_000;
 
 /** Shows another time in UTC, like every time on the page, in the command line and in alerts. */
 export function TimePicker({ address }: { readonly address: Address }) {

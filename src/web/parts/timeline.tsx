@@ -1,14 +1,14 @@
 /** The evictions and OOM kills of a week, on one line for each workload. */
 
-import { count } from '../../advice/words/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
+import { dayMs } from '../../foundation/time.ts';
+import { count } from '../../foundation/words.ts';
 import { viewAddress } from '../address.ts';
 import { AbsentEnds } from './absent-ends.tsx';
 import { Fold, Sentences } from './layout.tsx';
 import { type End, type Week, weekDays } from './week.ts';
 
-const dayMs = 86_400_000;
 const weekMs = weekDays * dayMs;
 /** Ends that are closer in time share a mark. */
 const slots = 84;

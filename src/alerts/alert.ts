@@ -6,7 +6,7 @@ export interface AlertSetting {
   readonly help: string;
 }
 
-export interface Threshold extends AlertSetting {
+interface Threshold extends AlertSetting {
   readonly default: string;
 }
 

@@ -5,7 +5,7 @@ import { parseCopiedYaml } from '../foundation/yaml-documents.ts';
 import { at, isMapping, listAt, textAt } from '../repository/data.ts';
 import { type ChartValues, valuesSchema } from './chart-schema.ts';
 
-export interface ChartFile {
+interface ChartFile {
   readonly values: ChartValues;
   /** The fields through which the release gets more values, such as `valuesFrom`. */
   readonly unread: readonly string[];

@@ -17,7 +17,7 @@ export function withoutCover(expr: string): string {
 }
 
 /** A line that ends with `# if NAME` is kept only if that is true. */
-export type Modes = Readonly<Record<'share' | 'hours' | 'exposed', boolean>>;
+type Modes = Readonly<Record<'share' | 'hours' | 'exposed', boolean>>;
 
 /** @param given the settings of one alert, without defaults. */
 export function modesOf({ timeOver, share, exposedOnly }: Readonly<Record<string, string>>): Modes {

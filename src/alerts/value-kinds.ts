@@ -1,4 +1,4 @@
-export interface ValueKind {
+interface ValueKind {
   /** The chart checks values with it too, so it must mean the same in Go. */
   readonly pattern: string;
   /** Completes "must be …". */

@@ -42,7 +42,7 @@ const signalPod = z
       .describe('How much more the node can give, at least, before this pod is evicted.'),
   })
   .register(answerSchemas, { id: 'PressurePod' });
-export type SignalPod = z.infer<typeof signalPod>;
+type SignalPod = z.infer<typeof signalPod>;
 
 export const diskAndPidFields = {
   pressureOrder: z
@@ -67,7 +67,7 @@ export const diskAndPidFields = {
     .nullable()
     .describe("What fills the disk; null without the kubelet's stats summary."),
 };
-export type DiskAndPidFacts = z.infer<z.ZodObject<typeof diskAndPidFields>>;
+type DiskAndPidFacts = z.infer<z.ZodObject<typeof diskAndPidFields>>;
 
 export function diskAndPidFacts(ranked: RankedNode): Unwritten<DiskAndPidFacts> {
   const worst = worstSignal(ranked).signal;

@@ -55,7 +55,7 @@ export const nodeDangerField = z
   .describe('The worst signal if it is in danger, then the nearest limit of a pod, then memory.')
   .register(answerSchemas, { id: 'NodeDanger' });
 
-export type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'tied' | 'distance'>;
+type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'tied' | 'distance'>;
 
 export interface PodInDanger {
   readonly ranked: RankedPod;

@@ -119,7 +119,7 @@ export function nodeListOf(snapshot: Snapshot, cluster?: string, choice?: Signal
 }
 
 /** A row of `evictrank nodes`. */
-export interface ListedNode extends NodeRow {
+interface ListedNode extends NodeRow {
   /** Of the row's signal, in its unit. */
   readonly signalHeadroom: number | null;
   /** For the chosen signal, or for all. */

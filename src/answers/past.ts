@@ -248,7 +248,7 @@ export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEv
   };
 }
 
-export interface WantedEviction {
+interface WantedEviction {
   /** Undefined = any. */
   readonly namespace: string | undefined;
   /** Of the pod or its workload. */

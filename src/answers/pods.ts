@@ -80,7 +80,7 @@ export const podListParameters = z.strictObject({
     .describe('Pods to skip, after the cursor if there is one.'),
   cursor: z.string().max(4096).optional().describe('nextCursor of the previous page.'),
 });
-export type PodListQuery = z.output<typeof podListParameters>;
+type PodListQuery = z.output<typeof podListParameters>;
 export type PodListParameters = z.input<typeof podListParameters>;
 
 const priorityFields = { priority: z.int(), priorityClass: z.string().nullable() };

@@ -15,7 +15,7 @@ export interface PoolRow extends Unwritten<CapacityFields> {
   readonly pools: Cluster['pools'];
 }
 
-export interface PoolColumn {
+interface PoolColumn {
   readonly title: string;
   readonly text: (row: PoolRow) => string;
   readonly align?: 'right';

@@ -35,7 +35,7 @@ export function listedAsDrained({ drainedNodes = [], removal }: PoolCapacity): r
   return drainedNodes.filter((name) => !removal?.kept?.some(({ node }) => node === name));
 }
 
-export interface SummaryLine {
+interface SummaryLine {
   readonly text: string;
   /** The command that ends the line. A view must keep it fit for copying. */
   readonly command?: string;

@@ -12,7 +12,7 @@ export const apiFlag = '--kubernetes.pod-specs';
 /** Series show no emptyDir, hostPath or selector, so people get names only if the Kubernetes API listed all objects. */
 export const hasReadApi = ({ unlisted }: Removal): boolean => unlisted?.length === 0;
 
-export interface RemovalSteps {
+interface RemovalSteps {
   readonly namingCommand: string | undefined;
   readonly removalNote: string | undefined;
   readonly drainCommands: readonly string[];

@@ -34,7 +34,7 @@ export function signalChoice(name: SignalName): SignalChoice {
   return (ranked) => (name === signal ? signal : nearestOfResource(ranked, signal));
 }
 
-export type ChosenFacts = Pick<SignalFacts, 'signal' | 'state' | 'sentence' | 'nextPod'>;
+type ChosenFacts = Pick<SignalFacts, 'signal' | 'state' | 'sentence' | 'nextPod'>;
 
 export function chosenFacts(ranked: RankedNode, signal: RowSignal): Unwritten<ChosenFacts> {
   const { nextPod } = nodeSignalOf(ranked, signal);

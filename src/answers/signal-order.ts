@@ -39,7 +39,7 @@ export interface SignalOrder extends Omit<MemoryOrder, 'pods'> {
   readonly pods: readonly RankRow[];
 }
 
-export interface OrderChoice {
+interface OrderChoice {
   /** Undefined = memory, and every other signal in danger. */
   readonly signal: SignalName | undefined;
   /** Only memory has peaks. */
@@ -47,7 +47,7 @@ export interface OrderChoice {
   readonly layout: 'auto' | FilesystemLayout;
 }
 
-export interface NodeOrders {
+interface NodeOrders {
   readonly chosen: SignalOrder;
   /** Other signals in danger, unless one was chosen. */
   readonly others: readonly SignalOrder[];

@@ -127,7 +127,7 @@ export const workloadPeaks = z
   .register(answerSchemas, { id: 'WorkloadPeaks' });
 export type WorkloadPeaks = z.infer<typeof workloadPeaks>;
 
-export interface WorkloadChoice {
+interface WorkloadChoice {
   readonly cluster?: string | undefined;
   readonly namespace?: string | undefined;
   readonly kind?: string | undefined;

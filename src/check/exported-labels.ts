@@ -8,7 +8,7 @@ import { labelList } from '../prometheus/promql.ts';
 import { grafanaNodeLabels } from './collectors.ts';
 
 /** As Prometheus has them, such as `label_app_kubernetes_io_name`. */
-export type ExportedLabels = Readonly<Record<LabeledResource, readonly string[]>>;
+type ExportedLabels = Readonly<Record<LabeledResource, readonly string[]>>;
 
 /** With `pods=[*]`, nearly every pod has its own set of labels. The most common sets are read. */
 const maxLabelSets = 1000;
@@ -40,7 +40,7 @@ const wellKnownKeys: readonly string[] = [
   ...grafanaNodeLabels,
 ];
 
-export interface MergedAllowList {
+interface MergedAllowList {
   readonly list: AllowList;
   /** Exported labels whose key is unknown, because an underscore can stand for any punctuation. */
   readonly unresolved: readonly string[];

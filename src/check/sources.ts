@@ -10,7 +10,7 @@ import { PrometheusError } from '../prometheus/failures.ts';
 import type { Probing } from './findings.ts';
 
 /** What one source of an input has, whether or not it is used. After an error, the counts are unknown. */
-export interface SourceReport {
+interface SourceReport {
   readonly metric: string;
   readonly series: number | undefined;
   readonly coveredPods: number | undefined;

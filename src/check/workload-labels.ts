@@ -27,7 +27,7 @@ export async function findUnexportedLabels(probing: Probing): Promise<Finding[]>
     }));
 }
 
-export interface LabelReport {
+interface LabelReport {
   /** The labels that evictrank reads, and those that are exported already. */
   readonly allowList: AllowList;
   readonly findings: readonly Finding[];

@@ -17,7 +17,7 @@ import { asScreen, print } from './terminal/output.ts';
 import { screenText, stepLines, verdictLines } from './terminal/screen.ts';
 import type { Layout } from './terminal/terminal.ts';
 
-export interface PendingName {
+interface PendingName {
   readonly name: string;
   readonly namespace: string | undefined;
   /** True if it names a workload, whose first Pending pod then stands for all. */

@@ -13,7 +13,7 @@ import { withClusterHead } from './terminal/cluster-head.ts';
 import { asScreen, print } from './terminal/output.ts';
 import { scaledToZeroText } from './views/workload-screen.ts';
 
-export interface NameInNamespace {
+interface NameInNamespace {
   /** The name is as the user wrote it, and may include the namespace and the kind. */
   readonly name: string;
   readonly namespace: string;

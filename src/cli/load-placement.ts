@@ -6,7 +6,7 @@ import type { Loaded, Needs, Source } from '../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from './command-context.ts';
 import { load, sourceContext } from './load-source.ts';
 
-export interface LoadedForPlacement extends Loaded {
+interface LoadedForPlacement extends Loaded {
   readonly scheduling: SchedulingFacts;
 }
 

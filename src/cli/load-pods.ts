@@ -18,7 +18,7 @@ import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod
 import { withBackend } from './prometheus-source.ts';
 import { workloadRows } from './views/workload-rows.ts';
 
-export interface ScreenRows {
+interface ScreenRows {
   readonly choice: PodChoice;
   readonly team: ChosenTeam | undefined;
   /** The rank at the peaks depends on all pods of a node. */
@@ -48,7 +48,7 @@ export async function oldPods(present: Snapshot): Promise<readonly Pod[]> {
   }).slice(0, 3);
 }
 
-export interface LoadedPeaks {
+interface LoadedPeaks {
   readonly peaks: readonly WorkloadPeak[];
   /** True if only the workloads with the highest current usage were read. */
   readonly isPartial: boolean;

@@ -13,7 +13,7 @@ import { readNeededNodes } from '../sources/load.ts';
 import { previewTableExtras, ratioAlertExtras } from '../sources/refresher/extra-list.ts';
 import type { Needs, PrometheusSource, SourceContext } from '../sources/source.ts';
 
-export interface PreviewQuestion {
+interface PreviewQuestion {
   readonly settings: RuleSettings;
   readonly tuning: Tuning;
   /** The other formats have the advised raises, which depend on the plan of all workloads. */

@@ -91,7 +91,7 @@ const isDenial = ({ kind }: InputProblem): boolean =>
 
 const problemText = ({ message, remedy }: InputProblem): string => `${message} (${remedy})`;
 
-export interface AnswerScope {
+interface AnswerScope {
   readonly snapshot: Snapshot;
   readonly source: Source;
   /** Default: all. */

@@ -19,7 +19,7 @@ export interface PodChoice extends Selection {
   readonly team?: string;
 }
 
-export type PodTest = (pod: Pod) => boolean;
+type PodTest = (pod: Pod) => boolean;
 
 const qosClasses = ['Guaranteed', 'Burstable', 'BestEffort'];
 

@@ -9,7 +9,7 @@ import type { PodStats } from '../kubernetes/stats-summary.ts';
 import { heldOf, type NearMemoryLimit, nearLimitRatio } from './memory-limits.ts';
 
 /** The memory of one container. The peaks cover the window, and are unknown without a Prometheus. */
-export interface ContainerMemory extends MemoryKinds {
+interface ContainerMemory extends MemoryKinds {
   /** The limit of its cgroup. */
   readonly enforcedBytes?: number | undefined;
   readonly peakBytes?: number | undefined;

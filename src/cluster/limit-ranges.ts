@@ -26,7 +26,7 @@ export interface LimitRange {
   readonly limits: readonly Limit[];
 }
 
-export interface DefaultedSpec {
+interface DefaultedSpec {
   readonly spec: PodSpec;
   /** The LimitRanges that added a request or limit. */
   readonly defaultsFrom: readonly string[];

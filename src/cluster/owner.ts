@@ -27,7 +27,7 @@ export function ownerIn({ labels }: Pick<Sample, 'labels'>): WorkloadRef | undef
 type OwnedKind = 'ReplicaSet' | 'ReplicationController' | 'Job';
 
 /** What tells a pod apart from others with its owner, in addition to its name. Labels are `key=value`. */
-export interface PodTraits {
+interface PodTraits {
   readonly groupLabels?: readonly string[];
   readonly roleLabels?: readonly string[];
   /** From `rolesOfSiblings`. */

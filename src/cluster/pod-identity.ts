@@ -4,7 +4,7 @@
  */
 
 /** An unknown end is open. */
-export interface Lifetime {
+interface Lifetime {
   readonly createdAtMs?: number | undefined;
   readonly endedAtMs?: number | undefined;
 }

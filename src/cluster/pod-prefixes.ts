@@ -21,7 +21,7 @@ export function isPodOf({ own, others, isOfRun }: PodPrefixes, podName: string):
 }
 
 /** Undefined if the names of its running pods don't tell them from those of another workload. */
-export type PrefixLookup = (workload: WorkloadKey, podNames: readonly string[]) => PodPrefixes | undefined;
+type PrefixLookup = (workload: WorkloadKey, podNames: readonly string[]) => PodPrefixes | undefined;
 
 export const prefixOf = ({ name }: WorkloadKey): string => name.replace(':', '-').slice(0, longestPrefix);
 /** A role follows the generated suffix in the names of pods, so it is no part of their common prefix. */

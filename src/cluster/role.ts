@@ -67,7 +67,7 @@ export function withRole(workloadName: string, role: string): string {
 }
 
 /** A pod of an operator. */
-export interface Sibling {
+interface Sibling {
   readonly key: string;
   /** Equal for pods whose owners and names don't tell them apart. */
   readonly workload: string;

@@ -49,7 +49,7 @@ export function readWorkloadName(text: string): WorkloadName {
 }
 
 /** A pod or a row about one. Without a workload, it matches no name of a workload. */
-export interface InWorkload {
+interface InWorkload {
   readonly namespace: string;
   readonly workload?: { readonly kind: string; readonly name: string } | undefined;
 }

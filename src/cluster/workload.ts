@@ -18,7 +18,7 @@ export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name
   return workloadText({ cluster, namespace, kind: workload.kind, name: workload.name });
 }
 
-export type OwnerTextOf = typeof ownerText;
+type OwnerTextOf = typeof ownerText;
 
 /** `ownerText` for many pods. Most pods of a workload share one object, which is faster to look up than a new string. */
 export function ownerTextLookup(): OwnerTextOf {

@@ -71,7 +71,7 @@ export interface Danger {
   readonly place?: DangerPlace | undefined;
 }
 
-export type DangerPlace =
+type DangerPlace =
   | { readonly node: RankedNode; readonly signal: RowSignal }
   | { readonly node: RankedNode; readonly ranked: RankedPod };
 

@@ -10,7 +10,7 @@ export const progressKeptMs = recentMs + reportedMs;
 export const endKinds = ['kills', 'evictions'] as const;
 export type EndKind = (typeof endKinds)[number];
 
-export interface Knowledge {
+interface Knowledge {
   /** The time of a refresh. */
   readonly atMs: number;
   /** That refresh knew all ends up to this time. */
@@ -20,7 +20,7 @@ export interface Knowledge {
 /** The recent refreshes of each cluster, oldest first. The key is '' without a cluster label. */
 export type EndProgress = ReadonlyMap<string, readonly Knowledge[]>;
 
-export interface ProgressRefresh {
+interface ProgressRefresh {
   readonly nowMs: number;
   /** Those with current samples. The others keep their progress, because their samples may still arrive. */
   readonly clusters: ReadonlySet<string>;

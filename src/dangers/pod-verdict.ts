@@ -31,7 +31,7 @@ const verdicts = {
   safe: { word: 'SAFE', level: 'safe' },
 } as const satisfies Record<string, Pick<PodVerdict, 'word' | 'level'>>;
 
-export type VerdictState = keyof typeof verdicts;
+type VerdictState = keyof typeof verdicts;
 export const verdictStates = Object.keys(verdicts) as VerdictState[];
 
 export interface PodVerdict {

@@ -24,7 +24,7 @@ export const fileLimits = {
   yamlTokens: 300_000,
 } as const;
 
-export interface FileErrorDetails {
+interface FileErrorDetails {
   /** `-` is standard input. */
   readonly file?: string | undefined;
   readonly line?: number | undefined;

@@ -10,7 +10,7 @@ export interface Piece {
   readonly itemKind?: string | undefined;
 }
 
-export interface JsonLimits {
+interface JsonLimits {
   readonly bytes: number;
   readonly values: number;
 }

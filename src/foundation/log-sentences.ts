@@ -4,7 +4,7 @@ import { printableLine } from './text.ts';
 export type LogEvent = Readonly<Record<string, unknown>>;
 
 /** Returns the line for an event, or undefined if the event says nothing new. */
-export type LogFormatter = (event: LogEvent) => string | undefined;
+type LogFormatter = (event: LogEvent) => string | undefined;
 
 const prefixes: Readonly<Record<string, string>> = { warn: 'Warning: ', error: 'Error: ' };
 

@@ -4,7 +4,7 @@ import { formatLogfmt } from './logfmt.ts';
 
 export type Logger = Pick<PinoLogger, 'debug' | 'info' | 'warn' | 'error'>;
 
-export type LogFormat = 'auto' | 'json' | 'logfmt' | 'text';
+type LogFormat = 'auto' | 'json' | 'logfmt' | 'text';
 
 interface LoggingProcess extends Pick<NodeJS.Process, 'env' | 'pid'> {
   readonly stderr: { readonly isTTY?: boolean };

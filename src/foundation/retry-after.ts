@@ -1,4 +1,4 @@
-export interface RetryAfterBounds {
+interface RetryAfterBounds {
   /** The time that a date in the header is compared with. */
   readonly nowMs: number;
   readonly longestMs: number;

@@ -29,7 +29,7 @@ const causes: Partial<Record<ErrorCode, string>> = {
 /** A long list is converted piece by piece, each time this many tokens have been read. */
 const tokensPerPiece = 5000;
 
-export interface YamlOptions {
+interface YamlOptions {
   /** Otherwise the last of two equal keys counts, as in kubectl. */
   readonly hasUniqueKeys?: boolean;
   /** Refuses a key that starts or ends with a lookalike character, because its value would be ignored silently. */

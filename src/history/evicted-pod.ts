@@ -10,7 +10,7 @@ import {
 } from '../messages/eviction-message.ts';
 import type { PodEnd } from './pod-end.ts';
 
-export type PodMeaning = EvictionMeaning;
+type PodMeaning = EvictionMeaning;
 type PressureMeaning = Extract<EvictionMeaning, { kind: 'node_pressure' }>;
 
 /** The kubelet's message, with what the pod's spec and status add. Undefined if the message is not understood. */

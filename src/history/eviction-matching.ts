@@ -27,7 +27,7 @@ export interface Suspect {
   readonly neighborsSeenMs?: number;
 }
 
-export interface Match {
+interface Match {
   readonly rise: Rise;
   /** Several if the scrapes can't tell neighboring evictions apart. */
   readonly signals: readonly string[];

@@ -19,7 +19,7 @@ const aftermathMs = 2 * minuteMs;
 /** Bounds the queries for a node that evicts pods all day. */
 const longestMs = 6 * hourMs;
 
-export interface IncidentPeriod {
+interface IncidentPeriod {
   readonly startMs: number;
   /** Whole minutes after the start. */
   readonly endMs: number;
@@ -80,7 +80,7 @@ export function provenShortage(incident: Incident, { pods, headroom }: RankedNod
   return { extraPodUsageBytes: (nearestThreshold(headroom)?.bytes ?? 0) + freedBytes + 1 };
 }
 
-export interface SampledShortage extends Shortage {
+interface SampledShortage extends Shortage {
   readonly atMs: number;
   readonly usage: ReadonlyMap<RankedPod, number | undefined>;
   readonly extraNodeUsageBytes: number;

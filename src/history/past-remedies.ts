@@ -41,7 +41,7 @@ import {
 } from './incident.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
-export interface PastRemedies {
+interface PastRemedies {
   /** Each remedy is enough by itself. The one that removes the cause comes first. */
   readonly remedies: readonly string[];
   /** Sentences on what the replay assumed, and on what did not help. */

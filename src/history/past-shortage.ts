@@ -15,7 +15,7 @@ import { tightAmount } from '../ranking/signal-state.ts';
 import type { RankedNode } from '../ranking/snapshot.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
-export interface Point {
+interface Point {
   readonly at: string;
   readonly available: number;
 }

@@ -6,7 +6,7 @@ import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 /** A pod that is pending at this age may be running seconds later. */
 const startingMs = 60_000;
 
-export interface SampledPods {
+interface SampledPods {
   /** With the other pods, ranked among themselves. */
   readonly node: RankedNode;
   /** Without a rank. */

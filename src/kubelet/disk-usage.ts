@@ -5,7 +5,7 @@ import type { Signal } from './threshold.ts';
 /** `rootfs` is the writable layers of containers. For local volumes, see `isLocalVolume`. */
 type FilesystemStat = 'rootfs' | 'logs' | 'localVolumes';
 
-export type DiskSignal = Extract<Signal, `${'nodefs' | 'imagefs' | 'containerfs'}.${string}`>;
+type DiskSignal = Extract<Signal, `${'nodefs' | 'imagefs' | 'containerfs'}.${string}`>;
 
 /**
  * Filesystems of a node: `single` = one for everything; `dedicated` = a second one for images and writable layers;

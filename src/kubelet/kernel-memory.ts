@@ -77,7 +77,7 @@ function podLevelShare(spec: PodSpec): number {
 }
 
 /** `memoryReservationPolicy` of the KubeletConfiguration (since 1.36); `None` is its default. */
-export type MemoryReservationPolicy = 'None' | 'TieredReservation';
+type MemoryReservationPolicy = 'None' | 'TieredReservation';
 
 /** Settings of a kubelet with the feature gate MemoryQoS. */
 export interface MemoryQosSettings {

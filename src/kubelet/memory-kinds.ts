@@ -42,7 +42,7 @@ export function heldMemory(kinds: MemoryKinds): ByteRange | undefined {
 const usualCacheShare = 0.25;
 
 /** The shared memory in an OOM score, which counts only what is mapped. */
-export interface ScoredSharedMemory extends ByteRange {
+interface ScoredSharedMemory extends ByteRange {
   /** All known shared memory, unless less is known to be mapped. */
   readonly likelyBytes: number;
 }

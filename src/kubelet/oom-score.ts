@@ -1,7 +1,7 @@
 /** How the kernel chooses a process to kill when a node, or the cgroup of all its pods, runs out of memory. */
 import type { NodeMemory } from './headroom.ts';
 
-export interface ScoredProcess {
+interface ScoredProcess {
   readonly memoryBytes: number;
   readonly oomScoreAdj: number;
 }

@@ -8,7 +8,7 @@ export interface UnknownSetting {
   readonly reason: string;
 }
 
-export interface KnownSettings {
+interface KnownSettings {
   readonly settings: KubeletSettings;
   readonly unknown: readonly UnknownSetting[];
 }

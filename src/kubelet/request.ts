@@ -11,7 +11,7 @@ import {
 } from './pod-spec.ts';
 
 /** A pod's requests of one resource, in any unit; undefined = unset. Use bigints for exact sums. */
-export interface RequestParts<A extends number | bigint = number> {
+interface RequestParts<A extends number | bigint = number> {
   readonly containers: readonly (A | undefined)[];
   /** In the order of the spec, because the position of sidecars matters. */
   readonly initContainers: readonly InitRequest<A>[];

@@ -7,7 +7,7 @@ import { ANY_SIGNAL, settingOf, signalOf, withDottedKeys } from './setting-names
 export type Entry = readonly [key: string, value: unknown];
 
 /** The settings of one kubelet. */
-export interface Block {
+interface Block {
   readonly line: number;
   readonly entries: Entry[];
 }

@@ -146,7 +146,7 @@ function podKind(nowMs: number): ObjectKind<z.ZodType<PodRules[]>> {
   return { ...kinds.pods, schema };
 }
 
-export type OnFailure = (error: EvictrankError) => void;
+type OnFailure = (error: EvictrankError) => void;
 
 async function listAll<Schema extends z.ZodType>(
   api: KubernetesApi,

@@ -29,14 +29,14 @@ interface PodStatus {
   readonly initContainerStatuses: readonly ContainerStatus[];
 }
 
-export interface Termination {
+interface Termination {
   readonly container: string;
   readonly reason: string;
   readonly atMs: number | undefined;
 }
 
 /** What the status of a pod says about its end. */
-export interface EndStatus extends EvictionSigns {
+interface EndStatus extends EvictionSigns {
   readonly atMs: number | undefined;
   /** The pod was not ready before its disruption, and no container was running then. */
   readonly wasDown: boolean;

@@ -21,7 +21,7 @@ const uses: Readonly<Record<string, string>> = {
   'list priorityclasses': 'without it, only the priority classes of existing pods are known',
 };
 
-export interface KubectlOptions {
+interface KubectlOptions {
   readonly flags: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
   /** Shows login prompts, such as the address to open. */

@@ -12,7 +12,7 @@ import {
 } from '../kubelet/threshold.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 
-export type DiskAndPidThresholds = Readonly<Partial<Record<DiskOrPidSignal, ThresholdValue>>>;
+type DiskAndPidThresholds = Readonly<Partial<Record<DiskOrPidSignal, ThresholdValue>>>;
 
 type MinimumReclaims = Readonly<Partial<Record<'memory.available' | DiskOrPidSignal, ThresholdValue>>>;
 

@@ -5,7 +5,7 @@ import { describeFileFailure, readText } from '../foundation/files.ts';
 import { compareText } from '../foundation/text.ts';
 import { joinManifests, type Manifests, parseManifests } from './manifests.ts';
 
-export interface ManifestChoice {
+interface ManifestChoice {
   /** For objects without one. */
   readonly namespace: string;
   readonly isRecursive: boolean;

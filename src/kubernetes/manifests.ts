@@ -11,7 +11,7 @@ import { type KubernetesPod, kinds, list, optional, priority, resources } from '
 import { mayStartPods } from './podless-kinds.ts';
 import { needsWindows, unevaluatedRules } from './scheduling-rules.ts';
 
-export interface ManifestObject {
+interface ManifestObject {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
@@ -40,7 +40,7 @@ export interface UncheckedObject extends ManifestObject {
   readonly reason: string;
 }
 
-export interface ManifestClass {
+interface ManifestClass {
   readonly name: string;
   readonly value: number;
   readonly globalDefault: boolean | undefined;

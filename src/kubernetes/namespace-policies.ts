@@ -30,7 +30,7 @@ const limitRange = z
     ),
   })
   .transform(({ metadata, spec }) => ({ ...metadata, limits: spec?.limits ?? [] }));
-export type LimitRange = z.output<typeof limitRange>;
+type LimitRange = z.output<typeof limitRange>;
 
 const scope = z.object({
   scopeName: name,

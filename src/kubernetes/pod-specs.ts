@@ -8,7 +8,7 @@ import { pagesOf } from './live-cluster.ts';
 import { kinds, list } from './objects.ts';
 
 /** All that is kept of a pod's object, which may hold secrets and is a hundred times larger. */
-export interface SpecFacts {
+interface SpecFacts {
   /** The memory request that the kubelet ranks with. */
   readonly requestBytes: number;
   readonly priority: number | undefined;

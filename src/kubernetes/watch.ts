@@ -11,9 +11,9 @@ const watchEvent = z.object({
       .default({}),
   }),
 });
-export type WatchEvent = z.output<typeof watchEvent>;
+type WatchEvent = z.output<typeof watchEvent>;
 
-export interface WatchRequest {
+interface WatchRequest {
   /** Of a list, with a query. */
   readonly path: string;
   readonly resourceVersion: string;

@@ -17,7 +17,7 @@ export interface NamedHours extends Pick<Pod, 'cluster' | 'namespace' | 'name'> 
   readonly hours: number[];
 }
 
-export interface Estimate {
+interface Estimate {
   /** The highest peak in each hour, among all pods that may be the workload's. */
   readonly hours: readonly number[];
   readonly runningPeakBytes: number;

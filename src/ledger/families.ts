@@ -20,12 +20,12 @@ import { noteLastNode } from './ledger.ts';
 import { requestOfSpec } from './pod-peaks.ts';
 import { type SizedRun, sizesOfRuns } from './run-sizes.ts';
 
-export interface OwnerTemplates {
+interface OwnerTemplates {
   readonly owner: WorkloadKey;
   readonly templates: readonly Template[];
 }
 
-export interface Family {
+interface Family {
   readonly key: WorkloadKey;
   /** The runs are merged into one template for each set of amounts, because thousands would be too slow to size. */
   readonly templates: readonly MergedTemplate[];

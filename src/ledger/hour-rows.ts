@@ -90,7 +90,7 @@ export function listHours(row: HourRow | undefined, { first, last }: HourRange):
   return hours;
 }
 
-export interface HourCounts {
+interface HourCounts {
   /** 0 if no hour has data. */
   peakBytes: number;
   observedHours: number;

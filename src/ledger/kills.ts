@@ -64,7 +64,7 @@ function killsOfContainer(steps: readonly KillStep[]): KillStep[] {
 const withCount = (step: KillStep, count: number): KillStep =>
   step.count === count ? step : { ...step, count };
 
-export interface ReplacedSteps {
+interface ReplacedSteps {
   readonly afterMs: number;
   readonly untilMs: number;
   /** Which steps of the period are replaced; omitted = all. */

@@ -98,20 +98,20 @@ export interface Cursor {
 }
 
 /** Both lists are oldest first. */
-export interface KilledContainerSteps {
+interface KilledContainerSteps {
   /** What scrapes showed. One kill can show in several steps. */
   readonly steps: readonly KillStep[];
   /** The steps with new kills. Their `count` is the number of those. */
   readonly kills: readonly KillStep[];
 }
 
-export interface ExaminedKill {
+interface ExaminedKill {
   readonly evidence: KillEvidence;
   readonly examinedAtMs: number;
 }
 
 /** A pod with usage that kube-state-metrics has not listed. */
-export interface UnlistedPod {
+interface UnlistedPod {
   readonly cluster: string | undefined;
   readonly namespace: string;
   readonly name: string;
@@ -195,7 +195,7 @@ export function isService({ spec }: Template): boolean {
   return serviceKinds.includes(spec.creator.kind);
 }
 
-export function templateKey(spec: TemplateSpec): string {
+function templateKey(spec: TemplateSpec): string {
   return JSON.stringify(spec);
 }
 

@@ -13,7 +13,7 @@ import { hourMs } from '../foundation/time.ts';
 export const nodeParts = ['lives', 'peaks', 'moments'] as const;
 export type NodePart = (typeof nodeParts)[number];
 
-export interface KnownNode {
+interface KnownNode {
   readonly id: number;
   /** The last hour of any part. */
   seenHour: number;

@@ -110,7 +110,7 @@ function slicesOfHour(named: NamedPods, hour: number, timeMs: number): Period[] 
     .filter(({ afterMs, untilMs }) => afterMs < untilMs);
 }
 
-export interface SlicePeaks extends PeaksOfSlice {
+interface SlicePeaks extends PeaksOfSlice {
   readonly slice: LifeSlice;
 }
 
@@ -203,7 +203,7 @@ function raiseAges(rows: Ledger['rows'], life: Life, measuredHour: number): void
   }
 }
 
-export interface ColumnAnswer {
+interface ColumnAnswer {
   readonly name: string;
   readonly keys: LabelKeys;
   readonly series: readonly HourlySeries[];

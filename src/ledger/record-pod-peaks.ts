@@ -9,7 +9,7 @@ import { type Ledger, lastCompleteHour, podsNamed } from './ledger.ts';
 import { hoursAroundCreation, type LifeSlice, lookBackMs } from './record-peaks.ts';
 import type { RunningKeys } from './running-keys.ts';
 
-export interface PodPeakAnswer {
+interface PodPeakAnswer {
   readonly keys: LabelKeys;
   readonly timeMs: number;
   readonly podPeaks: readonly HourlySeries[];

@@ -11,7 +11,7 @@ export interface SizedRun {
   readonly firstHour: number;
 }
 
-export interface RunSize<Run> {
+interface RunSize<Run> {
   readonly runs: readonly Run[];
   /** The request of its newest runs. */
   readonly requestBytes: number;

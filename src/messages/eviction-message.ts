@@ -25,7 +25,7 @@ interface Evicted<Kind> extends Choice, Pick<PressureMessage, 'resource' | 'thre
   readonly summary: string;
 }
 
-export interface Rejected extends EndingAdvice {
+interface Rejected extends EndingAdvice {
   readonly kind: 'rejected';
 }
 

@@ -10,7 +10,7 @@ import { squeezed, squeezedPattern } from './plain-text.ts';
 /** Whose memory ran out. */
 type Scope = 'node' | 'all_pods' | 'class' | 'pod' | 'container' | 'other' | 'some_cgroup' | 'unknown';
 
-export interface KernelKill {
+interface KernelKill {
   readonly scope: Scope;
   readonly task: string | undefined;
   readonly limitBytes: number | undefined;

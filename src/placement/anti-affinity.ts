@@ -17,7 +17,7 @@ interface Resident extends Member {
   readonly nodeLabels: LabelMap;
 }
 
-export interface AntiAffinity {
+interface AntiAffinity {
   add(resident: Resident): void;
   /** Tells which nodes are closed to a pod. Replicas share the search. */
   closedTo(pod: Member): (nodeLabels: LabelMap) => boolean;

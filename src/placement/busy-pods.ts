@@ -17,7 +17,7 @@ import { total } from './pool-sums.ts';
 /** A removal must hold all that the week requested. A rollout needs room only for the pods that come and go. */
 export type Purpose = 'rollout' | 'removal';
 
-export interface PoolPast {
+interface PoolPast {
   readonly past: readonly Moment[];
   readonly now: Moment;
   /** The workloads that last ran in this pool, and have no pods now. */

@@ -6,7 +6,7 @@ import { groupPods } from '../ranking/workload-pods.ts';
 import { lastingTaints, sizeOfNode } from '../sizing/node-bounds.ts';
 import { nodeObstacle } from './node-filters.ts';
 
-export interface KnownRules {
+interface KnownRules {
   /** By `workloadText`. */
   readonly rules: ReadonlyMap<string, SchedulingRules | undefined>;
   readonly labelsOf: (node: string) => LabelMap | undefined;

@@ -37,7 +37,7 @@ export function* withPlannedRequests(
   return new Map(pairs);
 }
 
-export interface CountedSpares {
+interface CountedSpares {
   readonly spares: ClusterSpares;
   readonly plannedSpares: ClusterSpares;
   readonly plan: Entries;

@@ -13,7 +13,7 @@ import { nodeObstacle } from './node-filters.ts';
 import { isOfNode } from './node-pools.ts';
 import { podNameOf } from './volumes.ts';
 
-export interface ModelRules {
+interface ModelRules {
   workloadOf(pod: Pod): ModelWorkload;
   /** The lookup returns undefined for a pod that may start on all of these nodes. */
   affinitiesAmong(nodes: readonly RankedNode[]): (pod: Pod) => NodeAffinity | undefined;

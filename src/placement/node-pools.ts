@@ -63,7 +63,7 @@ function lastingTaints({ node }: RankedNode): readonly Taint[] {
 }
 
 /** Nodes that accept the same pods, for estimates that can't check each pod against each node. */
-export interface TaintGroup {
+interface TaintGroup {
   readonly nodes: readonly RankedNode[];
   /** The indexes of the groups that its pods may move to. */
   readonly reaches: ReadonlySet<number>;

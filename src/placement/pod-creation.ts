@@ -27,7 +27,7 @@ export interface Creation {
   readonly uncheckedRules: readonly string[];
 }
 
-export interface TargetCluster {
+interface TargetCluster {
   readonly nodes: readonly RankedNode[];
   /** Undefined if the source has no objects of Kubernetes. */
   readonly objects: NamespaceObjects | undefined;

@@ -19,7 +19,7 @@ export interface CountedPod {
 }
 
 /** One entry of a quota's `hard`. All workloads of a namespace share the object. */
-export interface Allowance {
+interface Allowance {
   readonly quota: string;
   readonly resource: string;
   readonly hard: Quantity;
@@ -33,7 +33,7 @@ export interface Charge {
   readonly nanos: bigint;
 }
 
-export interface QuotaDemands {
+interface QuotaDemands {
   readonly charges: readonly Charge[];
   /** Requests and limits that a quota requires, and that the pod lacks. */
   readonly refusals: readonly string[];
@@ -129,7 +129,7 @@ export function quotaDemands(
   };
 }
 
-export interface Grant {
+interface Grant {
   readonly created: number;
   /** Why the other pods are refused. */
   readonly refusals: readonly string[];

@@ -18,7 +18,7 @@ export interface Spare {
   readonly limit: SpareLimit;
 }
 
-export type SpareCounter = (among: readonly RankedNode[]) => Steps<Spare>;
+type SpareCounter = (among: readonly RankedNode[]) => Steps<Spare>;
 
 /** Returns the lowest count, and of equal ones the first. */
 export function fewest(counts: readonly Spare[]): Spare {

@@ -11,7 +11,7 @@ import type { Snapshot } from '../ranking/snapshot.ts';
 import type { WantedWorkload } from './admission.ts';
 import { podCreation } from './pod-creation.ts';
 
-export interface WantedWorkloads {
+interface WantedWorkloads {
   readonly wanted: readonly WantedWorkload[];
   /** Priority classes whose value is unknown. */
   readonly problems: readonly InputProblem[];

@@ -14,7 +14,7 @@ interface JsonRow {
 
 export type RowReader<Row> = (row: JsonRow, rows: Row[], drop: (timeMs: number) => void) => void;
 
-export interface Envelope {
+interface Envelope {
   readonly status: 'success' | 'error';
   readonly error?: unknown;
   readonly warnings?: readonly string[] | null;

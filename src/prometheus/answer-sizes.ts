@@ -1,7 +1,7 @@
 /** Setting up compression costs Prometheus more than a small query does, and saves almost no bytes. */
 import type { Sample, Series } from './client.ts';
 
-export interface AnswerSizes {
+interface AnswerSizes {
   /** Whether all answers to the query with this id were small. */
   isSmall(id: string): boolean;
   note(id: string, rows: readonly (Sample | Series)[]): void;

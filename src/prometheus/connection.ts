@@ -24,7 +24,7 @@ interface Received {
   readonly clear: Redaction;
 }
 
-export interface Connection {
+interface Connection {
   /** Adds all credentials to a request, and sends it. @throws QueryFailure */
   send(request: HttpRequest, credential: Credential | undefined, signal: AbortSignal): Promise<Received>;
   close(): void;

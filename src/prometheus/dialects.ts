@@ -2,7 +2,7 @@ import type { QueryFailure } from './failures.ts';
 import type { QueryParameters } from './query-request.ts';
 import type { PrometheusSettings } from './settings.ts';
 
-export interface Dialect {
+interface Dialect {
   /** Warnings in a successful response that mean that some data is missing. */
   readonly partialWarning: RegExp;
   /** Adds the backend's own parameters to a query and its times. */

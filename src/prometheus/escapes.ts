@@ -1,5 +1,5 @@
 /** UTF-8 bytes as one character each, and the offset in the original text at which each byte begins. */
-export interface Layer {
+interface Layer {
   readonly bytes: string;
   /** Has one more entry, for the end. */
   readonly offsets: readonly number[];

@@ -7,7 +7,7 @@ import { answerFailure, QueryFailure } from './failures.ts';
 import type { Redaction } from './redaction.ts';
 import type { HeaderValues, HttpResponse } from './transport.ts';
 
-export interface ResponseRules<Row> {
+interface ResponseRules<Row> {
   readonly url: URL;
   readonly readRow: RowReader<Row>;
   readonly longestBody: number;

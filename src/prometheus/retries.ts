@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isRetryable, QueryFailure, requestFailure } from './failures.ts';
 
-export interface Retrying {
+interface Retrying {
   /** Aborted with the reason `timeout` after `timeoutMs`. */
   readonly signal: AbortSignal;
   readonly timeoutMs: number;

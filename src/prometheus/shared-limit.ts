@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import type { PrometheusClient } from './client.ts';
 
-export type LimitClient = (client: PrometheusClient) => PrometheusClient;
+type LimitClient = (client: PrometheusClient) => PrometheusClient;
 
 /** Limits the concurrent queries of several clients. One whose queries hang can hold only its own part of the total. */
 export function sharedLimit(each: number, total: number): LimitClient {

@@ -4,7 +4,7 @@
 import type { Growth } from './signal-row.ts';
 
 /** A level at which a disk stopped filling by itself. */
-export interface TurningPoint {
+interface TurningPoint {
   readonly available: number;
   /** The most free space that the disk lost in one hour on the way to this level. */
   readonly hourlyFall: number;
@@ -40,7 +40,7 @@ export function turningPoints(hours: readonly DiskHour[], capacity: number): Tur
   return points;
 }
 
-export interface DiskLevel {
+interface DiskLevel {
   readonly available: number;
   readonly capacity: number;
   /** What is left until the first threshold. */

@@ -80,7 +80,7 @@ export function otherVictim(ranked: RankedNode, first: Pod): Pod | undefined {
   return other?.pod === first ? undefined : other?.pod;
 }
 
-export type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;
+type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;
 
 /** For the pods of one answer. Orders each node once. */
 export function kernelRankLookup(): KernelRankOf {

@@ -21,7 +21,7 @@ export const timeScales = [
 const startMinutes = 10;
 
 /** Returns the held memory of the container's current run at an earlier time; undefined = no sample. */
-export type MemoryBefore = (minutesAgo: number) => number | undefined;
+type MemoryBefore = (minutesAgo: number) => number | undefined;
 
 /** Seconds until the held memory reaches the limit. Undefined unless the container is growing toward it. */
 export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): number | undefined {
@@ -38,7 +38,7 @@ export function secondsUntilLimit(before: MemoryBefore, limitBytes: number): num
 }
 
 /** What makes a kill come before the held memory reaches the limit. */
-export interface EarlierEnds {
+interface EarlierEnds {
   readonly usedBytes: number;
   /** Additional memory that may or may not be held, because the source can't tell. */
   readonly unsureBytes: number;

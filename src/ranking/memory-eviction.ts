@@ -2,7 +2,7 @@
 import { type Platform, platforms } from '../cluster/platform.ts';
 
 export const memoryExceptions = ['threshold_off', ...platforms] as const;
-export type MemoryException = (typeof memoryExceptions)[number];
+type MemoryException = (typeof memoryExceptions)[number];
 
 interface EvictionFacts {
   readonly node: { readonly platform?: Platform | undefined };

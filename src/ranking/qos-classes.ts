@@ -1,7 +1,7 @@
 import type { QosClass } from '../kubelet/qos.ts';
 import type { RankedNode } from './snapshot.ts';
 
-export type QosCounts = Partial<Record<QosClass, number>>;
+type QosCounts = Partial<Record<QosClass, number>>;
 
 /** Pods of unknown class are not counted. */
 export function countQosClasses({ pods }: RankedNode): QosCounts {

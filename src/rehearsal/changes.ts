@@ -29,7 +29,7 @@ export type Shortage = { readonly pool: string } & (
 );
 
 /** By workload key. */
-export type Shortages = ReadonlyMap<string, Shortage>;
+type Shortages = ReadonlyMap<string, Shortage>;
 
 export interface RehearsedChanges {
   readonly heldBack: Shortages;

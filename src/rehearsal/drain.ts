@@ -45,7 +45,7 @@ type Outcome = Steps<Failure | undefined>;
 export type DrainJudge = (drained: ReadonlySet<ModelNode>, round?: number) => Outcome;
 
 /** When a trial rolls out the plan. */
-export type PlanTime = 'never' | 'before_drain' | 'after_drain';
+type PlanTime = 'never' | 'before_drain' | 'after_drain';
 
 const podsAtOnce = 2_000;
 /** Pods that only avoid each other run short of nodes if they are on most of them, so in a large pool, the fullest nodes stand for all. */

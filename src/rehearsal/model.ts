@@ -13,7 +13,7 @@ export const memoryIn = (amounts: Amounts): number => amounts[0] as number;
 export const cpuIn = (amounts: Amounts): number => amounts[1] as number;
 
 /** The workloads whose pods can't share a node with those of one workload, which may be among them. */
-export interface AntiAffinity {
+interface AntiAffinity {
   readonly keys: ReadonlySet<string>;
   /** The name of that workload, for people. */
   readonly of: string;

@@ -14,14 +14,14 @@ import { type DrainJudge, drainJudge, type Failure, memoryLoad } from './drain.t
 import { type Changes, changedPod, type ModelNode, memoryIn, type PoolModel, podsOf } from './model.ts';
 import { hostOf } from './scheduler.ts';
 
-export interface NodeList {
+interface NodeList {
   /** In the order to drain them. */
   readonly nodes: readonly ModelNode[];
   /** Why one more node can't be removed. */
   readonly limit: RemovalLimit;
 }
 
-export interface RehearsedRemoval extends NodeList {
+interface RehearsedRemoval extends NodeList {
   /** The whole list once the plan is rolled out. It starts with `nodes`. */
   readonly afterPlan: readonly ModelNode[];
 }

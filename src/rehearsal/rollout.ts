@@ -12,7 +12,7 @@ export interface PendingPod {
   readonly host?: Host;
 }
 
-export interface RolloutResult {
+interface RolloutResult {
   /** The new pods without room, by workload key. These workloads were rolled back. */
   readonly pending: Map<string, readonly PendingPod[]>;
   /** The workloads with a new pod that only fitted once an old one had ended. */

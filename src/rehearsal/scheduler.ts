@@ -139,7 +139,7 @@ export function schedule(
   return best;
 }
 
-export interface BusiestState {
+interface BusiestState {
   readonly hosts: readonly Host[];
   /** The pods of the busiest time that today's nodes have no room for. */
   readonly pending: readonly ModelPod[];

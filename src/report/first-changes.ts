@@ -12,7 +12,7 @@ import type { Report } from './report.ts';
 import { findingsOf } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';
 
-export interface FirstChange {
+interface FirstChange {
   /** A workload, a node or the cluster. */
   readonly subject: string;
   readonly finding: Finding;

@@ -18,7 +18,7 @@ import type { Column } from './text.ts';
 import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
 
 /** Of one month. */
-export interface Costs {
+interface Costs {
   readonly requested: number | null;
   readonly freed: number | null;
   readonly added: number | null;
@@ -26,7 +26,7 @@ export interface Costs {
   readonly saved: number | null;
 }
 
-export interface PlannedAmounts extends PlanTotals {
+interface PlannedAmounts extends PlanTotals {
   readonly costs: Costs | null;
 }
 
@@ -44,7 +44,7 @@ export function plannedAmounts(report: Report, workloads?: readonly WorkloadRevi
   };
 }
 
-export interface GroupTotals extends TeamRow {
+interface GroupTotals extends TeamRow {
   /** Those that were found; null if none were, but some may have been missed. */
   readonly evictions: number | null;
   readonly oomKills: number | null;
@@ -106,7 +106,7 @@ export function groupTotals(
   return [...rows.slice(0, mostRows - 1), rowOf(`(${rest.length} others)`, rest)];
 }
 
-export interface GroupTable {
+interface GroupTable {
   readonly title: string;
   readonly columns: readonly Column<GroupTotals>[];
   readonly rows: readonly GroupTotals[];

@@ -18,7 +18,7 @@ import { tradeOffLines } from './trade-off.ts';
 import { trendLines } from './trend.ts';
 import { windowSection } from './window-events.ts';
 
-export interface ReviewHead {
+interface ReviewHead {
   /** What the plan frees and adds. */
   readonly gain: string;
   /** What is requested now. */

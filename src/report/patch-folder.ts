@@ -9,7 +9,7 @@ import type { PatchSections } from './patch.ts';
 import { patchFile } from './patch-file.ts';
 import { yamlText } from './yaml-text.ts';
 
-export interface PatchFolder {
+interface PatchFolder {
   /** Texts by file name. */
   readonly files: ReadonlyMap<string, string>;
   /** Patches that apply only if the manifest has its namespace, because another workload has the same name. */

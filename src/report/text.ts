@@ -47,7 +47,7 @@ export function totalText(bytes: number | undefined): string {
   return bytes === undefined ? '?' : readableBytes(bytes);
 }
 
-export function ratioText(ratio: number | undefined): string {
+function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '?' : percent(ratio);
 }
 
@@ -70,7 +70,7 @@ function recommendationText(review: WorkloadReview): string {
   return `${formatMebibytes(requestBytes)}${setBy === undefined ? '' : ` (${requestSetters[setBy]})`}`;
 }
 
-export const workloadColumns: readonly Column<WorkloadReview>[] = [
+const workloadColumns: readonly Column<WorkloadReview>[] = [
   { title: 'Workload', text: nameOf },
   { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
   { title: 'Request', align: 'right', dropOrder: 10, text: ({ requestBytes }) => mebibytes(requestBytes) },

@@ -13,7 +13,7 @@ import { nameOf, type WorkloadReview } from '../review/review.ts';
 import { costAside, type Price } from './price.ts';
 
 /** Amounts are of one pod. */
-export interface EarlierWorkload {
+interface EarlierWorkload {
   readonly workload: WorkloadKey;
   readonly replicas: number;
   readonly requestBytes: number | undefined;

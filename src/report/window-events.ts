@@ -28,7 +28,7 @@ interface Counted {
   readonly count: number;
 }
 
-export interface WindowEvents {
+interface WindowEvents {
   readonly seconds: number | null;
   readonly evictions: Tally & {
     readonly notForMemory: number;

@@ -37,7 +37,7 @@ import { type Edits, isUnder, pathFrom, readableText } from './working-tree.ts';
 import { amountPath, containerLists, ownerPath } from './workload.ts';
 import { editableDocuments, lineEndOf, withoutAliasesOf, type YamlDocument } from './yaml-edit.ts';
 
-export interface Search extends Target {
+interface Search extends Target {
   readonly renderer: Renderer;
   readonly state: State;
   readonly scope: string;

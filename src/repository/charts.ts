@@ -27,7 +27,7 @@ export interface PackedChart {
   readonly missing: readonly MissingChart[];
 }
 
-export interface MissingChart {
+interface MissingChart {
   /** The path of its values within the parent's values. */
   readonly keys: readonly string[];
   readonly reason: string;

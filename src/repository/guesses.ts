@@ -12,7 +12,7 @@ interface LocalChart {
   readonly keys: readonly string[];
 }
 
-export interface Undeclared {
+interface Undeclared {
   readonly charts: readonly string[];
   readonly files: readonly string[];
   readonly declared: readonly Rendering[];

@@ -11,7 +11,7 @@ export interface Kustomization {
   readonly content: Mapping;
 }
 
-export interface Closure {
+interface Closure {
   readonly files: readonly string[];
   /** Outermost first. */
   readonly kustomizations: readonly Kustomization[];

@@ -23,7 +23,7 @@ import { type ReleaseSource, type Source, valuesKind } from './source.ts';
 import { hasPart } from './words.ts';
 import type { AmountChange, RunningWorkload } from './workload.ts';
 
-export interface MatchedValue {
+interface MatchedValue {
   readonly change: AmountChange;
   readonly path: Path;
 }

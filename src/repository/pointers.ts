@@ -43,7 +43,7 @@ export interface Pointer {
   readonly hasAmount: boolean;
 }
 
-export interface Clues {
+interface Clues {
   /** The renderings that may deploy the workload. */
   readonly related: readonly Chain[];
   /** The literals that a rendering has shown to determine its amount. */

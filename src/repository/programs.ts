@@ -7,7 +7,7 @@ import { describeFileFailure } from '../foundation/files.ts';
 import { inScratchFolder, withCleanup } from '../foundation/scratch-folder.ts';
 import { RenderError, RepositoryError, repositoryLimits } from './limits.ts';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Contents by relative path. */
 export type Contents = ReadonlyMap<string, string | Buffer>;

@@ -14,7 +14,7 @@ import { chainsOf, type ReleaseSource } from './source.ts';
 import { wordsOf } from './words.ts';
 import { isUnder, readableText } from './working-tree.ts';
 
-export interface ReleaseEdit {
+interface ReleaseEdit {
   readonly source: ReleaseSource;
   readonly file: string;
   readonly text: string;

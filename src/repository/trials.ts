@@ -18,7 +18,7 @@ export interface Failure {
 }
 
 /** A target that is in neither map collided with another, and needs a new trial. */
-export interface Trial {
+interface Trial {
   readonly state: State;
   readonly reached: ReadonlyMap<Target, Reached>;
   readonly failed: ReadonlyMap<Target, Failure>;

@@ -5,7 +5,7 @@ import type { WorkloadReview } from '../review/review.ts';
 import { podSpecPath } from '../sizing/workload-patch.ts';
 import { at, bytesOf, listAt, type Path, textAt } from './data.ts';
 
-export interface RunningContainer {
+interface RunningContainer {
   readonly name: string;
   readonly requestBytes: number | undefined;
   readonly limitBytes: number | undefined;

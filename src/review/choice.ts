@@ -9,7 +9,7 @@ import { clusterFindings, type Finding, findAll } from './findings.ts';
 import { dangerOf, nameOf, type Review, unmappedClassesGap, type WorkloadReview } from './review.ts';
 
 /** An empty list allows everything. */
-export interface ReviewFilters {
+interface ReviewFilters {
   readonly namespaces: readonly string[];
   readonly kinds: readonly string[];
   readonly findings: readonly string[];

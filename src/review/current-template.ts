@@ -4,7 +4,7 @@ import { listContainers, type PodSpec } from '../kubelet/pod-spec.ts';
 import { injectorOf } from '../sizing/injected-containers.ts';
 import { explainsRequest } from '../sizing/request-change.ts';
 
-export interface PodOfTemplate {
+interface PodOfTemplate {
   readonly pod: Pod;
   readonly spec: PodSpec;
   /** Undefined = unknown. */

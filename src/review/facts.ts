@@ -13,7 +13,7 @@ import { groupPods } from '../ranking/workload-pods.ts';
 import type { History, PodTemplate, WorkloadHistory } from '../sizing/history.ts';
 import { noFacts, type ReviewFacts } from './workload-sizing.ts';
 
-export interface FactSources extends Pick<History, 'ofWorkload'> {
+interface FactSources extends Pick<History, 'ofWorkload'> {
   readonly snapshot: Snapshot;
   readonly podSpecs: PodSpecs | undefined;
   /** What was queried for this plan. Containers and ages that it lacks come from the templates of the ledger. */

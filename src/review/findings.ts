@@ -113,7 +113,7 @@ export const nodeFindings = {
   },
 } as const satisfies Record<string, FindingRule<NodeSubject>>;
 
-export interface ClusterSubject {
+interface ClusterSubject {
   /** Of evictable pods with a known priority. */
   readonly priorities: Snapshot['priorities'];
   /** Evictable pods whose class has an unknown value. */

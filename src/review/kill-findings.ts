@@ -9,7 +9,7 @@ import { injectorOf } from '../sizing/injected-containers.ts';
 import { limitAfterKill } from '../sizing/recommendation.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
 
-export interface KillExplanation {
+interface KillExplanation {
   /** Completes "killed once…". */
   readonly cause: string;
   /** Precedes the advice about the request; may be empty. */

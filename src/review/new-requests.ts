@@ -18,7 +18,7 @@ export interface NewRequest {
 }
 
 /** The result of simulating the accepted patches, with the default memory loss and pods at their peaks. */
-export interface RequestsPlan<Request> extends Trial {
+interface RequestsPlan<Request> extends Trial {
   readonly accepted: readonly Request[];
   /** Pods that survive in the simulation, but whose node has no room for their new request. They are not in `saved`. */
   readonly withoutRoom: readonly RankedPod[];

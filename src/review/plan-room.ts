@@ -13,7 +13,7 @@ import type { Offer } from './offers.ts';
 import { highestBytes, type ReviewPatch } from './patch-plan.ts';
 import type { Review } from './review.ts';
 
-export interface MissingRoom {
+interface MissingRoom {
   readonly shortage: Shortage;
   /** The lower requests that would make room, if any would: those outside the review's filter, those made by hand, or a flag's. */
   readonly cuts?: 'other_workloads' | 'by_hand' | Offer['flag'] | undefined;
@@ -40,7 +40,7 @@ export interface PlanRoom {
 }
 
 /** The changes that a flag would add to the plan. */
-export interface FlaggedChanges {
+interface FlaggedChanges {
   readonly offers: readonly Offer[];
   readonly killFixes: readonly ReviewPatch[];
 }

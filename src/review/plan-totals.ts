@@ -28,7 +28,7 @@ export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanT
 }
 
 /** Optional text after each amount in the headline, such as its price. */
-export interface Asides {
+interface Asides {
   readonly freed?: string;
   readonly added?: string;
   readonly scope?: string;

@@ -5,7 +5,7 @@ import type { WorkloadSummary } from '../ranking/snapshot.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../sizing/hourly-peaks.ts';
 import type { Confidence } from '../sizing/recommendation.ts';
 
-export type Outcome = 'within' | 'exceeded' | 'unknown';
+type Outcome = 'within' | 'exceeded' | 'unknown';
 
 /** What a workload did after it was sized. */
 export interface LaterUsage {
@@ -15,7 +15,7 @@ export interface LaterUsage {
   readonly isComplete: boolean;
 }
 
-export interface TriedRequest {
+interface TriedRequest {
   readonly requestBytes: number;
   readonly outcome: Outcome;
 }

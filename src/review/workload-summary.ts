@@ -73,7 +73,7 @@ export type KnownWeeks = Map<string, Week>;
 const workloadsAtOnce = 1_000;
 
 /** Both lists are sorted by cluster, namespace, kind and name. */
-export interface Summaries {
+interface Summaries {
   readonly workloads: WorkloadSummary[];
   readonly scaledToZero: ScaledToZeroWorkload[];
 }

@@ -1,6 +1,6 @@
 import type { ApiDeps } from './routes/operation.ts';
 
-export interface WaitingClient {
+interface WaitingClient {
   /** Aborted when the client leaves. */
   readonly signal: AbortSignal;
   /** Called each time the request has to wait for Prometheus. */

@@ -8,7 +8,7 @@ import { endConnection } from './shared/held-answers.ts';
 export type WebServer = Awaited<ReturnType<typeof listen>>;
 
 /** The service can't listen on the address. */
-export class ListenError extends EvictrankError {
+class ListenError extends EvictrankError {
   override readonly name = 'ListenError';
 }
 

@@ -5,7 +5,7 @@ import type { PackedText } from './metrics/packed-text.ts';
 export type Pack = (snapshot: ServedSnapshot) => Promise<PackedText>;
 
 /** What the API and `/metrics` serve after one refresh. */
-export interface PackedRefresh {
+interface PackedRefresh {
   readonly snapshot: ServedSnapshot;
   readonly packed: PackedText;
 }

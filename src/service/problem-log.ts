@@ -20,7 +20,7 @@ function without(problems: Problems, others: Problems): InputProblem[] {
 }
 
 /** Takes the state after each refresh. */
-export type ProblemLog = (state: RefreshState<Pick<SnapshotFacts, 'problems'>>) => void;
+type ProblemLog = (state: RefreshState<Pick<SnapshotFacts, 'problems'>>) => void;
 
 /** Logs each input problem when it begins, and when it ends. */
 export function createProblemLog(logger: Logger): ProblemLog {

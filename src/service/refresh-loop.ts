@@ -15,7 +15,7 @@ import { type AlertFacts, recentEndsOf } from '../sources/refresher/recent-ends.
 import { createRefresher, type Refresher } from '../sources/refresher/refresher.ts';
 import { alertsWithoutExtras, extrasOffUntilMs, type FullHeap, withShortage } from './full-heap.ts';
 
-export interface LoopParts {
+interface LoopParts {
   readonly config: Config;
   readonly logger: Logger;
   /** Each client has connections of its own, so that no part waits for those of another. */

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isHeavyWorkRunning } from '../foundation/heavy-work.ts';
 
-export interface RefreshTimes {
+interface RefreshTimes {
   /** Of the refresh interval; negative if the refresh took longer. */
   readonly leftMs: number;
   /** For how long the refresh has computed. */
@@ -12,7 +12,7 @@ export interface RefreshTimes {
   readonly deferredMs?: number;
 }
 
-export interface Pause {
+interface Pause {
   readonly usualMs: number;
   /** If a first result arrives meanwhile. */
   readonly shortestMs: number;
@@ -29,7 +29,7 @@ export function pauseOf({ leftMs, busyMs }: RefreshTimes): Pause {
 }
 
 /** First results that the last refresh lacked. Each resolves when it is there. */
-export interface AwaitedResults {
+interface AwaitedResults {
   readonly peaks?: Promise<void> | undefined;
   /** The peaks, the history or a late extra. */
   readonly any?: Promise<void> | undefined;

@@ -40,7 +40,7 @@ export interface WorkerData {
   readonly fullHeap?: FullHeap | undefined;
 }
 
-export type QueryEvent = Parameters<QueryObserver['queryDone']>[0];
+type QueryEvent = Parameters<QueryObserver['queryDone']>[0];
 
 /** From the serving thread; the replies go to the port. It is closed if the client leaves. */
 export interface ApiQuestion {

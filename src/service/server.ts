@@ -17,7 +17,7 @@ import { createHeldAnswers, type HoldAnswer } from './shared/held-answers.ts';
 import { clientLeft, HttpProblem, notFound, problemHandler } from './shared/problem-details.ts';
 import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 
-export interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
+interface WebDeps extends Pick<ApiDeps, 'clock' | 'version' | 'intervalMs'> {
   readonly state: () => RefreshState<SnapshotFacts>;
   /** Answers a request to the API. The signal is aborted when its client leaves. */
   readonly ask: (request: ApiRequest, signal: AbortSignal) => Promise<ApiAnswer>;

@@ -1,5 +1,5 @@
 /** What one container may get of its pod's memory. */
-export interface Claim {
+interface Claim {
   readonly weight: number;
   /** Undefined = no bound. */
   readonly mostBytes?: number;

@@ -6,14 +6,14 @@ import { mebibyte } from '../foundation/byte-units.ts';
 
 export type DeclaredHeap = FixedHeap | RelativeHeap;
 
-export interface FixedHeap {
+interface FixedHeap {
   /** As it is written, such as `-Xmx1024m`. */
   readonly setting: string;
   readonly bytes: number;
 }
 
 /** A heap size given as a share of the memory limit. It shrinks with the limit, so it fits any limit. */
-export interface RelativeHeap {
+interface RelativeHeap {
   readonly setting: string;
   /** From 0 to 1. */
   readonly shareOfLimit: number;

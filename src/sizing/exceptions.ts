@@ -9,7 +9,7 @@ import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
 import { roundUp } from './memory-amount.ts';
 import type { Recommendation } from './recommendation.ts';
 
-export type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
+type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
 
 /** The first entry that matches counts. */
 export function exceptionLookup(all: readonly WorkloadException[] = []): ExceptionLookup {

@@ -4,7 +4,7 @@ import { extend } from '../foundation/objects.ts';
 export type { HourlyPeaks };
 
 /** The highest peak / request among a workload's pods in each hour; NaN = today's request applies. */
-export type RequestRatios = readonly number[];
+type RequestRatios = readonly number[];
 
 /**
  * @param hours peak of each hour, oldest first; NaN = no data.

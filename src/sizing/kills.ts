@@ -19,7 +19,7 @@ export interface KilledTemplate extends CountedTemplate {
 }
 
 /** The workload's current state, with which past kills are compared. */
-export interface Today {
+interface Today {
   readonly current: readonly Template[];
   /** The highest usage of a container, by today's name. */
   peakOf(container: string): number;

@@ -40,7 +40,7 @@ export function exceededBounds(raises: readonly Raise[]): string[] {
 /**
  * Returns why the new pods would be refused; empty if they are admitted. An admitted raise uses up quota unless `isOnlyTried`.
  */
-export type AdmissionGate = (raise: Raise, options: { readonly isOnlyTried: boolean }) => string[];
+type AdmissionGate = (raise: Raise, options: { readonly isOnlyTried: boolean }) => string[];
 
 /**
  * Allocates quota to raises in the order of the calls. Lowered requests free none, because they do so only after their rollout.

@@ -31,7 +31,7 @@ export function noteWithCommand(note: string): string {
   return note.replace(new RegExp(`^${flagNotePattern}$`), commandNote);
 }
 
-export type AdvisedChange = Pick<PlanEntry, 'requestBytes' | 'changeBytes' | 'patchJson' | 'containers'>;
+type AdvisedChange = Pick<PlanEntry, 'requestBytes' | 'changeBytes' | 'patchJson' | 'containers'>;
 
 /** The one change that people are shown for a workload. */
 export function advisedChange(entry: PlanEntry): AdvisedChange {

@@ -8,7 +8,7 @@ import { noteSentence } from './plan-entry.ts';
 
 const findCause = 'find out why it grew';
 
-export type RareFacts = Pick<SizingFacts, 'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes'>;
+type RareFacts = Pick<SizingFacts, 'rarePeak' | 'usualPeakBytes' | 'hourly' | 'requestBytes'>;
 
 /** Says what happened, without a subject: "grew to 20.8Gi once". */
 export function rareEventText({ rarePeak, hourly, usualPeakBytes = 0 }: RareFacts, when?: string): string {

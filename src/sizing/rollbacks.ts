@@ -7,7 +7,7 @@ import type { Template } from '../ledger/ledger.ts';
 import type { WorkloadTemplates } from '../ledger/workloads.ts';
 
 /** A ReplicaSet, or the image of a container. */
-export interface Revision {
+interface Revision {
   readonly name: string;
   /** Revisions of one line replace each other: all ReplicaSets, or the images of one container. */
   readonly line: string;
@@ -48,7 +48,7 @@ export interface RevisionNotes {
   readonly rolledBack: readonly string[];
 }
 
-export interface Releases {
+interface Releases {
   /** The templates of revisions that were rolled back. */
   readonly undone: ReadonlySet<Template>;
   /** @param peakAt the place of the peak among the hours of the window. */

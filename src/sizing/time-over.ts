@@ -16,7 +16,7 @@ import type { WorkloadHistory } from './history.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';
 import { type ExcessHours, largeRatio, lastingShare, type OfHours, sumsOf } from './lasting-excess.ts';
 
-export interface Sized {
+interface Sized {
   readonly requestBytes?: number | undefined;
   readonly hourly?: HourlyPeaks | undefined;
 }
@@ -73,7 +73,7 @@ export function excessOfHours(requests: readonly number[], isInRuns = false): Ex
 }
 
 /** One entry for each hour. */
-export interface HourSamples {
+interface HourSamples {
   /** The steps at which a pod ran; 0 = not read. */
   readonly samples: ArrayLike<number>;
   /** The steps at which the hour's worst pod was over the request. */

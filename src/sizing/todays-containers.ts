@@ -5,7 +5,7 @@ import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import type { Template } from '../ledger/ledger.ts';
 
 /** How the containers of one template compare with today's. */
-export interface ContainerChanges {
+interface ContainerChanges {
   /** Today's name of a container; undefined if it was removed. */
   todaysName(container: string): string | undefined;
   /** The containers that all of today's pods have, and this template has under no name. */

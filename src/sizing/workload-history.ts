@@ -37,7 +37,7 @@ import {
 } from './todays-containers.ts';
 
 /** The facts that are read along with the ledger, and how far the ledger can be trusted. */
-export interface Circumstances {
+interface Circumstances {
   readonly window: HourRange;
   /** False if kills may be missing, so that a container without a known kill may have been killed, too. */
   readonly areKillsKnown: boolean;

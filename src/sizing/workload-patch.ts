@@ -2,7 +2,7 @@ import type { WorkloadKey } from '../cluster/pod.ts';
 import { hasRole } from '../cluster/role.ts';
 import { formatQuantity, quantityOfBytes } from '../foundation/quantity.ts';
 
-export interface MemoryList {
+interface MemoryList {
   readonly memory: string;
 }
 

@@ -20,14 +20,14 @@ const minNodeShare = 0.8;
 const minChangeShare = 0.05;
 const minChangeBytes = 64 * mebibyte;
 
-export interface RestartFacts extends ExceptedFacts {
+interface RestartFacts extends ExceptedFacts {
   readonly replicas: number;
   readonly hourly?: Pick<HourlyPeaks, 'peakBytes'> | undefined;
   /** The capacity of the smallest node that runs one of the workload's pods. */
   readonly smallestNodeBytes?: number | undefined;
 }
 
-export interface RequestChange {
+interface RequestChange {
   readonly fromBytes: number;
   readonly toBytes: number;
   readonly raisesLimit?: boolean;

@@ -16,7 +16,7 @@ export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods'> 
   readonly sideWork?: ((snapshot: Snapshot, ledger: LedgerReader) => Promise<void>) | undefined;
 }
 
-export interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>> {
+interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>> {
   readonly ledger: LedgerReader;
   /** Does the side work if it had to wait, and saves the cache. */
   finish(snapshot: Snapshot): Promise<void>;

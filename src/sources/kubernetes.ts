@@ -19,7 +19,7 @@ import { type History, noHistory } from '../sizing/history.ts';
 import { type LoadOutcome, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
 
 /** The objects of a running cluster, with the thresholds of its kubelets. */
-export interface LiveObjects extends ClusterObjects {
+interface LiveObjects extends ClusterObjects {
   readonly kubelets: KubeletThresholds;
 }
 

@@ -14,9 +14,7 @@ import type { RefreshParts } from './refresh.ts';
 import { refreshOnce } from './refresh-once.ts';
 import { type Needs, type PrometheusSource, SourceError } from './source.ts';
 
-export interface PrometheusQuestion
-  extends Omit<Needs, 'scope'>,
-    Pick<WindowQuestion, 'sideWork' | 'context'> {
+interface PrometheusQuestion extends Omit<Needs, 'scope'>, Pick<WindowQuestion, 'sideWork' | 'context'> {
   readonly atMs: number;
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;

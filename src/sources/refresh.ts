@@ -46,7 +46,7 @@ import { witnessOf } from './ledger/witness.ts';
 import { createStageTimes, type StageTimes } from './refresh-stages.ts';
 
 /** The cluster before its history is read. */
-export interface Present {
+interface Present {
   readonly nodes: number;
   rank(): Promise<Snapshot>;
 }
@@ -86,7 +86,7 @@ export interface RefreshParts extends Backend {
 }
 
 /** Each pod's ratio, class, group and rank, and what the extras need in addition. */
-export interface Core extends Pick<Joined, 'findNode' | 'scope'>, Pick<Cluster, 'initNeedBytes'> {
+interface Core extends Pick<Joined, 'findNode' | 'scope'>, Pick<Cluster, 'initNeedBytes'> {
   readonly snapshot: Snapshot;
   readonly witness: Witness | undefined;
 }
@@ -150,7 +150,7 @@ function isLostToCore({ id, outcome }: InputState): boolean {
   return outcome === 'failed' && !allExtraInputIds.some((one) => one === id);
 }
 
-export interface LagClues {
+interface LagClues {
   readonly nowMs: number;
   /** From `askNewestState`. */
   readonly newest: NewestSamples;

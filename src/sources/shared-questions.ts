@@ -8,7 +8,7 @@ export class BusyError extends EvictrankError {
   override readonly name = 'BusyError';
 }
 
-export interface QuestionLimits<Answer> {
+interface QuestionLimits<Answer> {
   readonly atOnce: number;
   /** Questions that are running or queued. */
   readonly mostOpen: number;
@@ -20,7 +20,7 @@ export interface QuestionLimits<Answer> {
  * Callers with the same key share one question. Its signal is aborted when the last of them has left.
  * @throws BusyError, the reason of `caller`, or the error of the question
  */
-export type AskShared<Answer> = (
+type AskShared<Answer> = (
   key: string,
   question: (signal: AbortSignal) => Promise<Answer>,
   caller?: AbortSignal,

@@ -48,9 +48,7 @@ export function isOfNow(source: Source): source is SourceOfNow {
 }
 
 /** Runs a slow task, which reports what it is doing. */
-export type WithProgress = <Result>(
-  task: (show: (text: string) => void) => Promise<Result>,
-) => Promise<Result>;
+type WithProgress = <Result>(task: (show: (text: string) => void) => Promise<Result>) => Promise<Result>;
 
 /** The progress text for a file. The program that writes to standard input may ask for a login after it. */
 export function readingText(file: string): string {

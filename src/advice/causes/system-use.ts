@@ -6,7 +6,7 @@ import type { RankedNode } from '../../ranking/snapshot.ts';
 import { isDanger } from '../../ranking/worst-signal.ts';
 
 /** From this multiple of the median on, usage is unusual. */
-export const unusualFactor = 3;
+const unusualFactor = 3;
 
 /** The median of fewer nodes is one of the suspects. */
 const minPeers = 3;

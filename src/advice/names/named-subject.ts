@@ -8,7 +8,7 @@ import { enumerate } from '../../foundation/words.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { closestName } from './nearest-name.ts';
 
-export type NamedSubject =
+type NamedSubject =
   | { readonly type: 'node'; readonly name: string }
   /** `namespace/name` of a pod, or `namespace/Kind/name` of a workload. */
   | { readonly type: 'pod'; readonly path: string }

@@ -23,7 +23,7 @@ import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { describeNode } from './node-state.ts';
 
-export interface NodeVerdict extends SignalVerdict {
+interface NodeVerdict extends SignalVerdict {
   readonly sentence: string;
 }
 

@@ -35,7 +35,7 @@ import { plannedActions, plannedRaise, roomWarnings } from './planned-raise.ts';
 import { outgrowsNode } from './raise-room.ts';
 
 /** The containers of a pod, and the quotas and limit ranges of its namespace. */
-export interface KnownSpec {
+interface KnownSpec {
   readonly spec: PodSpec;
   readonly bounds?: NamespaceBounds | undefined;
 }

@@ -11,7 +11,7 @@ import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
 import { noteFor, reviewStep } from '../remedies/review-step.ts';
 
-export interface PlannedRaise {
+interface PlannedRaise {
   readonly entry: PlanEntry | undefined;
   /** The higher request of one pod, with the patch or by hand. */
   readonly requestBytes: number | undefined;

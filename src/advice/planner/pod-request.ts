@@ -37,7 +37,7 @@ export const obstacleTexts = {
     'A request that covers its usage is not enough on this node, because too little else would be evicted first. Free memory there, or move the pod.',
 } as const;
 
-export type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };
+type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };
 
 export function needsRequest({ now, peak }: RankedPod): boolean {
   return now.rank !== undefined && (now.group === 'exceeds_request' || peak.group === 'exceeds_request');

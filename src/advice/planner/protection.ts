@@ -38,7 +38,7 @@ import {
   type PlannedChange,
 } from './workload-changes.ts';
 
-export interface WorkloadChange extends WorkloadKey {
+interface WorkloadChange extends WorkloadKey {
   readonly replicas: number;
   readonly requestBytes: number | undefined;
   /** The new request, or undefined if it doesn't change. */

@@ -183,7 +183,7 @@ export function restartWorkload(pod: Pod, effect: string, target: Target): reado
 }
 
 /** A new request and limit of one container. */
-export interface LimitOffer {
+interface LimitOffer {
   readonly container: string;
   readonly bytes: number;
   readonly effect: string;
@@ -205,7 +205,7 @@ export function raiseLimit(pod: Pod, offer: LimitOffer, target: Target): readonl
 }
 
 /** A higher request that is worth offering. */
-export interface RequestOffer {
+interface RequestOffer {
   readonly change: RequestChange;
   /** What it achieves. */
   readonly effect: string;
@@ -284,7 +284,7 @@ function resizeWords({ namespace, name }: Pod, { patch }: RequestChange): readon
   return ['patch', 'pod', '-n', namespace, name, '--subresource', 'resize', '--patch', text];
 }
 
-export interface PatchEffect {
+interface PatchEffect {
   readonly effect: string;
   readonly warnings: readonly string[] | undefined;
 }

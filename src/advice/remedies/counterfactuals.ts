@@ -8,8 +8,6 @@ import { peakName } from '../words/peak-name.ts';
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
 import { type ClassPriority, otherPriorities, proposeChanges } from './proposals.ts';
 
-export type Counterfactual = ReturnType<typeof findCounterfactuals>[number];
-
 /** Empty if the pod is not ranked. For a protected pod, only priorities that would make it evictable. */
 export function findCounterfactuals(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   if (!isRanked(node) || ranked.now.group === undefined) return [];

@@ -11,7 +11,7 @@ import { largeRaiseStep, ordinaryDaysText, rarePeakStep } from '../../sizing/rar
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
-export interface KilledOne {
+interface KilledOne {
   readonly container?: string | undefined;
   readonly node?: string | undefined;
   readonly kill?: KillEvidence | undefined;

@@ -6,7 +6,7 @@ import type { FoundPod, RankedNode } from '../../ranking/snapshot.ts';
 import type { PodChange, Scenario } from './scenario.ts';
 import { type Simulation, simulateScenario } from './simulate.ts';
 
-export interface SimulatedKill {
+interface SimulatedKill {
   readonly namespace: string;
   readonly pod: string;
   readonly limitBytes: number;
@@ -63,7 +63,7 @@ export function withinLimits(
   return { scenario: { ...scenario, pods }, atLimit, notes };
 }
 
-export interface LimitedSimulation extends Simulation {
+interface LimitedSimulation extends Simulation {
   readonly oomKills: SimulatedKill[];
 }
 

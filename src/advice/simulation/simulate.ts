@@ -39,7 +39,7 @@ interface SimulatedNode
 }
 
 /** `index` of a candidate is that of the pod on the node. */
-export interface SimulatedRun {
+interface SimulatedRun {
   readonly evictions: readonly Eviction<PodCandidate>[];
   /** In eviction order, protected pods last. */
   readonly survivors: readonly RankedCandidate<PodCandidate>[];
@@ -147,7 +147,7 @@ export function availableAt({ availableBytes, nearest }: SimulatedRun, headroomB
   return subtract(availableBytes, nearest.bytes - headroomBytes) ?? null;
 }
 
-export interface SimulatedEviction extends SimulatedPod {
+interface SimulatedEviction extends SimulatedPod {
   /** False if it is unnecessary when earlier evictions also free their page cache. */
   readonly isCertain: boolean;
   readonly headroomBeforeBytes: number;

@@ -18,7 +18,7 @@ import {
 } from './threat.ts';
 
 /** The pods that have a threat, in the node's order. The nearest threat of each comes first. */
-export type ThreatenedPods = ReadonlyMap<RankedPod, readonly PodThreat[]>;
+type ThreatenedPods = ReadonlyMap<RankedPod, readonly PodThreat[]>;
 
 const none: ThreatenedPods = new Map();
 /** A ranked node never changes, so its pods are judged once. */

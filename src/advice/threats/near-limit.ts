@@ -65,7 +65,7 @@ export function soonestFirst(a: NearMemoryLimit, b: NearMemoryLimit): number {
 }
 
 /** `its memory limit`, or `its pod's memory limit`. */
-export function limitName({ isPodLimit }: Pick<NearMemoryLimit, 'isPodLimit'>): string {
+function limitName({ isPodLimit }: Pick<NearMemoryLimit, 'isPodLimit'>): string {
   return `${isPodLimit ? "its pod's" : 'its'} memory limit`;
 }
 

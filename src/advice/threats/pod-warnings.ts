@@ -16,7 +16,7 @@ import { nearestLimitDanger } from './near-limit.ts';
 import { nearStorageLimit } from './own-limits.ts';
 import type { ThreatCause } from './threat.ts';
 
-export interface PodWarning {
+interface PodWarning {
   readonly cause: ThreatCause;
   readonly sentence: string;
 }

@@ -10,7 +10,7 @@ import { isDanger } from '../../ranking/worst-signal.ts';
 import { type SignalUnit, unitOf } from '../words/signal-wording.ts';
 
 const limitCauses = ['storage_limit', 'memory_limit'] as const;
-export type LimitCause = (typeof limitCauses)[number];
+type LimitCause = (typeof limitCauses)[number];
 
 export const threatCauses = ['memory.available', ...DISK_AND_PID_SIGNALS, ...limitCauses] as const;
 /** The signal for which the kubelet evicts, or the kind of the pod's own limit. */
@@ -29,9 +29,9 @@ export function unitOfCause(cause: ThreatCause): SignalUnit {
  * heading there.
  */
 export const threatTimes = ['now', 'soon', 'any_time', 'steady'] as const;
-export type ThreatTime = (typeof threatTimes)[number];
+type ThreatTime = (typeof threatTimes)[number];
 
-export interface Threat {
+interface Threat {
   readonly cause: ThreatCause;
   /** The state of the node's signal. For a limit it is `tight`, or `evicting` if the kubelet evicts the pod for it. */
   readonly state: NodeState;

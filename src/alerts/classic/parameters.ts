@@ -126,7 +126,7 @@ export const parameterTable = {
   ),
 } as const;
 
-export type ParameterName = keyof typeof parameterTable;
+type ParameterName = keyof typeof parameterTable;
 export type Parameters = {
   readonly [Name in ParameterName]: z.output<(typeof parameterTable)[Name]['schema']>;
 };

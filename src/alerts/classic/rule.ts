@@ -1,9 +1,9 @@
 import type { Parameters } from './parameters.ts';
 
-export type Severity = 'info' | 'warning' | 'critical';
+type Severity = 'info' | 'warning' | 'critical';
 
 /** What an alert is about; its description must name all of it. */
-export type AlertSubject = 'pod' | 'node' | 'workload' | 'cluster' | 'service';
+type AlertSubject = 'pod' | 'node' | 'workload' | 'cluster' | 'service';
 
 export interface AlertDefinition {
   readonly alert: string;
@@ -26,7 +26,7 @@ export interface RecordingDefinition {
 }
 
 /** A rule as Prometheus reads it. */
-export type Rule =
+type Rule =
   | RecordingDefinition
   | {
       readonly alert: string;

@@ -9,7 +9,7 @@ import type { OtherResource } from '../../sources/pods/other-resources.ts';
 import { changeText, sidecarNote } from './change-text.ts';
 import type { Proposal } from './pull-request.ts';
 
-export interface Remainder {
+interface Remainder {
   readonly proposals: readonly Proposal[];
   /** What can't be rendered. */
   readonly failures: readonly string[];

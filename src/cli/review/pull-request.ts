@@ -25,7 +25,7 @@ export interface Proposal extends Outcome {
   readonly change: ReviewPatch;
 }
 
-export interface PullRequest {
+interface PullRequest {
   readonly snapshot: Pick<Snapshot, 'evaluatedAtMs' | 'windowSeconds'>;
   readonly review: ScopedReview;
   readonly edited: readonly Proposal[];

@@ -39,7 +39,7 @@ export function addReportOptions(command: Command): void {
     .option('--price-per-gib <PRICE>', 'also show money, at this price a month, such as 4.50EUR');
 }
 
-export interface ReportWishes {
+interface ReportWishes {
   readonly teamLabel: string | undefined;
   readonly teams: readonly string[];
   readonly price: Price | undefined;
@@ -64,7 +64,7 @@ export async function reportWishes(given: ReportOptions, { clock }: CommandConte
   };
 }
 
-export interface ReviewedSource {
+interface ReviewedSource {
   readonly snapshot: Snapshot;
   readonly week?: ReportWeek | undefined;
   readonly source: Exclude<Source, SourceOfNow>;

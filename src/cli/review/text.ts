@@ -33,7 +33,7 @@ const maxGroups = 8;
 /** A part that an option asks for, and that therefore follows the screen without `--verbose`. */
 export type ReviewPart = 'trend' | 'groups' | 'workloads' | 'findings';
 
-export interface ReviewQuestion {
+interface ReviewQuestion {
   /** Applies the changes. Undefined if no command can. */
   readonly command?: string | undefined;
   readonly asked?: readonly ReviewPart[];

@@ -33,7 +33,7 @@ export function commandField(label: string, command: string, layout: Layout): st
 }
 
 /** As planned, or as read from an answer. */
-export type ShownAction = Pick<Action, 'command' | 'effect'> & {
+type ShownAction = Pick<Action, 'command' | 'effect'> & {
   readonly [Key in 'undo' | 'isFinal']?: Action[Key] | undefined;
 };
 
@@ -78,7 +78,7 @@ export function showsDetails({ isFolded, isVerbose }: Layout): boolean {
   return isVerbose === true || !isFolded;
 }
 
-export interface Details {
+interface Details {
   /** Completes "Add --verbose for". */
   readonly about: string;
   readonly blocks: () => readonly Block[];

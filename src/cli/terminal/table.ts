@@ -45,7 +45,7 @@ export function plainSize(cell: string): string {
   return cell.replace(/\b(\d{4,})Mi/, (_all, units: string) => readableBytes(Number(units) * mebibyte));
 }
 
-export interface TableParts {
+interface TableParts {
   readonly titles: string;
   /** A row has several lines if one of its names doesn't fit. */
   readonly rowLines: readonly (readonly string[])[];

@@ -3,7 +3,7 @@ import type { NodeRow } from '../../answers/nodes.ts';
 import { isDiskOrPidSignal } from '../../kubelet/threshold.ts';
 import { amountCell } from './signal-cells.ts';
 
-export interface DiskOrPidCells {
+interface DiskOrPidCells {
   readonly headroom: string;
   readonly nextPod: string;
   readonly limitedBy: string;

@@ -68,7 +68,7 @@ function signalDistance(signal: Signal): Column<RankRow> {
   };
 }
 
-export interface NodeQuestion {
+interface NodeQuestion {
   /** One for each signal to show. */
   readonly orders: readonly SignalOrder[];
   readonly basis: Basis;

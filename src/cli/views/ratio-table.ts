@@ -16,7 +16,7 @@ export type RatioRow = Omit<PodRow, 'limitedBy'> & {
   readonly higherWorkloadRatio?: number | null | undefined;
 };
 
-export type WorkloadRow = WorkloadStanding & RatioFacts;
+type WorkloadRow = WorkloadStanding & RatioFacts;
 
 const groupWords: Readonly<Record<ComparatorGroup, string>> = {
   no_stats: 'no stats',

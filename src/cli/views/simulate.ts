@@ -27,7 +27,7 @@ export const csvColumns: readonly string[] = [
 
 const placeOf = ({ node: { cluster, name } }: RankedNode): string => nodeColumn.text({ cluster, node: name });
 
-export interface SimulatedNodes {
+interface SimulatedNodes {
   readonly nodes: number;
   readonly notSimulated: readonly string[];
   readonly oomLikely: readonly string[];

@@ -35,7 +35,7 @@ import {
   weekLines,
 } from './pod-screen.ts';
 
-export interface WorkloadFacts<Summary = WorkloadSummary> {
+interface WorkloadFacts<Summary = WorkloadSummary> {
   readonly summary: Summary;
   readonly snapshot: Snapshot;
   readonly hours: readonly number[] | undefined;

@@ -28,7 +28,7 @@ const earlier = `offset ${earlierSeconds}s`;
 const byName = ['cluster', 'namespace', 'pod'];
 
 /** The same labels for both exporters, but each may be narrowed to some pods by its own name of the label. */
-export interface AuditScopes {
+interface AuditScopes {
   readonly ksm: QueryScope;
   readonly cadvisor: QueryScope;
   /** Never narrowed to pods. */

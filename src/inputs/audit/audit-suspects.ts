@@ -5,7 +5,7 @@ import type { LabelKeys } from '../queries/scope.ts';
 import type { CollectedInputs } from '../refresh/collect.ts';
 
 /** Names of pods. Most have just started or ended, which only the audit's queries can tell. */
-export interface Suspects {
+interface Suspects {
   /** With usage, but not listed as running or pending. */
   readonly unlisted: readonly string[];
   /** Running without usage, on a node where other pods have some. */

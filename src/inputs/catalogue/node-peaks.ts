@@ -4,7 +4,7 @@ import { onKubelets } from '../queries/host-name.ts';
 import { type LabelKeys, type QueryScope, series } from '../queries/scope.ts';
 import { podsCgroups, workingSetFromMeminfo } from './node-inputs.ts';
 
-export interface NodeQueries {
+interface NodeQueries {
   readonly keys: LabelKeys;
   /** In order of preference. */
   readonly queries: readonly string[];

@@ -82,7 +82,7 @@ export function podKindsAndLimitsQuery(scope: QueryScope, pods: readonly string[
   return fieldsQuery({ ...kinds, enforcedBytes: enforcedQuery(scope, select) });
 }
 
-export interface Projection {
+interface Projection {
   readonly spanMinutes: number;
   readonly horizonMinutes: number;
 }

@@ -41,7 +41,7 @@ const around = '3m';
  */
 const roomRatio = 0.5;
 
-export interface FirstEvidence {
+interface FirstEvidence {
   readonly evidence: KillEvidence;
   /** False if only the spec shows the limit, which may not have been applied. */
   readonly isLimitEnforced: boolean;

@@ -26,7 +26,7 @@ export interface SuspectQuestion extends Question, Period {
   readonly findNodes?: KillNodeFinder | undefined;
 }
 
-export interface Suspects {
+interface Suspects {
   readonly search: Search;
   readonly names: string[];
 }

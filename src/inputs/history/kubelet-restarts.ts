@@ -7,7 +7,7 @@ import { valuesOf } from '../workloads/owner-inputs.ts';
 import { counterMetric } from './eviction-series.ts';
 
 /** The start time is derived from the boot time, which moves when the clock is corrected. */
-export const startJitterSeconds = 5;
+const startJitterSeconds = 5;
 
 /**
  * When the kubelet behind each counter started, in seconds, with the labels of the counter.
@@ -31,7 +31,7 @@ export async function collectStarts(
   return (await Promise.all(found)).flat();
 }
 
-export interface Restart {
+interface Restart {
   readonly startedMs: number;
   /** The first point of the new process. */
   readonly seenMs: number;

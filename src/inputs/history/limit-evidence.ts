@@ -17,7 +17,7 @@ import { containerSeries, podCgroupSeries } from '../queries/usage-sources.ts';
 import type { KilledAt } from './kill-evidence.ts';
 
 /** What the cgroups of a pod recorded around a kill. */
-export interface CgroupRecord {
+interface CgroupRecord {
   /** Set if the container's usage stopped rising near its limit. */
   readonly steadyBytes?: number | undefined;
   /** The pod's high-water mark after the kill, and before it. */

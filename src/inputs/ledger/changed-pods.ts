@@ -15,7 +15,7 @@ import { labelNames, narrow, series } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
 import type { UsageSource } from '../queries/usage-sources.ts';
 
-export interface RecentQuestion extends Question {
+interface RecentQuestion extends Question {
   readonly sinceMs: number;
 }
 

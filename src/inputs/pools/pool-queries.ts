@@ -39,7 +39,7 @@ export function allocatableQuery(scope: QueryScope, range?: string): string {
   );
 }
 
-export interface NodeRequestSource {
+interface NodeRequestSource {
   readonly exporter: Exporter;
   /** @param onNodes the scope, perhaps narrowed to some nodes. */
   query(scope: QueryScope, onNodes: QueryScope): string;
@@ -138,7 +138,7 @@ export function hostsQuery(scope: QueryScope, range: string): string {
   );
 }
 
-export interface NodeUsageSource {
+interface NodeUsageSource {
   readonly query: string;
   /** `node` includes system services. `containers` reads a series for each container. */
   readonly of: 'pods' | 'node' | 'containers';

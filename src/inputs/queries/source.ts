@@ -19,7 +19,7 @@ export interface InputSource {
   readonly rare?: RareRows;
 }
 
-export interface RareRows {
+interface RareRows {
   /** A cheaper query for the pods that can have rows. */
   suspects(scope: QueryScope): string;
   query(scope: QueryScope, pods: readonly string[]): string;

@@ -18,7 +18,7 @@ export interface UsageSource extends InputSource {
 }
 
 /** Restricts a range to the time in which a name belonged to one pod. */
-export interface PartOfRange {
+interface PartOfRange {
   /** Older samples don't count, although they are still current. */
   readonly sinceMs: number;
   /** Moves the end of the range: empty, or PromQL's modifier after a space. */

@@ -182,7 +182,7 @@ function askAbout(
   return askByName([...values], (some) => ask([oneOf(label, some)]), bytes);
 }
 
-export interface LabelSelection {
+interface LabelSelection {
   readonly label: string;
   readonly values: ReadonlySet<string>;
 }

@@ -66,7 +66,7 @@ export const details = inputExtra({
   keptMinutes: 5,
 });
 
-export type ExtraInputReader = (changes: Changes, collection: Collection) => Promise<Rows>;
+type ExtraInputReader = (changes: Changes, collection: Collection) => Promise<Rows>;
 
 export function createExtraInputReader(runner: ExtraRunner): ExtraInputReader {
   const keepOwners = createOwnerKeeper(owners.keptMinutes * 60_000);

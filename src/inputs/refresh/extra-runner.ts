@@ -27,7 +27,7 @@ import { type Timer, timerFor } from './schedule.ts';
 /** Resolves when a refresh has waited this long. */
 export type Deadline = (waitMs: number) => Promise<void>;
 
-export interface ServiceSettings {
+interface ServiceSettings {
   isCoreOnly(): boolean;
   readonly refreshIntervalMs: number;
   readonly logger: Logger;

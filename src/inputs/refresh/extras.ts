@@ -6,7 +6,7 @@ import type { PrometheusClient } from '../../prometheus/client.ts';
 import type { Question } from '../queries/ask-in-parts.ts';
 import type { ScheduledTask } from './schedule.ts';
 
-export interface ExtraName {
+interface ExtraName {
   readonly name: string;
   readonly what: string;
   /** The effect if it has no result, as a sentence. */

@@ -5,7 +5,7 @@ import type { CollectedInput, CollectedInputs } from './collect.ts';
 type Rows = Partial<CollectedInputs['rows']>;
 
 /** @param readAtMs when the rows were read; before `nowMs` if their extra is late. */
-export type OwnerKeeper = (rows: Rows, readAtMs: number, nowMs: number) => Rows;
+type OwnerKeeper = (rows: Rows, readAtMs: number, nowMs: number) => Rows;
 
 export function createOwnerKeeper(keptMs: number): OwnerKeeper {
   const answers = new Map<InputId, Pick<CollectedInput, 'samples'> & { readonly atMs: number }>();

@@ -17,7 +17,7 @@ export const podListIds = ['pods', 'pod_qos'] as const;
 
 type Lasting = Pick<CollectedInputs['rows'], (typeof podListIds)[number]>;
 
-export interface PodList {
+interface PodList {
   /** May still have pods that are gone. */
   readonly rows: Lasting;
   /** Pods that were not listed at the last call: new ones, and those that return after a gap in their series. */
@@ -26,7 +26,7 @@ export interface PodList {
   readonly isWhole: boolean;
 }
 
-export type PodListReader = (phases: CollectedInput, question: Question) => Promise<PodList>;
+type PodListReader = (phases: CollectedInput, question: Question) => Promise<PodList>;
 
 /** Queries only new pods, and all once an hour, which halves the responses in large clusters. */
 export function createPodListReader(names: SharedNames, runner: ExtraRunner): PodListReader {

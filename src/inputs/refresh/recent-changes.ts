@@ -6,7 +6,7 @@ import type { CollectedInput, PodRef } from './collect.ts';
 /** Exporters show a change at different times. This covers a scrape interval of two minutes. */
 const settlingMs = 150_000;
 
-export interface RecentChanges {
+interface RecentChanges {
   notePods(samples: readonly Sample[], keys: LabelKeys, timeMs: number): void;
   /** Notes the pods that were resized. */
   noteRequests(requests: CollectedInput, timeMs: number): void;

@@ -36,7 +36,7 @@ export interface PeakHour {
   readonly hour: number;
 }
 
-export interface CacheSample {
+interface CacheSample {
   readonly podName: string;
   readonly usageBytes: number;
   readonly cacheBytes: number | undefined;

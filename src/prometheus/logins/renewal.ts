@@ -1,6 +1,6 @@
 import type { Credential } from '../connection.ts';
 
-export interface Renewal {
+interface Renewal {
   /** Waits for a login only if no credential is valid. Concurrent callers share it. */
   current(): Promise<Credential>;
   /** Discards a credential that the backend rejected. Returns false if another login would not help. */

@@ -160,7 +160,7 @@ function certificateProblems({ cert, key, ca }: TlsOptions): string[] {
   return problems;
 }
 
-export interface WatchDeps {
+interface WatchDeps {
   readonly file: string | undefined;
   readonly logger: Logger;
   readonly onChange: (config: WebConfig) => void;

@@ -13,7 +13,7 @@ import { killCauses } from '../../kubelet/kill-cause.ts';
 import { waitMinutes } from '../../ranking/warning-wait.ts';
 import { gaugesOf } from './gauge.ts';
 
-export interface KilledWorkload {
+interface KilledWorkload {
   readonly danger: Danger;
   readonly step: Action | undefined;
   readonly fix: string;

@@ -134,7 +134,7 @@ export const capacityGauges = {
   ),
 } as const;
 
-export interface NamespaceFit {
+interface NamespaceFit {
   readonly cluster: string | undefined;
   readonly namespace: string;
   readonly team: string;

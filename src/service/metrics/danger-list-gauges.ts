@@ -8,7 +8,7 @@ import { stakeLookup, workloadName } from '../../dangers/wording.ts';
 import type { Labels } from '../../prometheus/client.ts';
 import { gaugesOf } from './gauge.ts';
 
-export interface ListedDanger {
+interface ListedDanger {
   readonly danger: Danger;
   /** Its position within its cluster, from 1. Undefined for entries after the first `maxDetailedDangers`. */
   readonly position: number | undefined;

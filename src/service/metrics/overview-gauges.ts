@@ -15,7 +15,7 @@ import type { RankedNode } from '../../ranking/snapshot.ts';
 import { worstSignal } from '../../ranking/worst-signal.ts';
 import { gaugesOf } from './gauge.ts';
 
-export interface ClusterOverview {
+interface ClusterOverview {
   readonly cluster: string;
   readonly nodes: readonly RankedNode[];
   readonly unknown: ReadonlySet<RankedNode>;

@@ -13,7 +13,7 @@ import { dueRaiseBytes } from '../../sizing/worth-restart.ts';
 import { gaugesOf } from './gauge.ts';
 import { minUnusedMib } from './workload-gauges.ts';
 
-export interface PlannedWorkload {
+interface PlannedWorkload {
   readonly summary: WorkloadSummary;
   /** The workload's entry, or undefined if the snapshot has no plan for it. */
   readonly entry: PlanEntry | undefined;

@@ -24,7 +24,7 @@ export type Detail = 'usage' | 'order' | 'peak' | 'sizing';
 export const holdMs = 3_600_000;
 
 /** How many pods each refresh chooses: on each node by usage, by rank and by danger, and in each cluster. */
-export const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
+const chosenPods = { largest: 3, first: 1, firstInDanger: 3, ofCluster: 10 } as const;
 
 /** The most pods per node, workload or cluster that may have a detail. Without a cap, the choices of an hour would add up. */
 export const maxHeldPods = { node: 6, workload: 1, cluster: 30 } as const;

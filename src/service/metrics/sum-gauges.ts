@@ -64,7 +64,7 @@ export const workloadSumGauges = {
 } as const;
 
 /** Each range of peak / request includes its upper end. */
-export const peakRangeEnds = [0.25, 0.5, 0.75, 1, 1.5, Number.POSITIVE_INFINITY] as const;
+const peakRangeEnds = [0.25, 0.5, 0.75, 1, 1.5, Number.POSITIVE_INFINITY] as const;
 
 const peakRangeLabel = (end: number): string => (Number.isFinite(end) ? String(end) : '+Inf');
 

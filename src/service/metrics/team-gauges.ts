@@ -9,7 +9,7 @@ import { keyOfPod } from '../../ledger/pod-peaks.ts';
 import { allWorkloads } from '../../ranking/snapshot.ts';
 import { gaugesOf } from './gauge.ts';
 
-export interface Owned<Subject> {
+interface Owned<Subject> {
   readonly subject: Subject;
   readonly team: string | undefined;
 }

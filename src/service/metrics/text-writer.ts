@@ -11,7 +11,7 @@ const wordLength = 8;
 
 const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
-export interface WriterOptions {
+interface WriterOptions {
   /** Two buffers take turns: a piece is overwritten once the one after the next is begun. */
   readonly reusesPieces?: boolean;
   /** Of the first piece. A buffer that has to grow is copied. */

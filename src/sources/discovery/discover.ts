@@ -36,7 +36,7 @@ export interface Discovered {
   readonly notes: readonly string[];
 }
 
-export interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitMs'> {
+interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitMs'> {
   /** The Prometheus replaces the kubelets, which the user must be told. */
   readonly isFallback?: boolean | undefined;
 }

@@ -31,7 +31,7 @@ export interface Rejected {
   readonly reason: string;
 }
 
-export interface Probe {
+interface Probe {
   readonly outcome: Promise<Usable | Rejected>;
   stop(): void;
 }

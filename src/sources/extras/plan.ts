@@ -25,7 +25,7 @@ import type { SnapshotExtra } from './snapshot-extra.ts';
 import { todaysRequests } from './todays-requests.ts';
 
 /** A plan, and what it was made from. */
-export interface MadePlan {
+interface MadePlan {
   /** Both maps are keyed by `workloadText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
   readonly premises: ReadonlyMap<string, string>;

@@ -13,7 +13,7 @@ import { keyOfNode } from '../outlook/node-usage.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, ExtraContext, SnapshotExtra } from './snapshot-extra.ts';
 
-export interface PoolNames {
+interface PoolNames {
   readonly traits: KnownTraits;
   /** The nodes that existed at that time. */
   readonly nodes: ReadonlySet<string>;

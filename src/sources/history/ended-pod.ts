@@ -70,7 +70,7 @@ async function endInSeries(backend: Backend, wanted: WantedPod, nowMs: number): 
   return kills[0] ?? end;
 }
 
-export interface PodInObjects {
+interface PodInObjects {
   /** A pod with this name is on a node, and has not finished. */
   readonly isActive: boolean;
   /** Undefined for an active pod. */

@@ -24,7 +24,7 @@ import {
 import { findEndHistory, findLives, findSampledEnd } from './series-ends.ts';
 import { requireStoredPods } from './stored-pods.ts';
 
-export interface NamedSearch extends EndSearch {
+interface NamedSearch extends EndSearch {
   /** Of a pod, or of a workload with or without its kind. */
   readonly name: string;
   readonly readSizing?: SizingReader;

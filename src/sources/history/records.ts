@@ -25,7 +25,7 @@ export interface ReportedEnds extends Pick<ObjectEnds, 'kills'> {
   readonly gaps: readonly string[];
 }
 
-export interface OwnObjects extends ReportedEnds, Pick<ObjectEnds, 'active' | 'limit'> {
+interface OwnObjects extends ReportedEnds, Pick<ObjectEnds, 'active' | 'limit'> {
   /** The wanted ends of the period. */
   readonly found: readonly PodEnd[];
 }

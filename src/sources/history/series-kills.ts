@@ -15,7 +15,7 @@ import { ofPod } from '../../inputs/queries/source.ts';
 import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
 import { groupBy, oneOf, overRange } from '../../prometheus/promql.ts';
 
-export interface KillSearch extends SearchRange {
+interface KillSearch extends SearchRange {
   readonly namespace?: string | undefined;
 }
 

@@ -10,7 +10,7 @@ import { withPrometheus } from '../backend.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
 import { ifPrometheusIsFound } from './records.ts';
 
-export interface SoughtName {
+interface SoughtName {
   readonly name: string;
   /** How far back to look, as a PromQL duration. */
   readonly since: string;

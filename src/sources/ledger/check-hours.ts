@@ -82,7 +82,7 @@ export function takeTurn(reading: LedgerReading, target: ReadTarget): void {
   }
 }
 
-export interface TotalCheck {
+interface TotalCheck {
   readonly name: TotalName;
   readonly hours: HourRange;
 }

@@ -46,7 +46,7 @@ export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly onPartial?: (() => void) | undefined;
 }
 
-export type UsageTotals = Readonly<Record<'podPeaks' | 'containerPeaks' | 'pods', HourlyTotal>>;
+type UsageTotals = Readonly<Record<'podPeaks' | 'containerPeaks' | 'pods', HourlyTotal>>;
 
 export function createUsageTotals(): UsageTotals {
   return { podPeaks: new Map(), containerPeaks: new Map(), pods: new Map() };

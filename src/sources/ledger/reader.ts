@@ -61,7 +61,7 @@ export interface ReaderSettings extends Backend {
   readonly logger?: Logger;
 }
 
-export interface PodHour {
+interface PodHour {
   readonly endsAtMs: number;
   /** The highest working set is undefined if the hour has no data, or was not read yet. */
   readonly peakBytes: number | undefined;

@@ -37,7 +37,7 @@ export interface ReadTarget extends LedgerRefresh {
 }
 
 /** Facts that are read along with the ledger, but not saved with it. Undefined = not read yet. */
-export interface SideFacts {
+interface SideFacts {
   /** The workloads that are autoscaled on memory, by `workloadText`. */
   autoscaled?: ReadonlySet<string>;
   stillExists?: ExistenceLookup;
@@ -59,7 +59,7 @@ export interface HigherPeak {
 }
 
 /** What is left to do, in addition to the hours that the ledger's cursors lack. */
-export interface Backlog {
+interface Backlog {
   /** Hours to read again, because the store has more samples for them than the ledger. */
   readonly rereads: Readonly<Record<CursorName, Set<number>>>;
   /** Hours that the running check of the window has not reached. */
@@ -107,7 +107,7 @@ export function createBacklog(): Backlog {
 }
 
 /** What the core's tasks know of the others. */
-export interface ExtrasProgress {
+interface ExtrasProgress {
   /** True if they have lately done all that was due, without a failure. */
   haveSettled(): boolean;
   isIdle(): boolean;

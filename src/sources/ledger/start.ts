@@ -10,7 +10,7 @@ import type { LedgerReader } from './reader.ts';
  */
 export type StartPhase = 'peaks' | 'first_ratios' | 'history' | 'steady';
 
-export interface Start extends Pick<LedgerReader, 'advance'> {
+interface Start extends Pick<LedgerReader, 'advance'> {
   /** Of the latest refresh. */
   phase(): StartPhase;
   /** Resolves when the read that this phase waits for has ended. Undefined if there is none. */

@@ -92,7 +92,7 @@ export const factsSchema = z.object({
 type Facts = z.input<typeof factsSchema>;
 type LongList = 'pods' | 'templates' | 'owners' | 'killSteps';
 
-export interface StoredLedger {
+interface StoredLedger {
   /** JSON, in pieces outside the heap. As objects and text, the long lists would take as much memory again as the ledger. */
   readonly facts: readonly Buffer[];
   /** Undefined = a row without data. */

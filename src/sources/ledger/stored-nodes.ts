@@ -39,7 +39,7 @@ export const nodesSchema = z.object({
   ),
 });
 
-export interface StoredNodes {
+interface StoredNodes {
   readonly facts: z.input<typeof nodesSchema>;
   readonly arrays: readonly Float32Array[];
 }

@@ -30,13 +30,13 @@ import type { LedgerFile } from './saved-ledger.ts';
 import { select } from './selection.ts';
 import { type CacheMark, WindowFileError, type WindowOrigin } from './window-format.ts';
 
-export interface CacheSettings extends Backend {
+interface CacheSettings extends Backend {
   readonly file: string;
   readonly windowMs: number;
   note(text: string): void;
 }
 
-export interface WindowCache extends LedgerFile {
+interface WindowCache extends LedgerFile {
   /** Compares the file with the store. Call it before the reader advances. */
   open(refresh: LedgerRefresh, size: ClusterSize): Promise<void>;
 }

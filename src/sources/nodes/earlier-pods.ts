@@ -27,7 +27,7 @@ export interface PodSpan {
   lastMs: number;
 }
 
-export interface EarlierPods {
+interface EarlierPods {
   readonly hours: HourRange;
   readonly readAtMs: number;
   readonly spans: readonly PodSpan[];

@@ -49,7 +49,7 @@ const requestQueriesAtOnce = 2;
 /** Requests have series for each container, so a larger cluster has fewer steps. Its sums are also smoother. */
 const maxPodStepsPerHour = 4_000;
 
-export interface MomentSteps {
+interface MomentSteps {
   readonly usageMs: number;
   readonly requestsMs: number;
 }

@@ -20,7 +20,7 @@ export interface WeekQuestion extends Question {
   readonly windowMs: number;
 }
 
-export interface PartReader {
+interface PartReader {
   readonly part: NodePart;
   readonly hoursAtOnce: number;
   /** @throws PrometheusError */

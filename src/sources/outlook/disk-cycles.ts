@@ -9,7 +9,7 @@ import { maxBy } from '../../prometheus/promql.ts';
 import type { DiskHour } from '../../ranking/disk-cycles.ts';
 import type { NodesQuestion } from './node-usage.ts';
 
-export interface WantedDisk {
+interface WantedDisk {
   /** The joined key of node, mount point and field. */
   readonly key: string;
   readonly mountPoint: string;

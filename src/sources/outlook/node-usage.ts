@@ -13,7 +13,7 @@ export interface NodesQuestion extends Question {
 }
 
 /** By `keyOfNode`. */
-export type UsageByNode = Map<string, NodeUsage>;
+type UsageByNode = Map<string, NodeUsage>;
 
 export function keyOfNode({ node }: RankedNode): string {
   return joinKey(node.cluster, node.name);

@@ -7,7 +7,7 @@ import { inCluster, type LabelKeys, series } from '../../inputs/queries/scope.ts
 import { oomKilledReason } from '../../kubelet/ending-cause.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
 
-export interface StartedContainer {
+interface StartedContainer {
   readonly pod: OwnedPod;
   readonly container: string;
   /** The start of its run. */

@@ -21,7 +21,7 @@ import { measuredSpec } from './measured-spec.ts';
 export type PodDetailOutcome =
   (PodDetail & { readonly memory?: MemoryByContainer | undefined }) | { readonly unavailable: string };
 
-export interface PodDetailBackend extends Backend {
+interface PodDetailBackend extends Backend {
   readonly clock: Clock;
   /** Longest wait for all queries of one pod: a user is waiting for the page. */
   readonly timeoutMs?: number;

@@ -2,7 +2,7 @@ import { hourMs } from '../../foundation/time.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 
 /** After `sinceMs`, up to and including `untilMs`. */
-export interface Slice {
+interface Slice {
   readonly sinceMs: number;
   readonly untilMs: number;
 }

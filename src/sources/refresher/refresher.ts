@@ -49,7 +49,7 @@ const minSlackMs = 5 * 60_000;
 const podPageMs = 30_000;
 
 /** How the history and the extras are read next to the refreshes. */
-export interface BackgroundReading {
+interface BackgroundReading {
   /** Each client has connections of its own, so that no part waits for those of another. */
   createClient(purpose: 'history' | 'extra'): PrometheusClient;
   readonly deadline: Deadline;

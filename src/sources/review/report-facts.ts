@@ -10,7 +10,7 @@ import { type KnownEvictions, pools, removableNodes } from '../pools/capacity-ex
 import { nodeEvictions } from '../pools/pool-evictions.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
 
-export interface ReportFacts {
+interface ReportFacts {
   readonly evictions: EvictionHistory | undefined;
   readonly capacity: readonly ClusterCapacity[];
   /** What a failed query leaves unknown. */

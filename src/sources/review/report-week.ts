@@ -20,7 +20,7 @@ export interface ReportWeek {
   readonly failures: readonly string[];
 }
 
-export interface WeekChoice {
+interface WeekChoice {
   /** The ledger keeps the history of nodes. */
   readonly ledger?: CoreFacts['ledger'];
   readonly needsEvictions?: boolean;

@@ -127,7 +127,7 @@ export interface StoredRankedNode {
   readonly pods: readonly StoredRankedPod[];
 }
 
-export interface StoredDays {
+interface StoredDays {
   readonly days: number;
   readonly daysWithData: number;
   readonly daysAtThreshold: number;
@@ -135,14 +135,14 @@ export interface StoredDays {
   readonly isUpperBound: boolean;
 }
 
-export interface StoredPodCounts {
+interface StoredPodCounts {
   readonly pods: number;
   readonly groups: Some<Group, number>;
   readonly groupUsageBytes: Some<Group, number>;
   readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
 }
 
-export interface StoredNearMemoryLimit {
+interface StoredNearMemoryLimit {
   readonly isPodLimit?: boolean | undefined;
   readonly wantedLimitBytes?: number | undefined;
   readonly mostSecondsLeft?: number | undefined;
@@ -210,7 +210,7 @@ export interface StoredNode {
     | undefined;
 }
 
-export interface StoredNodePressure {
+interface StoredNodePressure {
   readonly mounts?:
     | Some<'nodefs' | 'imagefs', { readonly mountPoint: string; readonly isAssumed: boolean }>
     | undefined;
@@ -225,7 +225,7 @@ export interface StoredNodePressure {
     | undefined;
 }
 
-export interface StoredRestrictions {
+interface StoredRestrictions {
   readonly maxPods: Amount;
   readonly isCordoned: boolean | undefined;
   readonly taints: readonly { key: string; value?: Given<string>; effect: string }[] | undefined;
@@ -275,7 +275,7 @@ export interface StoredPod {
   readonly pressure?: StoredPodPressure | undefined;
 }
 
-export interface StoredPodPressure {
+interface StoredPodPressure {
   readonly diskRequestBytes: number;
   readonly disk:
     | Readonly<Record<'bytes' | 'inodes', Readonly<Record<'rootfs' | 'logs' | 'localVolumes', number>>>>
@@ -286,14 +286,14 @@ export interface StoredPodPressure {
   readonly largestStore?: { readonly kind: 'emptyDir' | 'container'; readonly name: string } | undefined;
 }
 
-export interface StoredStorageLimit {
+interface StoredStorageLimit {
   readonly kind: 'emptyDir' | 'pod' | 'container';
   readonly name: string | undefined;
   readonly limitBytes: number;
   readonly usedBytes: Amount;
 }
 
-export interface StoredScheduling {
+interface StoredScheduling {
   readonly allocatable: Amounts | undefined;
   readonly listsAllResources?: boolean;
   readonly labels?: Labels | undefined;
@@ -301,14 +301,14 @@ export interface StoredScheduling {
   readonly pods: readonly StoredPodScheduling[];
 }
 
-export interface StoredPodScheduling {
+interface StoredPodScheduling {
   readonly requests?: Amounts | undefined;
   readonly labels?: Labels | undefined;
   readonly rules?: StoredRules | undefined;
 }
 
 /** The terms and tolerations are those of the Kubernetes API. */
-export interface StoredRules {
+interface StoredRules {
   readonly nodeSelector: Labels | undefined;
   readonly nodeTerms: readonly { matchExpressions?: Requirements; matchFields?: Requirements }[] | undefined;
   readonly tolerations: readonly Some<'key' | 'operator' | 'value' | 'effect', Given<string>>[];
@@ -373,7 +373,7 @@ interface StoredRarePeak {
   readonly isUnlimited: boolean;
 }
 
-export interface StoredException {
+interface StoredException {
   readonly workload: string;
   readonly cluster?: string | undefined;
   readonly isIgnored: boolean;
@@ -398,13 +398,13 @@ export interface StoredHourlyPeaks {
   readonly excessTimeRatio?: Amount;
 }
 
-export interface StoredPriority {
+interface StoredPriority {
   readonly priority: number;
   readonly priorityClass: string | undefined;
   readonly pods: number;
 }
 
-export interface StoredInput {
+interface StoredInput {
   readonly id: string;
   readonly outcome: 'ok' | 'empty' | 'failed';
   readonly source: string | undefined;
@@ -412,7 +412,7 @@ export interface StoredInput {
   readonly error: string | undefined;
 }
 
-export interface StoredProblem {
+interface StoredProblem {
   readonly kind: ProblemKind;
   readonly subject: string;
   readonly cluster?: string | undefined;

@@ -23,7 +23,7 @@ export interface PastWorkload {
   readonly family?: WorkloadKey | undefined;
 }
 
-export interface PastLabelReader {
+interface PastLabelReader {
   isBehind(workloads: readonly PastWorkload[]): boolean;
   /** Forgets all other workloads. @throws PrometheusError */
   read(workloads: readonly PastWorkload[], question: Question): Promise<void>;

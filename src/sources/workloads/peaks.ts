@@ -25,7 +25,7 @@ import { type LedgerRefresh, usageSourceOf } from '../ledger/reading.ts';
 import { scopeOfPart, select } from '../ledger/selection.ts';
 import { ledgerTasks } from '../ledger/steps.ts';
 
-export interface PeaksQuestion {
+interface PeaksQuestion {
   readonly snapshot: Snapshot;
   /** The workloads of these pods are read. */
   readonly pods: readonly Pod[];
@@ -33,7 +33,7 @@ export interface PeaksQuestion {
   readonly shownWith?: ((peaks: readonly WorkloadPeak[]) => readonly string[]) | undefined;
 }
 
-export interface ReadPeaks {
+interface ReadPeaks {
   readonly peaks: readonly WorkloadPeak[];
   /** Why a history could not be read. Its workloads keep their estimates. */
   readonly failure?: string | undefined;

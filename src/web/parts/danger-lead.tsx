@@ -9,7 +9,7 @@ import { CommandStep } from './actions.tsx';
 import { useCluster } from './cluster-choice.tsx';
 import { capitalized } from './layout.tsx';
 
-export const timeTones: Readonly<Record<DangerTime, string>> = {
+const timeTones: Readonly<Record<DangerTime, string>> = {
   now: 'evicting',
   soon: 'tight',
   any_time: 'tight',

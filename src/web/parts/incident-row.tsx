@@ -15,7 +15,7 @@ import { Absent, Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
 import { type Column, Table } from './table.tsx';
 
-export interface Period {
+interface Period {
   /** As in the address: `7d`. */
   readonly since: string;
   readonly lengthMs: number;

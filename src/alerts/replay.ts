@@ -1,5 +1,5 @@
 import { dayMs, formatDuration, minuteMs } from '../foundation/time.ts';
-import { nodeQueries } from '../inputs/history/node-hour.ts';
+import { nodeQueries } from '../inputs/incidents/node-hour.ts';
 import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import { askSamples } from '../inputs/queries/ask-in-parts.ts';
 import { inCluster, series } from '../inputs/queries/scope.ts';

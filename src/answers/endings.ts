@@ -1,6 +1,6 @@
-import { explainEvictedPod } from '../history/evicted-pod.ts';
-import type { PodEnd } from '../history/pod-end.ts';
-import { type EndReport, momentOf } from '../history/pod-end.ts';
+import { explainEvictedPod } from '../incidents/evicted-pod.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
+import { type EndReport, momentOf } from '../incidents/pod-end.ts';
 import { type KillCause, killCause } from '../kubelet/kill-cause.ts';
 import { clusterField } from './schema.ts';
 

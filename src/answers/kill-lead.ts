@@ -5,7 +5,7 @@ import { killCauseNames, killSentence, killsBeganText } from '../advice/words/ki
 import { groupBy } from '../foundation/maps.ts';
 import { formatMoment } from '../foundation/time.ts';
 import { sentences } from '../foundation/words.ts';
-import { momentOf, type PodEnd } from '../history/pod-end.ts';
+import { momentOf, type PodEnd } from '../incidents/pod-end.ts';
 import { killCause } from '../kubelet/kill-cause.ts';
 
 export const killLead = z.object({

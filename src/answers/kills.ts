@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { howToTell, killSentence } from '../advice/words/kill-wording.ts';
 import { sentences as present } from '../foundation/words.ts';
-import type { Kill } from '../history/kills.ts';
-import { momentOf } from '../history/pod-end.ts';
+import type { Kill } from '../incidents/kills.ts';
+import { momentOf } from '../incidents/pod-end.ts';
 import { killCause, killCauses } from '../kubelet/kill-cause.ts';
 import { killLead } from './kill-lead.ts';
 import {

@@ -1,6 +1,6 @@
 import { usualClusterLabels } from '../config/cluster-selector.ts';
-import { gapTexts } from '../history/history-wording.ts';
-import { counterMetric, findHistoryGaps, reasonMetric } from '../inputs/history/eviction-series.ts';
+import { gapTexts } from '../incidents/history-wording.ts';
+import { counterMetric, findHistoryGaps, reasonMetric } from '../inputs/incidents/eviction-series.ts';
 import { oomEventsMetric } from '../inputs/ledger/sizing-inputs.ts';
 import { askSamples } from '../inputs/queries/ask-in-parts.ts';
 import { cgroupLimitMetric, mappedMetric, workingSetMetric } from '../inputs/queries/memory-kinds.ts';

@@ -9,7 +9,7 @@ import { describeError, EvictrankError } from '../foundation/errors.ts';
 import { groupBy } from '../foundation/maps.ts';
 import type { FilesystemLayout } from '../kubelet/disk-usage.ts';
 import type { Basis, RankedNode, Snapshot } from '../ranking/snapshot.ts';
-import { withRecentEnds } from '../sources/history/recent-ends.ts';
+import { withRecentEnds } from '../sources/incidents/recent-ends.ts';
 import { type NodeHistory, readNodeHistory } from '../sources/node-history.ts';
 import { isOfNow, type Source } from '../sources/source.ts';
 import { type CommandContext, chooseNodes } from './command-context.ts';

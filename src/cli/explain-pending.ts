@@ -6,7 +6,7 @@ import { asPodName } from '../cluster/workload-name.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
-import { ifPrometheusIsFound } from '../sources/history/records.ts';
+import { ifPrometheusIsFound } from '../sources/incidents/records.ts';
 import { readPendingPods } from '../sources/pods/pending-pods.ts';
 import type { PrometheusSource } from '../sources/source.ts';
 import type { CommandContext } from './command-context.ts';

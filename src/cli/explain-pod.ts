@@ -14,7 +14,7 @@ import { pageCache } from '../sources/extras/page-cache.ts';
 import { workloadPlan } from '../sources/extras/plan.ts';
 import { policies } from '../sources/extras/policies.ts';
 import { timeOver } from '../sources/extras/time-over.ts';
-import { findEndedPod, findPodInObjects } from '../sources/history/ended-pod.ts';
+import { findEndedPod, findPodInObjects } from '../sources/incidents/ended-pod.ts';
 import { readObjectBounds } from '../sources/namespaces/namespace-bounds.ts';
 import { askForPodDetail, detailFromObjects, type PodDetailOutcome } from '../sources/pods/pod-detail.ts';
 import { replicaNeeds } from '../sources/pods/replicas.ts';

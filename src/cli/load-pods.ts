@@ -8,7 +8,7 @@ import { isCriticalPod } from '../kubelet/critical.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
 import { allWorkloads, type RankedPod, type Snapshot } from '../ranking/snapshot.ts';
 import type { WorkloadPeak } from '../ranking/workload-standings.ts';
-import { ifPrometheusIsFound } from '../sources/history/records.ts';
+import { ifPrometheusIsFound } from '../sources/incidents/records.ts';
 import { UnusableInputsError } from '../sources/refresh.ts';
 import type { Needs, Source } from '../sources/source.ts';
 import { readWorkloadPeaks } from '../sources/workloads/peaks.ts';

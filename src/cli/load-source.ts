@@ -18,7 +18,7 @@ import {
   type Snapshot,
 } from '../ranking/snapshot.ts';
 import { isDanger, worstSignal } from '../ranking/worst-signal.ts';
-import type { HistoryContext } from '../sources/history/object-ends.ts';
+import type { HistoryContext } from '../sources/incidents/object-ends.ts';
 import { loadSource } from '../sources/load.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';

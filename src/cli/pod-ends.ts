@@ -1,10 +1,10 @@
 import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import { describeError } from '../foundation/errors.ts';
-import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../history/pod-end.ts';
+import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
 import { PrometheusError } from '../prometheus/failures.ts';
-import { listWorkloadEvictions } from '../sources/history/eviction-list.ts';
-import { findKills } from '../sources/history/kill-list.ts';
+import { listWorkloadEvictions } from '../sources/incidents/eviction-list.ts';
+import { findKills } from '../sources/incidents/kill-list.ts';
 import type { CommandContext } from './command-context.ts';
 import { historyContext, type LoadedSource } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';

@@ -4,8 +4,8 @@
 import { joinKey } from '../cluster/keys.ts';
 import { longestLookBackMs, toleratedLagMs } from '../cluster/store-lag.ts';
 import { groupBy } from '../foundation/maps.ts';
-import type { UnattributedEvictions } from '../history/evictions.ts';
-import { momentOf, newestFirst, type PodEnd } from '../history/pod-end.ts';
+import type { UnattributedEvictions } from '../incidents/evictions.ts';
+import { momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
 import { clustersIn, type Snapshot } from '../ranking/snapshot.ts';
 import { type Countdown, followCountdowns } from './countdowns.ts';
 import type { WatchedSnapshot } from './danger.ts';

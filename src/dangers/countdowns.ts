@@ -2,7 +2,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
-import type { PodEnd } from '../history/pod-end.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
 import type { Snapshot } from '../ranking/snapshot.ts';
 import type { KillCount } from './kill-counts.ts';
 

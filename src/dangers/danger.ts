@@ -1,6 +1,6 @@
 /** An entry of the list that commands, API, page, alerts and dashboards all show. */
 import type { WorkloadKey } from '../cluster/pod.ts';
-import type { PodEnd } from '../history/pod-end.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
 import type { RowSignal } from '../ranking/signal-row.ts';
 import type { RankedNode, RankedPod, Snapshot } from '../ranking/snapshot.ts';
 

@@ -2,7 +2,7 @@
 import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { workloadText } from '../cluster/workload.ts';
-import type { PodEnd } from '../history/pod-end.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
 import { type KillCause, killCause } from '../kubelet/kill-cause.ts';
 import { recentMs } from './danger.ts';
 import { workloadOf } from './end-dangers.ts';

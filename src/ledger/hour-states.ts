@@ -1,7 +1,7 @@
 /** Which hours of the ledger have data, and which differ from the store. */
 import { valueAt } from '../foundation/maps.ts';
 import type { HourRange } from '../foundation/time.ts';
-import type { HourlyTotal, TotalName } from '../inputs/history/hour-totals.ts';
+import type { HourlyTotal, TotalName } from '../inputs/incidents/hour-totals.ts';
 import { peakAt } from './hour-rows.ts';
 import type { Ledger } from './ledger.ts';
 

@@ -3,7 +3,7 @@ import { joinKey } from '../cluster/keys.ts';
 import { groupBy, valueAt } from '../foundation/maps.ts';
 import { compareText } from '../foundation/text.ts';
 import { hourAt, hourMs } from '../foundation/time.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type Template, templateAt } from './ledger.ts';
 
 /** How long after a kill its restart can show: the kubelet's longest back-off of 5 minutes, plus a step and a scrape. */

@@ -5,8 +5,8 @@
 import type { WorkloadRef } from '../cluster/pod.ts';
 import { valueAt } from '../foundation/maps.ts';
 import { type HourRange, hourAt, hourMs } from '../foundation/time.ts';
-import type { TotalName } from '../inputs/history/hour-totals.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { TotalName } from '../inputs/incidents/hour-totals.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import type { KillEvidence } from '../kubelet/kill-cause.ts';
 import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
 import { createNodeWeek, type NodeWeek } from './node-week.ts';

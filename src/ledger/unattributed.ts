@@ -9,7 +9,7 @@ import { joinKey } from '../cluster/keys.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { ownerNameOf } from '../cluster/role.ts';
 import type { HourRange } from '../foundation/time.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { highest, listHours } from './hour-rows.ts';
 import type { Ledger, Template } from './ledger.ts';
 import { ownerOfTemplate } from './workloads.ts';

@@ -8,7 +8,7 @@ import { spanText } from '../dangers/wording.ts';
 import { readableBytes } from '../foundation/byte-text.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { count, enumerate, sentences } from '../foundation/words.ts';
-import { isForMemory } from '../history/evictions.ts';
+import { isForMemory } from '../incidents/evictions.ts';
 import { type ChangeFigures, mostUrgentFirst } from '../review/change-order.ts';
 import { isNeverEvicted } from '../review/excess.ts';
 import { type FlaggedCut, flaggedCutOf } from '../review/flagged-cut.ts';

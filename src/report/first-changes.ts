@@ -3,7 +3,7 @@
 import { fullName } from '../cluster/names.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
-import { isForMemory } from '../history/evictions.ts';
+import { isForMemory } from '../incidents/evictions.ts';
 import type { Finding } from '../review/findings.ts';
 import { entryOf } from '../review/plan.ts';
 import { dangerOf, nameOf, type WorkloadReview } from '../review/review.ts';

@@ -2,7 +2,7 @@
 
 import { compareText } from '../foundation/text.ts';
 import { count, enumerate, sentences } from '../foundation/words.ts';
-import { gapCaveat } from '../history/history-wording.ts';
+import { gapCaveat } from '../incidents/history-wording.ts';
 import { percent } from '../review/findings.ts';
 import { boundsExceededByReview } from '../review/raises.ts';
 import { type ClusterReview, nameOf, type WorkloadReview } from '../review/review.ts';

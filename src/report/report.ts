@@ -3,7 +3,7 @@
 import { capacityRows } from '../answers/pool-rows.ts';
 import type { Clusters } from '../answers/pools.ts';
 import type { ClusterCapacity } from '../cluster/pool-figures.ts';
-import type { EvictionHistory } from '../history/evictions.ts';
+import type { EvictionHistory } from '../incidents/evictions.ts';
 import type { ScopedReview } from '../review/choice.ts';
 import { monthlyText, type Price } from './price.ts';
 import type { TradeOff } from './trade-off.ts';

@@ -2,7 +2,7 @@
 
 import { groupBy } from '../foundation/maps.ts';
 import { type HourRange, hourAt } from '../foundation/time.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../kubelet/kill-cause.ts';
 import { listHours } from '../ledger/hour-rows.ts';
 import { lastKills } from '../ledger/kills.ts';

@@ -1,7 +1,7 @@
 /** Finds OOM kills that began after a rollout. That is a measurement of times, and not a cause. */
 
 import { type HourRange, hourAt } from '../foundation/time.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { isService, type Template } from '../ledger/ledger.ts';
 import type { WorkloadTemplates } from '../ledger/workloads.ts';

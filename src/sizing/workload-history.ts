@@ -8,7 +8,7 @@
 import type { ExistenceLookup } from '../cluster/lasting-owners.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { type HourRange, hourMs } from '../foundation/time.ts';
-import type { KillStep } from '../inputs/history/kill-series.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { changedRequests } from '../ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../ledger/hour-states.ts';

@@ -3,7 +3,7 @@ import { ownerText, workloadText } from '../cluster/workload.ts';
 import { workloadLabelsOf } from '../config/workload-labels.ts';
 import { groupBy } from '../foundation/maps.ts';
 import { count, enumerate, sentences } from '../foundation/words.ts';
-import { endsInObjects, killsInObjects } from '../history/object-ends.ts';
+import { endsInObjects, killsInObjects } from '../incidents/object-ends.ts';
 import { memoryLimit } from '../kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../kubernetes/api.ts';
 import type { ClusterObjects } from '../kubernetes/cluster-objects.ts';

@@ -1,5 +1,5 @@
 import { explainNodeHour } from '../advice/causes/node-memory.ts';
-import { collectNodeHour } from '../inputs/history/node-hour.ts';
+import { collectNodeHour } from '../inputs/incidents/node-hour.ts';
 import { inCluster } from '../inputs/queries/scope.ts';
 import type { RankedNode, Snapshot } from '../ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';

@@ -4,7 +4,7 @@ import type { Config } from '../config/options.ts';
 import type { NamedService } from '../config/service-choice.ts';
 import { EvictrankError } from '../foundation/errors.ts';
 import type { Clock } from '../foundation/time.ts';
-import type { PodEnd } from '../history/pod-end.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
 import type { Backend } from '../inputs/queries/ask-in-parts.ts';
 import type { DocumentNames } from '../kubernetes/cluster-objects.ts';
 import type { LiveScope } from '../kubernetes/live-cluster.ts';

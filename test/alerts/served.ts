@@ -8,7 +8,7 @@ import { createLogger } from '../../src/foundation/logger.ts';
 import { queryScope } from '../../src/inputs/queries/scope.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createEvictionSearch } from '../../src/sources/history/eviction-search.ts';
+import { createEvictionSearch } from '../../src/sources/incidents/eviction-search.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { scrapedSeries } from '../dashboards/exported-history.ts';

@@ -9,7 +9,7 @@ import {
   type ServedSnapshot,
   withAlertState,
 } from '../../src/dangers/alert-state.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
 import { startSession } from '../cli/session.ts';

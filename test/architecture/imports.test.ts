@@ -19,7 +19,7 @@ const order = [
   'sizing',
   'advice',
   'messages',
-  'history',
+  'incidents',
   'dangers',
   'rehearsal',
   'placement',
@@ -61,7 +61,7 @@ const pureFolders = [
   'placement',
   'review',
   'messages',
-  'history',
+  'incidents',
   'dangers',
   'answers',
 ];

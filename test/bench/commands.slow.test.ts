@@ -4,7 +4,7 @@ import { makeCrowdedCluster } from '../../bench/commands/crowded-cluster.ts';
 import { startStandIn } from '../../bench/commands/stand-in.ts';
 import { commandBudgets } from '../../bench/commands/verdicts.ts';
 import { loadConfig } from '../../src/config/options.ts';
-import { nodeQueries } from '../../src/inputs/history/node-hour.ts';
+import { nodeQueries } from '../../src/inputs/incidents/node-hour.ts';
 import { askSamples } from '../../src/inputs/queries/ask-in-parts.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
 import { plainScope } from '../support/plain-scope.ts';

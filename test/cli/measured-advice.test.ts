@@ -5,7 +5,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';
 import { gi, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import { withAlertState } from '../../src/dangers/alert-state.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import { scrapesOf } from '../alerts/timeline.ts';
 import { service } from '../ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { countKills, type KillCounts, noKillCounts } from '../../src/dangers/kill-counts.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 
 const minuteMs = 60_000;
 

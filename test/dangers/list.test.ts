@@ -6,7 +6,7 @@ import { joinKey } from '../../src/cluster/keys.ts';
 import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
 import { furtherSteps, stepFor } from '../../src/dangers/steps.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import { withSignalRows } from '../../src/ranking/signal-rows.ts';
 import type { Snapshot } from '../../src/ranking/snapshot.ts';
 import { isDanger, worstSignal } from '../../src/ranking/worst-signal.ts';

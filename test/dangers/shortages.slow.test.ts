@@ -5,7 +5,7 @@ import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { endDangers } from '../../src/dangers/end-dangers.ts';
 import { findDangers, unknownNodes } from '../../src/dangers/list.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import { renderSnapshot } from '../../src/service/metrics/render.ts';
 import { createShortageReader } from '../../src/sources/outlook/shortages.ts';
 import { deployed, nowMs, service } from '../ledger/world.ts';

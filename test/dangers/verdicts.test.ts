@@ -7,7 +7,7 @@ import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
 import { findDangers } from '../../src/dangers/list.ts';
 import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { sortBy } from '../../src/foundation/sort.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import { withSignalRows } from '../../src/ranking/signal-rows.ts';
 import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, type PodFacts } from './sample-clusters.ts';

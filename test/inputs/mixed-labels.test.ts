@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { collectEvictions } from '../../src/inputs/history/eviction-inputs.ts';
-import { collectNodeHour } from '../../src/inputs/history/node-hour.ts';
+import { collectEvictions } from '../../src/inputs/incidents/eviction-inputs.ts';
+import { collectNodeHour } from '../../src/inputs/incidents/node-hour.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPastReader } from '../../src/sources/past.ts';
 import type { RefreshParts } from '../../src/sources/refresh.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckReport } from '../../src/check/report.ts';
-import { findKills } from '../../src/inputs/history/kill-series.ts';
+import { findKills } from '../../src/inputs/incidents/kill-series.ts';
 import { collectInputs } from '../../src/inputs/refresh/collect.ts';
 import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
 import { killsIn } from '../../src/ledger/kills.ts';

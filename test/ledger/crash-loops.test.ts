@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hourAt, hourMs } from '../../src/foundation/time.ts';
-import type { KillSign } from '../../src/inputs/history/kill-queries.ts';
-import type { KillStep } from '../../src/inputs/history/kill-series.ts';
+import type { KillSign } from '../../src/inputs/incidents/kill-queries.ts';
+import type { KillStep } from '../../src/inputs/incidents/kill-series.ts';
 import {
   countOldKillsByHour,
   killStepsOf,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
 import { killListOf } from '../../src/answers/kills.ts';
-import { findKills } from '../../src/sources/history/kill-list.ts';
-import { type KnownKills, knownKillsOf } from '../../src/sources/history/known-kills.ts';
+import { findKills } from '../../src/sources/incidents/kill-list.ts';
+import { type KnownKills, knownKillsOf } from '../../src/sources/incidents/known-kills.ts';
 import { ago, deployed, nowMs, service, world } from './world.ts';
 
 test('the ledger lists the same kills as a search, which is needed only before its window', async () => {

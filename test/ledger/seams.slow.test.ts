@@ -14,7 +14,7 @@ import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { reviewPatches } from '../../src/report/patch.ts';
 import { chooseWorkloads } from '../../src/review/choice.ts';
 import { reviewCapacity } from '../../src/review/review.ts';
-import { readRecentEnds } from '../../src/sources/history/recent-ends.ts';
+import { readRecentEnds } from '../../src/sources/incidents/recent-ends.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { readReviewFacts } from '../../src/sources/review/review.ts';

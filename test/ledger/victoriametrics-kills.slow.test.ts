@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { findKills } from '../../src/inputs/history/kill-series.ts';
+import { findKills } from '../../src/inputs/incidents/kill-series.ts';
 import { killsIn } from '../../src/ledger/kills.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/config/options.ts';
 import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { createEvictionSearch } from '../../src/sources/history/eviction-search.ts';
+import { createEvictionSearch } from '../../src/sources/incidents/eviction-search.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

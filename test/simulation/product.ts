@@ -11,7 +11,7 @@ import { podVerdict } from '../../src/dangers/pod-verdict.ts';
 import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
 import { nullForUnknown } from '../../src/foundation/json.ts';
 import { silentLogger } from '../../src/foundation/logger.ts';
-import type { PodEnd } from '../../src/history/pod-end.ts';
+import type { PodEnd } from '../../src/incidents/pod-end.ts';
 import { killCause } from '../../src/kubelet/kill-cause.ts';
 import type { PrometheusClient } from '../../src/prometheus/client.ts';
 import { createPrometheusClient, type HttpPrometheusClient } from '../../src/prometheus/http-client.ts';

@@ -2,7 +2,7 @@ import type { ShortageCause } from '../../cluster/cluster.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { mebibyte } from '../../foundation/byte-units.ts';
-import { minutesUntil, type NodeHour } from '../../inputs/history/node-hour.ts';
+import { minutesUntil, type NodeHour } from '../../inputs/incidents/node-hour.ts';
 import { add, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
 import { timesUntil } from '../../prometheus/range-until.ts';
 import { startMinutes } from '../../ranking/near-eviction.ts';

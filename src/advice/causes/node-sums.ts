@@ -1,6 +1,6 @@
 /** Divides the memory of a node among its pods and the rest, minute by minute. */
 import { groupBy } from '../../foundation/maps.ts';
-import type { NodeHour } from '../../inputs/history/node-hour.ts';
+import type { NodeHour } from '../../inputs/incidents/node-hour.ts';
 import { subtract } from '../../kubelet/headroom.ts';
 import type { Series } from '../../prometheus/client.ts';
 import { type Difference, isOutsidePods } from './outside-pods.ts';

@@ -10,7 +10,7 @@ import { fullName } from '../../cluster/names.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../foundation/time.ts';
 import { count, sentences } from '../../foundation/words.ts';
-import { unattributedTitle } from '../../history/history-wording.ts';
+import { unattributedTitle } from '../../incidents/history-wording.ts';
 import { refreshParts } from '../../sources/prometheus.ts';
 import { backtestSizing } from '../../sources/review/sizing-backtest.ts';
 import type { CommandContext } from '../command-context.ts';

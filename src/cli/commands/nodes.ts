@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { signalChoice } from '../../answers/signal-choice.ts';
 import { UsageError } from '../../foundation/errors.ts';
-import { withRecentEnds } from '../../sources/history/recent-ends.ts';
+import { withRecentEnds } from '../../sources/incidents/recent-ends.ts';
 import { isOfNow } from '../../sources/source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { loadPoolNames } from '../load-pools.ts';

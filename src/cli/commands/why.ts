@@ -3,7 +3,7 @@ import { findNamed } from '../../advice/names/named-subject.ts';
 import { asPodName, readWorkloadName, workloadMatcher } from '../../cluster/workload-name.ts';
 import { NotFoundError, UsageError } from '../../foundation/errors.ts';
 import type { RankedNode } from '../../ranking/snapshot.ts';
-import { recordsOfName } from '../../sources/history/stored-name.ts';
+import { recordsOfName } from '../../sources/incidents/stored-name.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainEnd, listEndsOfNode } from '../explain-end.ts';
 import { explainNodes } from '../explain-node.ts';

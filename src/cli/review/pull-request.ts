@@ -4,7 +4,7 @@ import { workloadText } from '../../cluster/workload.ts';
 import { formatMebibytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { count, sentences, windowName } from '../../foundation/words.ts';
-import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
+import { type EvictionHistory, isForMemory } from '../../incidents/evictions.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';
 import { changeNotes, riskNotes, titleOfChange } from '../../report/patch.ts';

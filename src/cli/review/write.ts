@@ -27,7 +27,7 @@ import { entryOf } from '../../review/plan.ts';
 import { nameOf, type Review, type WorkloadReview } from '../../review/review.ts';
 import type { ReviewFacts } from '../../review/workload-sizing.ts';
 import { withPrometheus } from '../../sources/backend.ts';
-import { findEndHistory } from '../../sources/history/series-ends.ts';
+import { findEndHistory } from '../../sources/incidents/series-ends.ts';
 import { readOtherResources } from '../../sources/pods/other-resources.ts';
 import type { Source } from '../../sources/source.ts';
 import { type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';

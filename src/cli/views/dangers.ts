@@ -12,7 +12,7 @@ import { readableBytes } from '../../foundation/byte-text.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { formatMoment } from '../../foundation/time.ts';
 import { count, enumerate, sentences } from '../../foundation/words.ts';
-import { isEviction } from '../../history/pod-end.ts';
+import { isEviction } from '../../incidents/pod-end.ts';
 import { memoryExceptionOf } from '../../ranking/memory-eviction.ts';
 import { lacksGrowth } from '../../ranking/near-eviction.ts';
 import { type RowSignal, rowOf } from '../../ranking/signal-row.ts';

@@ -3,7 +3,7 @@ import { amountText } from '../../advice/words/signal-wording.ts';
 import type { EvictionRow, PastEviction } from '../../answers/past.ts';
 import { readableBytes } from '../../foundation/byte-text.ts';
 import { periodText, sentences } from '../../foundation/words.ts';
-import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
+import { noRemedyText, otherCauseText, signalText } from '../../incidents/history-wording.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
 import { field, verdictLines, withDetails } from '../terminal/screen.ts';

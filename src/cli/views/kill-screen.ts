@@ -3,7 +3,7 @@ import type { KillSizing } from '../../advice/remedies/kill-fix.ts';
 import { howToTell } from '../../advice/words/kill-wording.ts';
 import { type KillsOfSubject, killLeadOf } from '../../answers/kill-lead.ts';
 import { spanText, workloadName } from '../../dangers/wording.ts';
-import { momentOf, type PodEnd } from '../../history/pod-end.ts';
+import { momentOf, type PodEnd } from '../../incidents/pod-end.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';
 import { chartWidth } from '../terminal/charts.ts';
 import { field, screenText, verdictLines } from '../terminal/screen.ts';

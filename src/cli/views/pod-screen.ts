@@ -18,7 +18,7 @@ import { spanText, subjectName } from '../../dangers/wording.ts';
 import { formatMebibytes, readableBytes } from '../../foundation/byte-text.ts';
 import { percentText } from '../../foundation/percent-text.ts';
 import { count, sentences } from '../../foundation/words.ts';
-import { momentOf, type PodEnd } from '../../history/pod-end.ts';
+import { momentOf, type PodEnd } from '../../incidents/pod-end.ts';
 import type { FoundPod, Snapshot } from '../../ranking/snapshot.ts';
 import { unknownClassesOn } from '../../ranking/uncertain-order.ts';
 import { cacheNote } from '../../sizing/page-cache.ts';

@@ -131,7 +131,7 @@ export const detailInputs = inputTable(
   },
 );
 
-/** Inputs that need several queries: see the folder ledger, history/kill-series.ts and sizing-inputs.ts. */
+/** Inputs that need several queries: see the folder ledger, inputs/incidents/kill-series.ts and sizing-inputs.ts. */
 export const stagedInputs = {
   oom_kills: {
     metric:

@@ -8,7 +8,7 @@ import { evictedFor } from '../../dangers/end-dangers.ts';
 import { endKinds, reportedMinutes } from '../../dangers/end-progress.ts';
 import type { KillCount } from '../../dangers/kill-counts.ts';
 import { type WatchedNode, warnedSignals } from '../../dangers/lasting.ts';
-import type { PodEnd } from '../../history/pod-end.ts';
+import type { PodEnd } from '../../incidents/pod-end.ts';
 import { killCauses } from '../../kubelet/kill-cause.ts';
 import { waitMinutes } from '../../ranking/warning-wait.ts';
 import { gaugesOf } from './gauge.ts';

@@ -3,9 +3,9 @@ import { killLeadOf } from '../../answers/kill-lead.ts';
 import { killList, killListOf } from '../../answers/kills.ts';
 import { sinceOf } from '../../answers/past.ts';
 import { name } from '../../answers/schema.ts';
-import { sizingOfKill } from '../../history/kill-sizing.ts';
-import type { Kill } from '../../history/kills.ts';
-import { findKills } from '../../sources/history/kill-list.ts';
+import { sizingOfKill } from '../../incidents/kill-sizing.ts';
+import type { Kill } from '../../incidents/kills.ts';
+import { findKills } from '../../sources/incidents/kill-list.ts';
 import { operation } from './operation.ts';
 
 export const listKills = operation({

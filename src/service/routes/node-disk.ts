@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { diskSignal, nodeDisk } from '../../answers/node-disk.ts';
 import { at, name } from '../../answers/schema.ts';
 import { filesystemOf } from '../../cluster/disk-and-pids.ts';
-import { availablePoints } from '../../history/past-shortage.ts';
-import { collectDiskHour } from '../../inputs/history/node-hour.ts';
+import { availablePoints } from '../../incidents/past-shortage.ts';
+import { collectDiskHour } from '../../inputs/incidents/node-hour.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 
 const stepMs = 60_000;

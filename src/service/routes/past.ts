@@ -10,11 +10,11 @@ import {
   sinceOf,
 } from '../../answers/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
-import type { EvictionHistory } from '../../history/evictions.ts';
-import { sizingOfKill } from '../../history/kill-sizing.ts';
-import { collectNodeHour } from '../../inputs/history/node-hour.ts';
-import { explainPastEviction } from '../../sources/history/past-eviction.ts';
-import { findEndHistory } from '../../sources/history/series-ends.ts';
+import type { EvictionHistory } from '../../incidents/evictions.ts';
+import { sizingOfKill } from '../../incidents/kill-sizing.ts';
+import { collectNodeHour } from '../../inputs/incidents/node-hour.ts';
+import { explainPastEviction } from '../../sources/incidents/past-eviction.ts';
+import { findEndHistory } from '../../sources/incidents/series-ends.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
 
 export const getNodeMemory = operation({

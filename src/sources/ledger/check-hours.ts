@@ -9,7 +9,7 @@
  */
 
 import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/history/hour-totals.ts';
+import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/incidents/hour-totals.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';

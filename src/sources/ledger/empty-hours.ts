@@ -1,5 +1,5 @@
 import { hourMs } from '../../foundation/time.ts';
-import type { HourlyTotal } from '../../inputs/history/hour-totals.ts';
+import type { HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
 import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
 import { lastCompleteHour } from '../../ledger/ledger.ts';
 import { incompleteAnswer } from '../../prometheus/witness.ts';

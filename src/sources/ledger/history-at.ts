@@ -4,7 +4,7 @@ import { type InputProblem, problem } from '../../cluster/problem.ts';
 import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
 import { workloadText } from '../../cluster/workload.ts';
 import { formatMoment, type HourRange, hourMs } from '../../foundation/time.ts';
-import { describeKills, type ScrapedKill } from '../../history/kills.ts';
+import { describeKills, type ScrapedKill } from '../../incidents/kills.ts';
 import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../inputs/refresh/extras.ts';
 import type { TaskName } from '../../inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';

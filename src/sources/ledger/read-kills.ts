@@ -4,9 +4,9 @@ import pLimit from 'p-limit';
 import { recentMs } from '../../dangers/danger.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { examinedAtOnce, examineKill } from '../../inputs/history/examine-kill.ts';
-import { createKillNodeFinder } from '../../inputs/history/kill-nodes.ts';
-import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/history/kill-series.ts';
+import { examinedAtOnce, examineKill } from '../../inputs/incidents/examine-kill.ts';
+import { createKillNodeFinder } from '../../inputs/incidents/kill-nodes.ts';
+import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/incidents/kill-series.ts';
 import type { Question } from '../../inputs/queries/ask-in-parts.ts';
 import { recordTotal } from '../../ledger/hour-states.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { finishInBackground } from '../../foundation/background.ts';
 import { type HourRange, hourAt } from '../../foundation/time.ts';
-import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
+import { addUp, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
 import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
 import { askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
 import { partsOfAll } from '../../inputs/queries/ask-in-parts.ts';

@@ -4,7 +4,7 @@ import { podKey } from '../../cluster/keys.ts';
 import type { Pod } from '../../cluster/pod.ts';
 import type { Steps } from '../../foundation/steps.ts';
 import { formatDuration, hourAt, hourMs } from '../../foundation/time.ts';
-import { addUp, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
+import { addUp, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
 import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger/ledger-columns.ts';
 import { askOwners, type OwnedKind, ownedLabels } from '../../inputs/ledger/past-owners.ts';
 import { askContainerPeaks, askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';

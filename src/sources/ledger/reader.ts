@@ -20,7 +20,7 @@ import { finishInBackground } from '../../foundation/background.ts';
 import { asHeavyWork } from '../../foundation/heavy-work.ts';
 import { type Logger, silentLogger } from '../../foundation/logger.ts';
 import { hourAt, hourMs } from '../../foundation/time.ts';
-import { describeKills, type ScrapedKill } from '../../history/kills.ts';
+import { describeKills, type ScrapedKill } from '../../incidents/kills.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { ExtraState } from '../../inputs/refresh/extras.ts';
 import { schedule } from '../../inputs/refresh/schedule.ts';

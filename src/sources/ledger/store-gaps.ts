@@ -1,7 +1,7 @@
 /** An hour in which a few pods have no samples may be a gap in the store, or only a time before those pods started. */
 
 import type { HourRange } from '../../foundation/time.ts';
-import { addUp, askTotal, type HourlyTotal } from '../../inputs/history/hour-totals.ts';
+import { addUp, askTotal, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
 import { askHours, type HourlyQuery } from '../../inputs/queries/hours.ts';
 import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
 import type { UsageQuestion } from './read-usage.ts';

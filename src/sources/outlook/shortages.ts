@@ -12,8 +12,8 @@ import type { LastShortage, Node, ShortageCause } from '../../cluster/cluster.ts
 import { joinKey } from '../../cluster/keys.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { hourMs, minuteMs } from '../../foundation/time.ts';
-import { momentOf, newestFirst, type PodEnd } from '../../history/pod-end.ts';
-import { collectNodeHour, nodeQueries } from '../../inputs/history/node-hour.ts';
+import { momentOf, newestFirst, type PodEnd } from '../../incidents/pod-end.ts';
+import { collectNodeHour, nodeQueries } from '../../inputs/incidents/node-hour.ts';
 import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
 import { killCause } from '../../kubelet/kill-cause.ts';
 import type { Series } from '../../prometheus/client.ts';

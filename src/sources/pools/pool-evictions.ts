@@ -1,9 +1,9 @@
 /** The evictions for memory on each node in the window. */
-import { type EvictionHistory, isForMemory } from '../../history/evictions.ts';
-import { momentOf } from '../../history/pod-end.ts';
+import { type EvictionHistory, isForMemory } from '../../incidents/evictions.ts';
+import { momentOf } from '../../incidents/pod-end.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { NodeEvictions } from '../../placement/capacity.ts';
-import { findEndHistory } from '../history/series-ends.ts';
+import { findEndHistory } from '../incidents/series-ends.ts';
 import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
 
 /** Undefined if the store could show none. */

@@ -1,15 +1,15 @@
 /** The evictions and kills of the last hour, for the alerts of the service. */
 import type { RecentEnds } from '../../dangers/alert-state.ts';
-import type { EvictionHistory } from '../../history/evictions.ts';
-import { mayBeSamePod, momentOf, type PodEnd } from '../../history/pod-end.ts';
+import type { EvictionHistory } from '../../incidents/evictions.ts';
+import { mayBeSamePod, momentOf, type PodEnd } from '../../incidents/pod-end.ts';
 import type { QueryScope } from '../../inputs/queries/scope.ts';
 import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
 import type { Series } from '../../prometheus/client.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
-import { createEvictionSearch, type EvictionSearch } from '../history/eviction-search.ts';
-import { createEvictionSigns } from '../history/eviction-signs.ts';
-import { createEvictionWatch, type EvictionWatch } from '../history/eviction-watch.ts';
+import { createEvictionSearch, type EvictionSearch } from '../incidents/eviction-search.ts';
+import { createEvictionSigns } from '../incidents/eviction-signs.ts';
+import { createEvictionWatch, type EvictionWatch } from '../incidents/eviction-watch.ts';
 import { createShortageReader, type ShortageReader } from '../outlook/shortages.ts';
 
 /** How these extras reach the alert state of the service. */

@@ -1,7 +1,7 @@
 import { allowListRemedy } from '../../cluster/allow-list.ts';
 import { extraProblems } from '../../cluster/extra-problems.ts';
 import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
-import type { EvictionHistory } from '../../history/evictions.ts';
+import type { EvictionHistory } from '../../incidents/evictions.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../ranking/snapshot.ts';
 import { poolNames } from '../extras/pool-facts.ts';

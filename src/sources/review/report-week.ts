@@ -1,7 +1,7 @@
 /** The history that a report needs in addition to that of pods. It doesn't depend on theirs, so both can be read side by side. */
 
 import { describeError } from '../../foundation/errors.ts';
-import type { EvictionHistory } from '../../history/evictions.ts';
+import type { EvictionHistory } from '../../incidents/evictions.ts';
 import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
 import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
 import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
@@ -10,7 +10,7 @@ import { cpu } from '../extras/cpu.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';
 import { todaysRequests } from '../extras/todays-requests.ts';
-import { findEndHistory } from '../history/series-ends.ts';
+import { findEndHistory } from '../incidents/series-ends.ts';
 import { waitingPods } from '../pools/waiting-pods.ts';
 
 export interface ReportWeek {

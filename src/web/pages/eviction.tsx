@@ -1,6 +1,6 @@
 import type { PastEviction } from '../../answers/past.ts';
 import { periodText } from '../../foundation/words.ts';
-import { noRemedyText, otherCauseText, signalText } from '../../history/history-wording.ts';
+import { noRemedyText, otherCauseText, signalText } from '../../incidents/history-wording.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { LastHour } from '../parts/last-hour.tsx';

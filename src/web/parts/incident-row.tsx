@@ -5,7 +5,7 @@ import { fullName } from '../../cluster/names.ts';
 import { spanText } from '../../dangers/wording.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { count, enumerate, periodText } from '../../foundation/words.ts';
-import { countedText, otherCauseText, signalText } from '../../history/history-wording.ts';
+import { countedText, otherCauseText, signalText } from '../../incidents/history-wording.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText } from './amount.tsx';

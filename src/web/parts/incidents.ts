@@ -5,8 +5,8 @@ import { workloadName } from '../../dangers/wording.ts';
 import { groupBy } from '../../foundation/maps.ts';
 import { sortBy } from '../../foundation/sort.ts';
 import { compareText } from '../../foundation/text.ts';
-import { shortageName } from '../../history/ended-for.ts';
-import { calmMs } from '../../history/incident.ts';
+import { shortageName } from '../../incidents/ended-for.ts';
+import { calmMs } from '../../incidents/incident.ts';
 
 /** Each newest first. */
 export interface Ends {

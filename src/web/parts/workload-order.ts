@@ -3,7 +3,7 @@ import type { EvictionRow } from '../../answers/past.ts';
 import type { WorkloadRow } from '../../answers/workloads.ts';
 import { joinKey } from '../../cluster/keys.ts';
 import { groupBy } from '../../foundation/maps.ts';
-import { isForMemory } from '../../history/evictions.ts';
+import { isForMemory } from '../../incidents/evictions.ts';
 import { mostUrgentFirst } from '../../review/change-order.ts';
 
 export function advisedChangeBytes({

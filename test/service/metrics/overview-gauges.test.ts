@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PodEnd } from '../../../src/history/pod-end.ts';
+import type { PodEnd } from '../../../src/incidents/pod-end.ts';
 import { maxEnds } from '../../../src/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../../src/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';

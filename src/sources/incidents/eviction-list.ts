@@ -1,0 +1,110 @@
+import type { Pod } from '../../cluster/pod.ts';
+import { describeError } from '../../foundation/errors.ts';
+import { count, sentences } from '../../foundation/words.ts';
+import type { EvictionHistory } from '../../incidents/evictions.ts';
+import { type Kill, mergeKills } from '../../incidents/kills.ts';
+import { isEviction, type PodEnd } from '../../incidents/pod-end.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { labelMatcher } from '../../prometheus/promql.ts';
+import { withPrometheus } from '../backend.ts';
+import { partOfWorkloads } from '../ledger/selection.ts';
+import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import type { HistoryContext } from './object-ends.ts';
+import {
+  type EndSearch,
+  ifPrometheusIsFound,
+  inPeriod,
+  readObjectsBehind,
+  readOwnObjects,
+} from './records.ts';
+import { findEndHistory } from './series-ends.ts';
+import { findScrapedKills } from './series-kills.ts';
+import { requireStoredPods } from './stored-pods.ts';
+
+export interface FoundEvictions {
+  /** Of all namespaces. Undefined without a Prometheus. */
+  readonly history: EvictionHistory | undefined;
+  /** Those that only pods and events show, newest first. */
+  readonly onlyReported: readonly PodEnd[];
+  /** Without evidence of their cause. The list only points to them. */
+  readonly kills: readonly Kill[];
+  /** About pods, events, and what could not be read. */
+  readonly caveats: readonly string[];
+  /** Pods that were read, which show that their namespaces exist. */
+  readonly seen: readonly { readonly namespace: string }[];
+}
+
+/** From each record that the source has. @throws PrometheusError, SourceError, KubernetesApiError */
+export async function listEvictions(
+  source: PrometheusSource | SourceOfNow,
+  search: EndSearch,
+  context: HistoryContext,
+): Promise<FoundEvictions> {
+  if (source.kind === 'prometheus') return listFromBoth(source, search, context);
+  const both = await ifPrometheusIsFound(source, context, (found) => listFromBoth(found, search, context));
+  if (both !== undefined) return both;
+  const { ends, kills, found, active, gaps, limit } = await readOwnObjects(
+    source,
+    search,
+    isEviction,
+    context,
+  );
+  return {
+    history: undefined,
+    onlyReported: found,
+    kills: kills.filter(inPeriod(search)),
+    caveats: [...gaps, limit],
+    seen: [...ends, ...active],
+  };
+}
+
+/** At least the evictions of a pod's workload. Only the nodes that it ran on are examined. @throws PrometheusError */
+export function listWorkloadEvictions(
+  prometheus: PrometheusSource,
+  search: EndSearch & { readonly pod: Pod },
+  context: SourceContext,
+): Promise<readonly PodEnd[]> {
+  const { pod } = search;
+  return withPrometheus(prometheus, context, async (backend) => {
+    const keys = backend.scope.labels.ksm;
+    const ofPods = [
+      labelMatcher(keys.namespace, '=', pod.namespace),
+      ...partOfWorkloads([pod.namespace, [pod]]).pods(keys.pod),
+    ];
+    const reported = await readObjectsBehind(prometheus, search, context);
+    const { evictions, ends } = await findEndHistory(backend, { ...search, ofPods }, reported.ends);
+    return [...evictions, ...onlyReportedIn(ends, search)];
+  });
+}
+
+function onlyReportedIn(ends: readonly PodEnd[], search: EndSearch): readonly PodEnd[] {
+  return ends.filter((end) => isEviction(end) && !end.isScraped).filter(inPeriod(search));
+}
+
+function listFromBoth(
+  prometheus: PrometheusSource,
+  search: EndSearch,
+  context: SourceContext,
+): Promise<FoundEvictions> {
+  return withPrometheus(prometheus, context, async (backend) => {
+    const reported = await readObjectsBehind(prometheus, search, context);
+    const history = await findEndHistory(backend, search, reported.ends);
+    const onlyReported = onlyReportedIn(history.ends, search);
+    const caveats = sentences(
+      ...reported.gaps,
+      onlyReported.length > 0 &&
+        `Pods and events show ${count(onlyReported.length, 'eviction')} that Prometheus does not name. Such evictions are too recent or were not scraped, and may also be counted as unattributed.`,
+    );
+    const unread: string[] = [];
+    const scraped = await findScrapedKills(backend, search).catch((error: unknown) => {
+      // The evictions are the answer.
+      if (!(error instanceof PrometheusError)) throw error;
+      unread.push(`The OOM kills of this period could not be read: ${describeError(error)}`);
+      return [];
+    });
+    const kills = mergeKills(scraped, reported.kills.filter(inPeriod(search)));
+    if (history.ends.length + history.unattributed.length + kills.length === 0)
+      await requireStoredPods(backend, search);
+    return { history, onlyReported, kills, caveats: [...caveats, ...unread], seen: history.ends };
+  });
+}

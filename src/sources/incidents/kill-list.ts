@@ -1,0 +1,102 @@
+/** OOM kills from each record that a source has. */
+
+import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
+import { sentences } from '../../foundation/words.ts';
+import { type Kill, mergeKills, type ScrapedKill } from '../../incidents/kills.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { withPrometheus } from '../backend.ts';
+import { createShortageReader } from '../outlook/shortages.ts';
+import type { PrometheusSource, SourceOfNow } from '../source.ts';
+import type { KnownKills } from './known-kills.ts';
+import { type HistoryContext, readObjectEnds } from './object-ends.ts';
+import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
+import { examineKills, findScrapedKills, maxExaminedKills } from './series-kills.ts';
+import { requireStoredPods } from './stored-pods.ts';
+
+export interface FoundKills {
+  /** Newest first. */
+  readonly kills: readonly Kill[];
+  readonly caveats: readonly string[];
+  /** False if only the last kill of each container is known. */
+  readonly isComplete: boolean;
+}
+
+const onlyLast =
+  'Pods show only the last OOM kill of each container, and deleted pods show none. For all kills, use --prometheus.url.';
+
+/** @param search its `name` is that of a pod or workload. @throws PrometheusError, SourceError, KubernetesApiError */
+export async function listKills(
+  source: PrometheusSource | SourceOfNow,
+  search: EndSearch,
+  context: HistoryContext,
+): Promise<FoundKills> {
+  const fromBoth = (prometheus: PrometheusSource): Promise<FoundKills> =>
+    withPrometheus(prometheus, context, async (backend) => {
+      const reported = await readObjectsBehind(prometheus, search, context);
+      const found = await findKills(backend, search, { reported: reported.kills });
+      if (found.kills.length === 0) await requireStoredPods(backend, search);
+      return found;
+    });
+  if (source.kind === 'prometheus') return fromBoth(source);
+  const both = await ifPrometheusIsFound(source, context, fromBoth);
+  if (both !== undefined) return both;
+  const { kills, failures } = await readObjectEnds(source, context, { namespace: search.namespace });
+  if (source.kind === 'files' && failures.length > 0) context.markFailed();
+  return reportedKills(kills, search, failures);
+}
+
+/** The wanted kills among those that pods show. */
+export function reportedKills(
+  kills: readonly Kill[],
+  search: EndSearch,
+  gaps: readonly string[] = [],
+): FoundKills {
+  return { kills: kills.filter(matcherOf(search)), caveats: [...gaps, onlyLast], isComplete: false };
+}
+
+interface KillRecords {
+  /** What pods show. */
+  readonly reported?: readonly Kill[];
+  /** Only earlier kills are searched for. */
+  readonly known?: KnownKills | undefined;
+  readonly isWanted?: (kill: Kill) => boolean;
+  /** If true, only the last kill is returned, which saves the queries for the causes of earlier ones. */
+  readonly isOnlyLast?: boolean;
+}
+
+/** @throws PrometheusError */
+export async function findKills(
+  backend: Backend,
+  search: EndSearch,
+  { reported = [], known, isWanted = () => true, isOnlyLast }: KillRecords = {},
+): Promise<FoundKills> {
+  const wanted: readonly ScrapedKill[] = (await scrapedKills(backend, search, known))
+    .filter(matcherOf(search))
+    .filter(isWanted)
+    .slice(0, isOnlyLast ? 1 : undefined);
+  const kills = mergeKills(await examineKills(backend, wanted, search), reported.filter(matcherOf(search)));
+  // The last kill of a name is explained, so it needs what filled its node, as an eviction does.
+  const [{ shortage } = {}] =
+    search.name === undefined ? [] : await createShortageReader(backend)(kills.slice(0, 1));
+  return {
+    kills: kills.map((kill, i) => (i === 0 && shortage ? { ...kill, shortage } : kill)),
+    caveats: sentences(
+      wanted.length > maxExaminedKills &&
+        `The cause was examined for only ${maxExaminedKills} kills. For the others, choose a namespace or a shorter period.`,
+    ),
+    isComplete: true,
+  };
+}
+
+async function scrapedKills(backend: Backend, search: EndSearch, known?: KnownKills): Promise<ScrapedKill[]> {
+  const { afterMs = search.nowMs, kills = [] } = known ?? {};
+  const isCovered = known !== undefined && afterMs <= search.sinceMs;
+  return [...kills, ...(isCovered ? [] : await findScrapedKills(backend, { ...search, nowMs: afterMs }))];
+}
+
+function matcherOf(search: EndSearch): (kill: Kill) => boolean {
+  const isNamed = search.name === undefined ? () => true : podOrWorkloadMatcher(search.name);
+  const isInPeriod = inPeriod(search);
+  return (kill) =>
+    kill.namespace === (search.namespace ?? kill.namespace) && isNamed(kill) && isInPeriod(kill);
+}

@@ -1,0 +1,28 @@
+/** The part of a search for OOM kills that the service's ledger answers without a query. */
+
+import { hourAt, hourMs } from '../../foundation/time.ts';
+import type { ScrapedKill } from '../../incidents/kills.ts';
+import type { SearchRange } from '../../inputs/incidents/last-samples.ts';
+import type { LedgerReader } from '../ledger/reader.ts';
+
+export interface KnownKills {
+  /** Earlier kills are outside the window. */
+  readonly afterMs: number;
+  /** Newest first. */
+  readonly kills: readonly ScrapedKill[];
+}
+
+/** A ledger that is further behind would hide new kills. */
+const maxLagMs = 3 * 60_000;
+
+/** Undefined unless the ledger has read those hours, and is current. */
+export function knownKillsOf(
+  ledger: Pick<LedgerReader, 'killsSince' | 'killsKnownUntilMs'>,
+  windowMs: number,
+  { sinceMs, nowMs }: SearchRange,
+): KnownKills | undefined {
+  if ((ledger.killsKnownUntilMs() ?? 0) < nowMs - maxLagMs) return undefined;
+  const afterMs = Math.max(sinceMs, hourAt(nowMs - windowMs) * hourMs);
+  const kills = ledger.killsSince(afterMs);
+  return kills && { afterMs, kills };
+}

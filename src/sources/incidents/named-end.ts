@@ -1,0 +1,122 @@
+/** The last eviction of a pod or workload, or else how it ended. */
+
+import { asPodName, podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
+import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
+import { enumerate } from '../../foundation/words.ts';
+import { lastEvictionOrEnd, noEvictionError } from '../../incidents/last-end.ts';
+import { isEviction, isScrapedEviction, type PodEnd } from '../../incidents/pod-end.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { withPrometheus } from '../backend.ts';
+import { refreshParts } from '../prometheus.ts';
+import { UnusableInputsError } from '../refresh.ts';
+import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import { type FoundKills, findKills, reportedKills } from './kill-list.ts';
+import type { HistoryContext } from './object-ends.ts';
+import { type ExplainedEviction, explainPastEviction, type SizingReader } from './past-eviction.ts';
+import {
+  type EndSearch,
+  ifPrometheusIsFound,
+  inPeriod,
+  type ReportedEnds,
+  readObjectsBehind,
+  readOwnObjects,
+} from './records.ts';
+import { findEndHistory, findLives, findSampledEnd } from './series-ends.ts';
+import { requireStoredPods } from './stored-pods.ts';
+
+interface NamedSearch extends EndSearch {
+  /** Of a pod, or of a workload with or without its kind. */
+  readonly name: string;
+  readonly readSizing?: SizingReader;
+}
+
+export interface NamedEnd {
+  readonly end: PodEnd;
+  /** Set if the end is explained from the node before it. */
+  readonly explained?: ExplainedEviction;
+  /** Set if there were only OOM kills. `end` is the last one. */
+  readonly killed?: FoundKills;
+  /** Set if only the history of kills has the name. That counts as not found for the exit code. */
+  readonly isOnlyKilled?: boolean;
+}
+
+/** @throws NotFoundError, UsageError, PrometheusError, SourceError, KubernetesApiError */
+export async function findNamedEnd(
+  source: PrometheusSource | SourceOfNow,
+  search: NamedSearch,
+  context: HistoryContext,
+): Promise<NamedEnd> {
+  if (source.kind === 'prometheus') return findInBoth(source, search, context);
+  const { ends, kills, found, gaps, limit } = await readOwnObjects(
+    source,
+    search,
+    matcherOf(search),
+    context,
+  );
+  for (const gap of gaps) context.note(gap);
+  const end = lastNamed(found, search);
+  if (end !== undefined && isFinal(end, search)) return { end };
+  const inBoth = await ifPrometheusIsFound(source, context, (prometheus) =>
+    findInBoth(prometheus, search, context, { ends, kills, gaps: [] }),
+  ).catch((error: unknown) => {
+    if (end === undefined || !isMissingHistory(error)) throw error;
+    context.note(`An eviction that only Prometheus has may be missing: ${describeError(error)}`);
+    return undefined;
+  });
+  if (inBoth !== undefined) return inBoth;
+  if (end === undefined) throw noEvictionError(search, limit);
+  return end.cause === 'oom_killed' ? { end, killed: reportedKills(kills, search) } : { end };
+}
+
+/** @param own the ends in pods and events, if those are the chosen source. Their report is then the explanation. */
+function findInBoth(
+  prometheus: PrometheusSource,
+  search: NamedSearch,
+  context: SourceContext,
+  own?: ReportedEnds,
+): Promise<NamedEnd> {
+  const { namespace, name, nowMs } = search;
+  return withPrometheus(prometheus, context, async (backend) => {
+    const reported = own ?? (await readObjectsBehind(prometheus, search, context));
+    for (const gap of reported.gaps) context.note(gap);
+    const { ends, evictions } = await findEndHistory(backend, search, reported.ends);
+    const end =
+      lastNamed(ends.filter(matcherOf(search)).filter(inPeriod(search)), search) ??
+      (await findSampledEnd(backend, await findLives(backend, asPodName(name, namespace), search), nowMs));
+    if (end === undefined || end.cause === 'oom_killed') {
+      const killed = await findKills(backend, search, { reported: reported.kills });
+      const [last] = killed.kills;
+      if (last !== undefined) return { end: last, killed, isOnlyKilled: end === undefined };
+    }
+    if (end === undefined) {
+      await requireStoredPods(backend, search);
+      throw noEvictionError(search);
+    }
+    if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
+    const parts = await refreshParts(prometheus, backend);
+    return { end, explained: await explainPastEviction(end, evictions, parts, nowMs, search.readSizing) };
+  });
+}
+
+/** @throws UsageError if a bare name is that of pods or workloads in several namespaces. */
+function lastNamed(ends: readonly PodEnd[], { name }: NamedSearch): PodEnd | undefined {
+  const namespaces = [...new Set(ends.map(({ namespace }) => namespace))];
+  if (name.includes('/') || namespaces.length < 2) return lastEvictionOrEnd(ends);
+  throw new UsageError(`${name} is in several namespaces: ${enumerate(namespaces)}`, {
+    remedy: 'add -n NAMESPACE',
+  });
+}
+
+function matcherOf({ namespace, name }: NamedSearch): (end: PodEnd) => boolean {
+  const isNamed = podOrWorkloadMatcher(name);
+  return (end) => end.namespace === (namespace ?? end.namespace) && isNamed(end);
+}
+
+/** While the evicted pod exists, no later pod can have had its name. */
+function isFinal(end: PodEnd, { namespace, name }: NamedSearch): boolean {
+  return isEviction(end) && end.report?.object !== undefined && end.name === asPodName(name, namespace).name;
+}
+
+function isMissingHistory(error: unknown): boolean {
+  return [PrometheusError, NotFoundError, UnusableInputsError].some((kind) => error instanceof kind);
+}

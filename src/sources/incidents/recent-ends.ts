@@ -1,0 +1,52 @@
+/** The evictions and OOM kills that belong in the list of dangers. */
+import { joinKey } from '../../cluster/keys.ts';
+import { recentMs, type WatchedSnapshot } from '../../dangers/danger.ts';
+import { groupBy } from '../../foundation/maps.ts';
+import { isEviction, type PodEnd } from '../../incidents/pod-end.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { PrometheusError } from '../../prometheus/failures.ts';
+import { withPrometheus } from '../backend.ts';
+import { createShortageReader } from '../outlook/shortages.ts';
+import type { Loaded, Source, SourceContext } from '../source.ts';
+import { findEndHistory } from './series-ends.ts';
+import { examineKills, findScrapedKills } from './series-kills.ts';
+
+/** Finding the cause of a kill costs queries, so only each workload's last kill is examined, for at most this many workloads. */
+const maxExaminedWorkloads = 10;
+
+/** Undefined if a query fails. */
+export async function readRecentEnds(backend: Backend, nowMs: number): Promise<PodEnd[] | undefined> {
+  const search = { sinceMs: nowMs - recentMs, nowMs };
+  try {
+    const [{ evictions }, kills] = await Promise.all([
+      findEndHistory(backend, search),
+      findScrapedKills(backend, search),
+    ]);
+    const ofWorkloads = groupBy(kills, (one) =>
+      joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
+    );
+    const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, maxExaminedWorkloads);
+    const examined = await createShortageReader(backend)(await examineKills(backend, lasts, search));
+    return [...evictions, ...examined, ...kills.filter((one) => !lasts.includes(one))];
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Adds the recent evictions and OOM kills to a snapshot. A snapshot file has none.
+ * @throws DiscoveryError, KubernetesApiError
+ */
+export async function withRecentEnds(
+  { snapshot, fallback, ends, kills = [] }: Loaded,
+  source: Source,
+  context: SourceContext,
+): Promise<WatchedSnapshot> {
+  const read = fallback ?? source;
+  const recentEnds =
+    read.kind === 'prometheus'
+      ? await withPrometheus(read, context, (backend) => readRecentEnds(backend, snapshot.evaluatedAtMs))
+      : ends && [...ends.filter(isEviction), ...kills];
+  return { ...snapshot, recentEnds };
+}

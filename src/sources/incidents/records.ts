@@ -1,0 +1,94 @@
+/**
+ * A running cluster has two records of ends. Its Prometheus goes back further, and has the node before an eviction.
+ * Pods and events have the kubelet's own message, and ends that were never scraped.
+ */
+
+import { asPodName } from '../../cluster/workload-name.ts';
+import { describeError } from '../../foundation/errors.ts';
+import { count, sentences } from '../../foundation/words.ts';
+import type { PodEnd } from '../../incidents/pod-end.ts';
+import { KubernetesApiError } from '../../kubernetes/api.ts';
+import type { EndingScope } from '../../kubernetes/live-endings.ts';
+import { DiscoveryError } from '../discovery/discover.ts';
+import { type PrometheusSource, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
+import { type HistoryContext, type ObjectEnds, readObjectEnds } from './object-ends.ts';
+
+export interface EndSearch extends EndingScope {
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+export interface ReportedEnds extends Pick<ObjectEnds, 'kills'> {
+  /** Also from before the period, because a scrape in the period may show the same end. */
+  readonly ends: readonly PodEnd[];
+  /** What could not be read, or was left out. */
+  readonly gaps: readonly string[];
+}
+
+interface OwnObjects extends ReportedEnds, Pick<ObjectEnds, 'active' | 'limit'> {
+  /** The wanted ends of the period. */
+  readonly found: readonly PodEnd[];
+}
+
+/** Pods and events as the source that the user chose. @throws SourceError, KubernetesApiError */
+export async function readOwnObjects(
+  source: SourceOfNow,
+  search: EndSearch,
+  isWanted: (end: PodEnd) => boolean,
+  context: HistoryContext,
+): Promise<OwnObjects> {
+  const { namespace, name } = search;
+  const scope = { namespace, name: name && asPodName(name, namespace).name };
+  const { failures, ...record } = await readObjectEnds(source, context, scope);
+  if (source.kind === 'files' && failures.length > 0) context.markFailed();
+  const wanted = record.ends.filter(isWanted);
+  const found = wanted.filter(inPeriod(search));
+  const older = wanted.length - found.length;
+  const gaps = sentences(
+    ...failures,
+    older > 0 && `${count(older, 'more pod')} ended before the period of --since`,
+  );
+  return { ...record, found, gaps };
+}
+
+/** Pods and events of the cluster that a Service is in. A URL may belong to any cluster, so it has none. */
+export async function readObjectsBehind(
+  { service, config, kubectlFlags: flags = [] }: PrometheusSource,
+  { namespace }: EndSearch,
+  context: SourceContext,
+): Promise<ReportedEnds> {
+  if (service === undefined) return { ends: [], kills: [], gaps: [] };
+  const live = { kind: 'live', config, flags } as const;
+  const { ends, kills, failures } = await readObjectEnds(live, context, { namespace }).catch(
+    (error: unknown) => {
+      if (!(error instanceof SourceError || error instanceof KubernetesApiError)) throw error;
+      return { ends: [], kills: [], failures: [describeError(error)] };
+    },
+  );
+  const gaps = failures.map((one) => `Evictions that Prometheus has not scraped may be missing: ${one}`);
+  // Objects are of the present, also if the question is about a past time.
+  const untilMs = context.presentMs === undefined ? Infinity : context.clock();
+  const isPast = ({ afterMs = 0 }: PodEnd): boolean => afterMs <= untilMs;
+  return { ends: ends.filter(isPast), kills: kills.filter(isPast), gaps };
+}
+
+/** An end without a time may be in any period. Scraped ones were searched for in this period. */
+export function inPeriod({ sinceMs }: EndSearch): (end: PodEnd) => boolean {
+  return ({ isScraped, beforeMs = sinceMs }) => isScraped ?? beforeMs >= sinceMs;
+}
+
+/** Undefined if the running cluster has no usable Prometheus. The answer from pods and events states its own limits. */
+export async function ifPrometheusIsFound<Result>(
+  source: SourceOfNow,
+  context: SourceContext,
+  ask: (prometheus: PrometheusSource) => Promise<Result>,
+): Promise<Result | undefined> {
+  if (source.kind !== 'live' || source.prometheus === undefined) return undefined;
+  try {
+    return await ask(source.prometheus);
+  } catch (error) {
+    if (error instanceof DiscoveryError) error.rejections.forEach(context.note);
+    else if (!(error instanceof KubernetesApiError)) throw error;
+    return undefined;
+  }
+}

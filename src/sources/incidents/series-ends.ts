@@ -1,0 +1,67 @@
+/** How pods ended, according to Prometheus. */
+import { clusterOf } from '../../cluster/keys.ts';
+import { UsageError } from '../../foundation/errors.ts';
+import { joinEvictions } from '../../incidents/evictions.ts';
+import { endInLastSamples } from '../../incidents/last-samples.ts';
+import { type EndHistory, mergeEnds } from '../../incidents/merge-ends.ts';
+import type { PodEnd } from '../../incidents/pod-end.ts';
+import { collectEvictions, type EvictionQuestion } from '../../inputs/incidents/eviction-inputs.ts';
+import {
+  collectLastSamples,
+  collectPodLives,
+  type PodLife,
+  type SearchRange,
+  type WantedPod,
+} from '../../inputs/incidents/last-samples.ts';
+import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { forHistory } from '../../prometheus/history-client.ts';
+
+/**
+ * The evictions of a period, those without a known pod, and what can be missed.
+ * @param others the ends that another record has.
+ * @throws PrometheusError
+ */
+export async function findEndHistory(
+  { client, scope }: Backend,
+  { sinceMs, nowMs, ofPods }: SearchRange & Pick<EvictionQuestion, 'ofPods'>,
+  others: readonly PodEnd[] = [],
+): Promise<EndHistory> {
+  return mergeEnds(
+    joinEvictions(
+      await collectEvictions({ client: forHistory(client), scope, timeMs: nowMs, sinceMs, ofPods }),
+    ),
+    others,
+  );
+}
+
+/** The pods that had a name, newest first. @throws UsageError if the name is ambiguous, PrometheusError */
+export async function findLives(backend: Backend, wanted: WantedPod, range: SearchRange): Promise<PodLife[]> {
+  const keys = backend.scope.labels.ksm;
+  const lives = await collectPodLives({ ...backend, client: forHistory(backend.client) }, wanted, range);
+  if (new Set(lives.map((life) => `${clusterOf(life, keys)}/${life.labels[keys.namespace]}`)).size < 2)
+    return lives;
+  throw new UsageError(`several pods were named ${wanted.name}`, {
+    remedy: 'add -n NAMESPACE, or choose a cluster with --prometheus.selector',
+  });
+}
+
+/** The current pod of a StatefulSet and its predecessors. */
+const maxLives = 3;
+
+/** The end of the newest of these pods whose last samples show one. @throws PrometheusError */
+export async function findSampledEnd(
+  backend: Backend,
+  lives: readonly PodLife[],
+  nowMs: number,
+): Promise<PodEnd | undefined> {
+  const keys = backend.scope.labels.ksm;
+  for (const life of lives.slice(0, maxLives)) {
+    const end = endInLastSamples(
+      await collectLastSamples({ ...backend, client: forHistory(backend.client) }, life, nowMs),
+    );
+    if (end === undefined) continue;
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '', [keys.uid]: uid } = life.labels;
+    return { cluster: clusterOf(life, keys), namespace, name, uid, node: life.labels[keys.node], ...end };
+  }
+  return undefined;
+}

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { clientLimits } from '../src/service/listen.ts';
+import { clientLimits } from '../src/show/service/listen.ts';
 
 export interface LimitCheck {
   readonly name: string;

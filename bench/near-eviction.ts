@@ -5,11 +5,11 @@
  */
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { type FiredAlert, firingPeriods } from '../src/alerts/replay.ts';
-import { readText } from '../src/foundation/files.ts';
-import { hourMs } from '../src/foundation/time.ts';
-import { projectGrowth, spanMinutes } from '../src/ranking/near-eviction.ts';
-import { holdMinutes } from '../src/ranking/warning-wait.ts';
+import { readText } from '../src/base/foundation/files.ts';
+import { hourMs } from '../src/base/foundation/time.ts';
+import { projectGrowth, spanMinutes } from '../src/rank/ranking/near-eviction.ts';
+import { holdMinutes } from '../src/rank/ranking/warning-wait.ts';
+import { type FiredAlert, firingPeriods } from '../src/show/alerts/replay.ts';
 
 /** NaN = no sample. */
 type Trace = readonly number[];

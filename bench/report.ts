@@ -1,7 +1,7 @@
 import { cpus, totalmem } from 'node:os';
-import { type Column, table as textTable } from '../src/cli/terminal/table.ts';
-import { layoutOf } from '../src/cli/terminal/terminal.ts';
-import { readableBytes } from '../src/foundation/byte-text.ts';
+import { readableBytes } from '../src/base/foundation/byte-text.ts';
+import { type Column, table as textTable } from '../src/show/cli/terminal/table.ts';
+import { layoutOf } from '../src/show/cli/terminal/terminal.ts';
 import type { Verdict } from './budgets.ts';
 import type { WindowCost } from './window-cost.ts';
 

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { describeError } from '../src/foundation/errors.ts';
+import { describeError } from '../src/base/foundation/errors.ts';
 import type { Verdict } from './budgets.ts';
 import { type PartName, readSuiteOptions } from './options.ts';
 import { type PartResult, parts } from './parts.ts';

@@ -1,12 +1,12 @@
 import { obtainPrometheus } from '../demo/prometheus-binary.ts';
 import { startPrometheus } from '../demo/prometheus-server.ts';
 import { remoteWrite, type WrittenSeries } from '../demo/remote-write.ts';
-import { loadConfig } from '../src/config/options.ts';
-import { podUsageSources } from '../src/inputs/queries/usage-sources.ts';
-import { schedule } from '../src/inputs/refresh/schedule.ts';
-import type { QueryObserver } from '../src/prometheus/client.ts';
-import { createPrometheusClient } from '../src/prometheus/http-client.ts';
-import type { Snapshot } from '../src/ranking/snapshot.ts';
+import { loadConfig } from '../src/base/config/options.ts';
+import type { QueryObserver } from '../src/base/prometheus/client.ts';
+import { createPrometheusClient } from '../src/base/prometheus/http-client.ts';
+import { podUsageSources } from '../src/rank/inputs/queries/usage-sources.ts';
+import { schedule } from '../src/rank/inputs/refresh/schedule.ts';
+import type { Snapshot } from '../src/rank/ranking/snapshot.ts';
 import { createLedgerReader } from '../src/sources/ledger/reader.ts';
 import { refreshOnce } from '../src/sources/refresh-once.ts';
 import { plainScope as scope } from '../test/support/plain-scope.ts';

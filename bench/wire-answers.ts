@@ -1,5 +1,5 @@
-import { groupBy } from '../src/foundation/maps.ts';
-import { mayNameReturn } from '../src/inputs/queries/lifetimes.ts';
+import { groupBy } from '../src/base/foundation/maps.ts';
+import { mayNameReturn } from '../src/rank/inputs/queries/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
 import { ledgerSeries } from './wire-ledger.ts';
 import { nodeRules } from './wire-node-rules.ts';

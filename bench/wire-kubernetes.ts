@@ -5,8 +5,8 @@ import type { ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { join } from 'node:path';
 import { generate } from 'selfsigned';
-import { DEFAULT_EVICTION_HARD } from '../src/kubelet/threshold.ts';
-import { kinds } from '../src/kubernetes/objects.ts';
+import { DEFAULT_EVICTION_HARD } from '../src/base/kubelet/threshold.ts';
+import { kinds } from '../src/base/kubernetes/objects.ts';
 import { type BenchCluster, type BenchPod, briefPods, lastingPods, priorityClasses } from './cluster.ts';
 import { podObject } from './pod-object.ts';
 

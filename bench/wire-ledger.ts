@@ -1,6 +1,6 @@
 /** The stand-in's answers to the queries of the ledger, which ask about hours and about parts of the pods. */
-import { groupBy, valueAt } from '../src/foundation/maps.ts';
-import { parseDurationMs } from '../src/foundation/time.ts';
+import { groupBy, valueAt } from '../src/base/foundation/maps.ts';
+import { parseDurationMs } from '../src/base/foundation/time.ts';
 import {
   type BenchCluster,
   type BenchPod,

@@ -1,5 +1,5 @@
 /** Answers about nodes. One node in a hundred is close to its memory threshold. */
-import { PRESSURE_CONDITIONS } from '../src/kubelet/conditions.ts';
+import { PRESSURE_CONDITIONS } from '../src/base/kubelet/conditions.ts';
 import { type BenchCluster, type BenchNode, usageBytesAt } from './cluster.ts';
 import type { Labels, Row, WireRule } from './wire-rule.ts';
 

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
-import { groupBy } from '../src/foundation/maps.ts';
+import { groupBy } from '../src/base/foundation/maps.ts';
 import { type BenchPod, briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';

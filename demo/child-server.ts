@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EvictrankError } from '../src/foundation/errors.ts';
+import { EvictrankError } from '../src/base/foundation/errors.ts';
 
 /** A server started by this program did not start, or ended. */
 export class ChildServerError extends EvictrankError {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Command } from 'commander';
-import { describeError, EvictrankError } from '../src/foundation/errors.ts';
-import { systemClock } from '../src/foundation/time.ts';
+import { describeError, EvictrankError } from '../src/base/foundation/errors.ts';
+import { systemClock } from '../src/base/foundation/time.ts';
 import type { ClusterSize } from './cluster/demo-cluster.ts';
 import type { DemoCluster } from './cluster/description.ts';
 import { waitForFirstData } from './first-data.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { metrics } from '../src/service/metrics/catalogue.ts';
+import { metrics } from '../src/show/service/metrics/catalogue.ts';
 
 /** The service exports these last. */
 const lastFigures = [metrics.podsByPeak, metrics.planAvailable, metrics.poolPeak];

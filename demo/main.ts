@@ -1,7 +1,8 @@
 // cspell:ignore GOGC
-import { layoutOf } from '../src/cli/terminal/terminal.ts';
-import { describeError } from '../src/foundation/errors.ts';
-import { systemClock } from '../src/foundation/time.ts';
+
+import { describeError } from '../src/base/foundation/errors.ts';
+import { systemClock } from '../src/base/foundation/time.ts';
+import { layoutOf } from '../src/show/cli/terminal/terminal.ts';
 import { type ChildServer, ChildServerError } from './child-server.ts';
 import { writeHistory } from './history.ts';
 import { startLiveWriter } from './live-writer.ts';

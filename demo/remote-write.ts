@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
-import { EvictrankError } from '../src/foundation/errors.ts';
-import type { Series } from '../src/prometheus/client.ts';
+import { EvictrankError } from '../src/base/foundation/errors.ts';
+import type { Series } from '../src/base/prometheus/client.ts';
 import { encodeRequest, type RequestSeries, stalenessMarker } from './write-request.ts';
 
 /** The receiver refused samples or could not be reached. */

@@ -1,13 +1,13 @@
 /** Runs the service's own refreshes at past times, to learn what it would have exported then. */
 import packageFile from '../package.json' with { type: 'json' };
-import { loadConfig } from '../src/config/options.ts';
-import { silentLogger } from '../src/foundation/logger.ts';
-import { createPrometheusClient } from '../src/prometheus/http-client.ts';
-import type { Snapshot } from '../src/ranking/snapshot.ts';
-import { createPodChooser } from '../src/service/metrics/pods-at-risk.ts';
-import { renderSnapshot } from '../src/service/metrics/render.ts';
-import { createServiceMetrics } from '../src/service/metrics/service-metrics.ts';
-import { createRefreshLoop } from '../src/service/refresh-loop.ts';
+import { loadConfig } from '../src/base/config/options.ts';
+import { silentLogger } from '../src/base/foundation/logger.ts';
+import { createPrometheusClient } from '../src/base/prometheus/http-client.ts';
+import type { Snapshot } from '../src/rank/ranking/snapshot.ts';
+import { createPodChooser } from '../src/show/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../src/show/service/metrics/render.ts';
+import { createServiceMetrics } from '../src/show/service/metrics/service-metrics.ts';
+import { createRefreshLoop } from '../src/show/service/refresh-loop.ts';
 import type { DemoCluster } from './cluster/description.ts';
 
 export interface Replay {

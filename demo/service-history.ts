@@ -2,7 +2,7 @@
  * Gives Grafana's graphs a past, as if evictrank had run with compact metrics during the cluster's history. Refreshes are slow, so
  * there are few, and each is scraped several times.
  */
-import { metrics } from '../src/service/metrics/catalogue.ts';
+import { metrics } from '../src/show/service/metrics/catalogue.ts';
 import type { DemoCluster } from './cluster/description.ts';
 import { dayMs, hourMs, minuteMs } from './cluster/units.ts';
 import { labelsOf, samplesIn } from './exposition.ts';

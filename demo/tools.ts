@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { EvictrankError } from '../src/foundation/errors.ts';
+import { EvictrankError } from '../src/base/foundation/errors.ts';
 
 /** A third-party program that the demo or the tests run. */
 export interface Tool {

@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs';
-import type { Labels } from '../src/prometheus/client.ts';
+import type { Labels } from '../src/base/prometheus/client.ts';
 
 export const stalenessMarker = 'stale';
 

@@ -34,7 +34,7 @@ if (!check && out === join(root, 'alerts')) copyToChart('alerts');
 if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);
 
 async function classicFiles(settings) {
-  const { ParameterError, readParameters } = await load('src/alerts/classic/parameters.ts');
+  const { ParameterError, readParameters } = await load('src/show/alerts/classic/parameters.ts');
   const { buildRuleFiles } = await load('scripts/alerts/classic/rule-files.ts');
   try {
     return buildRuleFiles(readParameters(settings));
@@ -72,7 +72,7 @@ async function allFiles() {
 
 function compare(path, text) {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
-  console.error(`${path} differs from what src/alerts builds: run the command without --check`);
+  console.error(`${path} differs from what src/show/alerts builds: run the command without --check`);
   process.exitCode = 1;
 }
 

@@ -11,10 +11,10 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** The program, and modules that are loaded by URL: threads, and what tests start. */
 const entries = {
   main: 'src/main.ts',
-  'service/refresh-thread': 'src/service/refresh-thread.ts',
-  'service/refresh-worker': 'src/service/refresh-worker.ts',
-  'service/progress-worker': 'src/cli/terminal/progress-worker.ts',
-  'service/password-worker': 'src/service/access/password-worker.ts',
+  'show/service/refresh-thread': 'src/show/service/refresh-thread.ts',
+  'show/service/refresh-worker': 'src/show/service/refresh-worker.ts',
+  'show/service/progress-worker': 'src/show/cli/terminal/progress-worker.ts',
+  'show/service/password-worker': 'src/show/service/access/password-worker.ts',
 };
 
 const sourceStamp = stampOfSources();
@@ -46,7 +46,7 @@ try {
         // dist/web/ work.
         output: {
           entryFileNames: '[name].js',
-          chunkFileNames: 'service/[name].js',
+          chunkFileNames: 'show/service/[name].js',
           comments: { legal: true, annotation: false, jsdoc: false },
           // Functions and classes keep their names, and statements their lines, so that a stack trace can be read.
           minify: {

@@ -49,7 +49,7 @@ if (set !== 'slow') {
     passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
     passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
     passes('types', ...types('--noEmit')),
-    passes('types of the page', ...types('-p', 'src/web')),
+    passes('types of the page', ...types('-p', 'src/show/web')),
   ]);
   if (checks.includes(false)) process.exit(1);
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 
-const root = normalizePath(fileURLToPath(new URL('../src/web/', import.meta.url)));
+const root = normalizePath(fileURLToPath(new URL('../src/show/web/', import.meta.url)));
 const [index, fleet] = [`${root}index.html`, `${root}fleet.html`];
 
 /** The first page of a fleet is index.html with another script. */

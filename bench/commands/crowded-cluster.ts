@@ -1,6 +1,6 @@
 /** The cluster of the benchmark, with what makes commands work hard. All shares are the same at every size. */
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { groupBy } from '../../src/foundation/maps.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
 import { type BenchCluster, type BenchNode, type BenchPod, makeCluster } from '../cluster.ts';
 
 export interface CrowdedNode extends BenchNode {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { groupBy } from '../../src/foundation/maps.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { Comparison } from '../service/turns.ts';
 import { type CommandCase, commandCases, sourceFlags } from './cases.ts';
 import { writeClusterFiles } from './cluster-files.ts';

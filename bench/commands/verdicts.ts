@@ -1,4 +1,4 @@
-import { readableBytes } from '../../src/foundation/byte-text.ts';
+import { readableBytes } from '../../src/base/foundation/byte-text.ts';
 import type { Budget } from '../budgets.ts';
 import { table } from '../report.ts';
 import type { CommandFigures, CommandGrowth, Usage } from './measure.ts';

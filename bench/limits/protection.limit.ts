@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planProtection } from '../../src/advice/planner/protection.ts';
+import { planProtection } from '../../src/explain/advice/planner/protection.ts';
 import { snapshotOfManyPods } from '../../test/advice/many-pods.ts';
 
 it('plans the protection of 10,000 pods in less than 20 seconds of CPU time', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { explainPastedText } from '../../src/messages/findings.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { explainPastedText } from '../../src/explain/messages/findings.ts';
 import { errorOf } from '../../test/fuzz/error-of.ts';
 
 /** Some regular expressions take seconds on long texts because of backtracking, and block all other requests. */

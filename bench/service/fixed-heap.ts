@@ -1,4 +1,4 @@
-import { describeError } from '../../src/foundation/errors.ts';
+import { describeError } from '../../src/base/foundation/errors.ts';
 import type { ClusterSize } from '../start-wire-server.ts';
 import { type FirstHourOptions, runFirstHour } from './first-hour.ts';
 

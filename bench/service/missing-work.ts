@@ -1,7 +1,7 @@
-import type { NodeDetail } from '../../src/answers/nodes.ts';
-import type { Status } from '../../src/answers/status.ts';
-import type { ProblemKind } from '../../src/cluster/problem.ts';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import type { ProblemKind } from '../../src/rank/cluster/problem.ts';
+import type { NodeDetail } from '../../src/show/answers/nodes.ts';
+import type { Status } from '../../src/show/answers/status.ts';
 import { makeCluster } from '../cluster.ts';
 import type { ClusterSize } from '../start-wire-server.ts';
 import type { RefreshLine } from './measured-service.ts';

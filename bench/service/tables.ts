@@ -1,4 +1,4 @@
-import { readableBytes } from '../../src/foundation/byte-text.ts';
+import { readableBytes } from '../../src/base/foundation/byte-text.ts';
 import type { Usage } from '../commands/measure.ts';
 import { count, seconds, table } from '../report.ts';
 import type { FirstHourFigures } from './first-hour.ts';

@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../../src/foundation/time.ts';
+import { parseDurationMs } from '../../src/base/foundation/time.ts';
 
 /** A duration in a rule file or a dashboard. */
 export function durationMs(text: string): number {

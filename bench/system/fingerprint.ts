@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
 import type { Outline } from './store/samples.ts';
 
 /** A hash of the labels and samples of series, in any order. */

@@ -1,6 +1,6 @@
 /** What evictrank costs a real Prometheus. Each part runs alone, so the CPU time of the process belongs to it. */
 import type { DemoCluster } from '../../demo/cluster/description.ts';
-import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
+import { podUsageSources } from '../../src/rank/inputs/queries/usage-sources.ts';
 import { scrapedSeries } from '../../test/dashboards/exported-history.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';
 import type { SystemPart } from '../options.ts';

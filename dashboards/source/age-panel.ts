@@ -1,6 +1,6 @@
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/stat';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { inClusters } from './queries.ts';
 import { stat } from './stats.ts';
 

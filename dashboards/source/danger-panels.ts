@@ -1,8 +1,8 @@
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { nodeKey, podKey } from '../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { maxHeadlines, stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
+import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { nodeKey, podKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { maxHeadlines, stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { causes, counted, headlines, states, urgencies } from './look.ts';
 import { refIdAt } from './panels.ts';

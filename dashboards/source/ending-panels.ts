@@ -1,9 +1,9 @@
 /** The panels about evictions and OOM kills in the time range. */
 import type { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { podKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { maxEnds } from '../../src/service/metrics/overview-gauges.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { podKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { maxEnds } from '../../src/show/service/metrics/overview-gauges.ts';
 import { countedEvictions, killsWithoutRestart, killsWithRestart, lastKill } from './ending-queries.ts';
 import { narrowingList } from './hidden-lists.ts';
 import { links } from './links.ts';

@@ -1,7 +1,8 @@
 /** Evictions and OOM kills in each step, from the cluster's own series. They also cover the time without evictrank. */
-import { nodeKey, podNameKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { nodeKey, podNameKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { atEnd, inClusters, inStep } from './queries.ts';
 
 /**

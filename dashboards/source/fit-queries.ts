@@ -1,7 +1,8 @@
 /** How the requests of workloads fit their peaks, and what the plan changes. */
-import { workloadKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { workloadKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { withoutRequest } from './look.ts';
 import { anyOf, inClusters, workloadValue } from './queries.ts';
 

@@ -6,7 +6,7 @@ import {
   type VariableModel,
   VariableRefresh,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { maxBy } from '../../src/prometheus/promql.ts';
+import { maxBy } from '../../src/base/prometheus/promql.ts';
 import { datasource } from './panels.ts';
 import { labeled } from './queries.ts';
 

@@ -20,9 +20,9 @@ import {
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { importantPriority } from '../../src/advice/nodes/node-state.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { importantPriority } from '../../src/explain/advice/nodes/node-state.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { type Board, boards, titleOf } from './links.ts';
 import { colors, groups } from './look.ts';
 import { datasource } from './panels.ts';

@@ -1,6 +1,6 @@
-import { podKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { podKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { links } from './links.ts';
 import { inNamespaces } from './queries.ts';
 import { table } from './table.ts';

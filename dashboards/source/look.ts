@@ -5,18 +5,18 @@ import {
   ThresholdsMode,
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { groupNames } from '../../src/advice/words/wording.ts';
-import { dangerTimes } from '../../src/dangers/danger.ts';
-import { tightRatio } from '../../src/ranking/signal-state.ts';
+import { groupNames } from '../../src/explain/advice/words/wording.ts';
+import { dangerTimes } from '../../src/explain/dangers/danger.ts';
+import { type PlanStatus, planStatuses } from '../../src/explain/sizing/plan-entry.ts';
+import { tightRatio } from '../../src/rank/ranking/signal-state.ts';
 import {
   type HeadlineLevel,
   headlineValue,
   maxHeadlines,
   stateNumbers,
-} from '../../src/service/metrics/overview-gauges.ts';
-import { type PlanStatus, planStatuses } from '../../src/sizing/plan-entry.ts';
+} from '../../src/show/service/metrics/overview-gauges.ts';
 
-/** The colors of the page (src/web/styles/colors.css), with the same meanings. A number or word always says the same. */
+/** The colors of the page (src/show/web/styles/colors.css), with the same meanings. A number or word always says the same. */
 export const colors = {
   good: '#17a37d',
   warning: '#c28500',

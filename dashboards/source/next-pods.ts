@@ -1,7 +1,8 @@
 /** The pod that is evicted first on each node. */
-import { podKey } from '../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { podKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { links } from './links.ts';
 import { evictedNow, groups, withoutRequest } from './look.ts';
 import { firstInLine, groupOf, inClusters, inNamespaces, labeled } from './queries.ts';

@@ -2,9 +2,10 @@
  * The pickers for team, QoS class and group need joins, because most series lack these labels. A selector for a metric without
  * the label matches only for "All", which keeps what has no team, class or group. A `vector` has no `or` outside of parentheses.
  */
-import { podNameKey, workloadKey } from '../../src/alerts/promql.ts';
-import { select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { select } from '../../src/base/prometheus/promql.ts';
+import { podNameKey, workloadKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { anyOf, inNamespaces, ofChosenWorkloads, workloadMarks } from './queries.ts';
 import { table } from './table.ts';
 

@@ -2,8 +2,9 @@
  * cAdvisor knows pods, but not their workloads. Panels therefore select pods by the names that controllers give them, which
  * also finds those that were replaced before evictrank was installed.
  */
-import { everyPod, podNameKey, workloadKey } from '../../src/alerts/promql.ts';
-import { maxBy, select, sumBy } from '../../src/prometheus/promql.ts';
+
+import { maxBy, select, sumBy } from '../../src/base/prometheus/promql.ts';
+import { everyPod, podNameKey, workloadKey } from '../../src/show/alerts/promql.ts';
 import { inStep } from './queries.ts';
 
 /** Random characters lack vowels, so the pods of `api` never match those of `api-gateway`. */

@@ -1,9 +1,9 @@
 /** The tile and charts of Workloads that count pods. They leave out the pods that are never evicted. */
 import { VisibilityMode, VizOrientation } from '@grafana/grafana-foundation-sdk/common';
 import type { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
-import { nodeKey, podNameKey } from '../../src/alerts/promql.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { nodeKey, podNameKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { colors, counted } from './look.ts';
 import { barGauge, type PanelSpec, sinceInstall } from './panels.ts';
 import { describedPods, ofPickedPods, pickedGroups } from './pickers.ts';

@@ -1,7 +1,8 @@
 /** The three sets of pods that Workloads lists, in the chosen clusters and namespaces. */
-import { podKey, podNameKey } from '../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { podKey, podNameKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { groupOf, inClusters, inNamespaces } from './queries.ts';
 
 export const peakRatio = select(metrics.podMemoryUsageRequestRatio.name, 'basis="peak"', inNamespaces);

@@ -1,8 +1,9 @@
 /** The tables of pods on Workloads. They read only series that every pod has with --metrics.compact. */
-import { everyPod, nodeKey, podKey, podNameKey } from '../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
+
+import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { everyPod, nodeKey, podKey, podNameKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { colors, groups, type Shown, states } from './look.ts';
 import { describedPods, ofPickedPods } from './pickers.ts';

@@ -1,8 +1,8 @@
-import { nodeKey, podKey, workloadKey } from '../../src/alerts/promql.ts';
-import { maxDetailedDangers } from '../../src/dangers/list.ts';
-import { maxBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { maxDetailedDangers } from '../../src/explain/dangers/list.ts';
+import { nodeKey, podKey, workloadKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 
 // "All" is `.*` in every variable: unlike `.+` it matches an absent label too, so one expression serves stores with and
 // without a `cluster` label. Each selector needs its own matchers, because Prometheus reads both sides of a join in full.

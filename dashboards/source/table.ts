@@ -6,8 +6,8 @@ import {
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { select } from '../../src/prometheus/promql.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { select } from '../../src/base/prometheus/promql.ts';
 import type { DataLink } from './links.ts';
 import { type Level, mappings, ratioNames, steps, type Worded } from './look.ts';
 import { common, type PanelSpec, refIdAt, tableQuery } from './panels.ts';

@@ -1,7 +1,8 @@
 /** The open tables of workloads. They read no series of pods, so they are the same with --metrics.compact. */
-import { workloadKey } from '../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../src/prometheus/promql.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+
+import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { workloadKey } from '../../src/show/alerts/promql.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { peakOverRequest, plannedRequest, planStatus } from './fit-queries.ts';
 import { links } from './links.ts';
 import { colors, groups, noRequest, type Shown, statuses } from './look.ts';

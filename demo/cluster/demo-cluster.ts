@@ -1,4 +1,4 @@
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
 import { capacityCases } from './capacity-cases.ts';
 import { buildCaseNodes, buildWorkers, caseNodes } from './demo-nodes.ts';
 import type { DemoCluster, DemoNode, DemoPod } from './description.ts';

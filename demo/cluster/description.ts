@@ -1,5 +1,5 @@
-import type { WorkloadRef } from '../../src/cluster/pod.ts';
-import type { QosClass } from '../../src/kubelet/qos.ts';
+import type { QosClass } from '../../src/base/kubelet/qos.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
 import type { Curve } from './curves.ts';
 
 export interface Resources {

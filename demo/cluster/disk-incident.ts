@@ -2,7 +2,7 @@
  * An important pod has been filling the disk of a node for two hours. The kubelet evicted a small pod with a lower priority,
  * which helped for a few minutes. The node still reports DiskPressure.
  */
-import { groupBy } from '../../src/foundation/maps.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { DemoCluster, DemoNode, DemoPod } from './description.ts';
 import { always, type ExposedSeries } from './exposed-series.ts';
 import { buildPod, runsAt } from './pod.ts';

@@ -1,5 +1,5 @@
-import type { WorkloadRef } from '../../src/cluster/pod.ts';
-import type { QosClass } from '../../src/kubelet/qos.ts';
+import type { QosClass } from '../../src/base/kubelet/qos.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
 import { type Curve, constant } from './curves.ts';
 import type {
   ContainerRole,
@@ -131,7 +131,7 @@ function buildContainer(spec: ContainerSpec, index: number): DemoContainer {
 }
 
 /**
- * status.qosClass (Kubernetes docs, "Pod Quality of Service Classes"). Deliberately independent of `src/kubelet`,
+ * status.qosClass (Kubernetes docs, "Pod Quality of Service Classes"). Deliberately independent of `src/base/kubelet`,
  * because the rules there are tested against it.
  */
 function qosClassOf(containers: readonly PodLevelResources[]): QosClass {

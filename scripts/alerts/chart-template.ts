@@ -1,14 +1,14 @@
 import { parse } from 'yaml';
-import { containerAlerts } from '../../src/alerts/container-alerts.ts';
-import { coveringAlerts } from '../../src/alerts/default-lines.ts';
-import { dashboards } from '../../src/alerts/links.ts';
-import { watchedNamespaces } from '../../src/alerts/promql.ts';
-import { ruleLimits } from '../../src/alerts/rule-limits.ts';
-import { alertsOf, defaultRuleSettings, ruleFile, toRule } from '../../src/alerts/rules.ts';
-import { namespacePattern, teamFilters, teamJoins } from '../../src/alerts/teams.ts';
-import { commonSettings } from '../../src/alerts/tuning.ts';
-import { valueKinds } from '../../src/alerts/value-kinds.ts';
-import { workloadAlerts } from '../../src/alerts/workload-alerts.ts';
+import { containerAlerts } from '../../src/show/alerts/container-alerts.ts';
+import { coveringAlerts } from '../../src/show/alerts/default-lines.ts';
+import { dashboards } from '../../src/show/alerts/links.ts';
+import { watchedNamespaces } from '../../src/show/alerts/promql.ts';
+import { ruleLimits } from '../../src/show/alerts/rule-limits.ts';
+import { alertsOf, defaultRuleSettings, ruleFile, toRule } from '../../src/show/alerts/rules.ts';
+import { namespacePattern, teamFilters, teamJoins } from '../../src/show/alerts/teams.ts';
+import { commonSettings } from '../../src/show/alerts/tuning.ts';
+import { valueKinds } from '../../src/show/alerts/value-kinds.ts';
+import { workloadAlerts } from '../../src/show/alerts/workload-alerts.ts';
 
 interface PrintedGroup {
   readonly rules: readonly Readonly<Record<'alert' | 'record' | 'expr', string | undefined>>[];

@@ -1,4 +1,4 @@
-import { options } from '../../src/config/options.ts';
+import { options } from '../../src/base/config/options.ts';
 
 export const chartSettingsFile = 'deploy/helm/evictrank/files/settings.yaml';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isMap, isScalar, parseDocument, type YAMLMap } from 'yaml';
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
 
 /** One value of the Helm chart. */
 export interface ChartValue {

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { collectors } from '../../src/check/collectors.ts';
+import { collectors } from '../../src/show/check/collectors.ts';
 import { filesWithAddresses, fillAddresses } from './address.ts';
 import { chartSettings, chartSettingsFile } from './chart-settings.ts';
 import { fillTables } from './tables.ts';

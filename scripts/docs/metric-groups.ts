@@ -1,4 +1,4 @@
-import { type MetricFamily, metrics } from '../../src/service/metrics/catalogue.ts';
+import { type MetricFamily, metrics } from '../../src/show/service/metrics/catalogue.ts';
 
 export interface MetricGroup {
   readonly title: string;

@@ -1,6 +1,6 @@
-import type { Option } from '../../src/config/load.ts';
-import { options } from '../../src/config/options.ts';
-import { groupBy } from '../../src/foundation/maps.ts';
+import type { Option } from '../../src/base/config/load.ts';
+import { options } from '../../src/base/config/options.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
 
 /** `--labels.EXPORTER.LABEL` differ only in the label, so those of one exporter share a row. */
 const rowOf = ({ flag }: Option): string => /^labels\.\w+\./.exec(flag)?.[0] ?? flag;

@@ -3,8 +3,8 @@ import {
   allInputs,
   inputCatalogue,
   reviewInputIds,
-} from '../../src/inputs/catalogue/catalogue.ts';
-import { stagedInputs } from '../../src/inputs/catalogue/detail-inputs.ts';
+} from '../../src/rank/inputs/catalogue/catalogue.ts';
+import { stagedInputs } from '../../src/rank/inputs/catalogue/detail-inputs.ts';
 
 /** What reviews and other answers read in addition to the inputs of a refresh: input, metrics, cost. */
 export function reviewInputRows(): string[][] {

@@ -1,5 +1,5 @@
-import { formatDuration } from '../../src/foundation/time.ts';
-import { type ScheduledTask, schedule } from '../../src/inputs/refresh/schedule.ts';
+import { formatDuration } from '../../src/base/foundation/time.ts';
+import { type ScheduledTask, schedule } from '../../src/rank/inputs/refresh/schedule.ts';
 import { allExtras } from '../../src/sources/refresher/extra-list.ts';
 
 const ageOf = ({ intervalMs }: ScheduledTask): string =>

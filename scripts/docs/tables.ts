@@ -1,9 +1,9 @@
-import { parameterTable } from '../../src/alerts/classic/parameters.ts';
-import { type Collector, collectors } from '../../src/check/collectors.ts';
-import { commands } from '../../src/cli/program.ts';
-import { inputCatalogue } from '../../src/inputs/catalogue/catalogue.ts';
-import type { InputSpec } from '../../src/inputs/queries/source.ts';
-import { operations } from '../../src/service/operations.ts';
+import { inputCatalogue } from '../../src/rank/inputs/catalogue/catalogue.ts';
+import type { InputSpec } from '../../src/rank/inputs/queries/source.ts';
+import { parameterTable } from '../../src/show/alerts/classic/parameters.ts';
+import { type Collector, collectors } from '../../src/show/check/collectors.ts';
+import { commands } from '../../src/show/cli/program.ts';
+import { operations } from '../../src/show/service/operations.ts';
 import { allExtras } from '../../src/sources/refresher/extra-list.ts';
 import { unpublishedNote } from './address.ts';
 import { readChartValues } from './chart-values.ts';

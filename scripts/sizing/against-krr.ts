@@ -9,9 +9,9 @@ import { addClusterSize } from '../../demo/options.ts';
 import { obtainPrometheus } from '../../demo/prometheus-binary.ts';
 import { startPrometheus } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
-import { describeError } from '../../src/foundation/errors.ts';
-import { fileLimits } from '../../src/foundation/file-limits.ts';
-import { readText } from '../../src/foundation/files.ts';
+import { describeError } from '../../src/base/foundation/errors.ts';
+import { fileLimits } from '../../src/base/foundation/file-limits.ts';
+import { readText } from '../../src/base/foundation/files.ts';
 import { parseSamples } from './trace.ts';
 import { seriesOfTrace } from './trace-series.ts';
 

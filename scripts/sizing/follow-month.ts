@@ -1,7 +1,7 @@
 /** Follows weekly advice for four weeks of a trace. scripts/sizing/README.md describes the method. */
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { recommendRequest } from '../../src/sizing/recommendation.ts';
-import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { recommendRequest } from '../../src/explain/sizing/recommendation.ts';
+import { isWorthRestart } from '../../src/explain/sizing/worth-restart.ts';
 import { factsOfOnePod, isLargeRaise } from './one-pod.ts';
 
 const weekHours = 168;

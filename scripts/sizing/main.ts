@@ -1,7 +1,7 @@
 // The figures of docs/evidence.md for a trace file: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]
-import { describeError } from '../../src/foundation/errors.ts';
-import { fileLimits } from '../../src/foundation/file-limits.ts';
-import { readText } from '../../src/foundation/files.ts';
+import { describeError } from '../../src/base/foundation/errors.ts';
+import { fileLimits } from '../../src/base/foundation/file-limits.ts';
+import { readText } from '../../src/base/foundation/files.ts';
 import { scoreLeaks, scoreRaises, scoreRequests, weeksOf } from './score.ts';
 import { parseTrace, TraceError } from './trace.ts';
 

@@ -1,9 +1,9 @@
 // The month's table of docs/evidence.md: node scripts/run.mjs scripts/sizing/month.ts FOLDER
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describeError } from '../../src/foundation/errors.ts';
-import { fileLimits } from '../../src/foundation/file-limits.ts';
-import { readText } from '../../src/foundation/files.ts';
+import { describeError } from '../../src/base/foundation/errors.ts';
+import { fileLimits } from '../../src/base/foundation/file-limits.ts';
+import { readText } from '../../src/base/foundation/files.ts';
 import { scoreMonth } from './follow-month.ts';
 import { parseTrace, TraceError } from './trace.ts';
 

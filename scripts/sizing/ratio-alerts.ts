@@ -1,15 +1,15 @@
 // Compares the ratio alert with two plain rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
 
-import { defaultRuleSettings } from '../../src/alerts/rules.ts';
-import { overRequestAlert, workloadAlerts } from '../../src/alerts/workload-alerts.ts';
-import { describeError } from '../../src/foundation/errors.ts';
-import { fileLimits } from '../../src/foundation/file-limits.ts';
-import { readText } from '../../src/foundation/files.ts';
-import { parseDurationMs } from '../../src/foundation/time.ts';
-import { usageStepMs } from '../../src/inputs/workloads/usage-steps.ts';
-import { overRequestThresholds } from '../../src/review/excess.ts';
-import { sumsOf } from '../../src/sizing/lasting-excess.ts';
-import { excessOfHours, largeHours, timeOverOf } from '../../src/sizing/time-over.ts';
+import { describeError } from '../../src/base/foundation/errors.ts';
+import { fileLimits } from '../../src/base/foundation/file-limits.ts';
+import { readText } from '../../src/base/foundation/files.ts';
+import { parseDurationMs } from '../../src/base/foundation/time.ts';
+import { sumsOf } from '../../src/explain/sizing/lasting-excess.ts';
+import { excessOfHours, largeHours, timeOverOf } from '../../src/explain/sizing/time-over.ts';
+import { overRequestThresholds } from '../../src/plan/review/excess.ts';
+import { usageStepMs } from '../../src/rank/inputs/workloads/usage-steps.ts';
+import { defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import { overRequestAlert, workloadAlerts } from '../../src/show/alerts/workload-alerts.ts';
 import { parseSamples, TraceError } from './trace.ts';
 
 const stepMs = 5 * 60_000;

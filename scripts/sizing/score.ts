@@ -1,9 +1,9 @@
 /** Sizes each week of a trace with the code of `review`, and judges it by the days that follow. */
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { findLeak } from '../../src/sizing/leaks.ts';
-import { type Recommendation, recommendRequest } from '../../src/sizing/recommendation.ts';
-import { isWorthRestart } from '../../src/sizing/worth-restart.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { type HourlyPeaks, summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
+import { findLeak } from '../../src/explain/sizing/leaks.ts';
+import { type Recommendation, recommendRequest } from '../../src/explain/sizing/recommendation.ts';
+import { isWorthRestart } from '../../src/explain/sizing/worth-restart.ts';
 import { factsOfOnePod, isLargeRaise } from './one-pod.ts';
 
 const WEEK_HOURS = 168;

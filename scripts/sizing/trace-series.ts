@@ -1,6 +1,6 @@
 /** A trace as the series of a cluster, so that any tool that reads Prometheus can size it. */
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import type { Labels, Series } from '../../src/prometheus/client.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import type { Labels, Series } from '../../src/base/prometheus/client.ts';
 import type { TraceSamples } from './trace.ts';
 
 const dayMinutes = 24 * 60;

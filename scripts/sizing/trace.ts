@@ -1,6 +1,6 @@
 /** Reads a trace file. scripts/sizing/README.md describes the format. */
-import { mebibyte } from '../../src/foundation/byte-units.ts';
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
 
 export class TraceError extends EvictrankError {
   override readonly name = 'TraceError';

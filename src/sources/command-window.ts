@@ -1,6 +1,6 @@
 /** How a command reads the window: for which pods, from which cache, and next to which other work. */
-import type { Config } from '../config/options.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import type { Config } from '../base/config/options.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import type { SourceBackend } from './backend.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { maxPodsSideBySide, type PodSelection } from './ledger/selection.ts';

@@ -1,6 +1,6 @@
-import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
-import { kinds } from '../kubernetes/objects.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import { readClusterFiles } from '../base/kubernetes/cluster-objects.ts';
+import { kinds } from '../base/kubernetes/objects.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
 import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } from './kubernetes.ts';
 import { readPodSpecs } from './pod-specs.ts';

@@ -1,16 +1,16 @@
-import type { Config } from '../config/options.ts';
-import type { Backend } from '../inputs/queries/ask-in-parts.ts';
-import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
-import { withDirectKubelets } from '../kubernetes/direct-kubelets.ts';
-import { priorityClassesOfKubectl } from '../kubernetes/kubectl-classes.ts';
+import type { Config } from '../base/config/options.ts';
+import { type KubernetesApi, serviceAccountApi } from '../base/kubernetes/api.ts';
+import { withDirectKubelets } from '../base/kubernetes/direct-kubelets.ts';
+import { priorityClassesOfKubectl } from '../base/kubernetes/kubectl-classes.ts';
 import {
   createKubeletThresholdReader,
   type KubeletThresholdReader,
   type KubeletThresholds,
-} from '../kubernetes/kubelet-thresholds.ts';
-import { type ClassValues, createPriorityClassReader } from '../kubernetes/priority-classes.ts';
-import type { PrometheusClient } from '../prometheus/client.ts';
-import { snapshotSettings } from '../ranking/build-snapshot.ts';
+} from '../base/kubernetes/kubelet-thresholds.ts';
+import { type ClassValues, createPriorityClassReader } from '../base/kubernetes/priority-classes.ts';
+import type { PrometheusClient } from '../base/prometheus/client.ts';
+import type { Backend } from '../rank/inputs/queries/ask-in-parts.ts';
+import { snapshotSettings } from '../rank/ranking/build-snapshot.ts';
 import { createLedgerReader } from './ledger/reader.ts';
 import type { RefreshParts } from './refresh.ts';
 

@@ -1,5 +1,5 @@
-import { type KubernetesApi, serviceAccountApi } from '../kubernetes/api.ts';
-import { listPodSpecs, type PodSpecs } from '../kubernetes/pod-specs.ts';
+import { type KubernetesApi, serviceAccountApi } from '../base/kubernetes/api.ts';
+import { listPodSpecs, type PodSpecs } from '../base/kubernetes/pod-specs.ts';
 import { withLiveApi } from './kubernetes.ts';
 import type { PrometheusSource, SourceContext } from './source.ts';
 

@@ -1,8 +1,8 @@
-import { readClusterFiles } from '../kubernetes/cluster-objects.ts';
-import { describeProblem } from '../kubernetes/documents.ts';
-import type { PodSpecs } from '../kubernetes/pod-specs.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
-import { type History, noHistory } from '../sizing/history.ts';
+import { readClusterFiles } from '../base/kubernetes/cluster-objects.ts';
+import { describeProblem } from '../base/kubernetes/documents.ts';
+import type { PodSpecs } from '../base/kubernetes/pod-specs.ts';
+import { type History, noHistory } from '../explain/sizing/history.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import type { SourceBackend } from './backend.ts';
 import { createCommandWindow, type WindowQuestion } from './command-window.ts';
 import { nodeDays } from './extras/node-outlook.ts';

@@ -1,12 +1,12 @@
-import type { WorkloadRef } from '../cluster/pod.ts';
-import type { KeptAmounts, KeptScheduling } from '../cluster/scheduling.ts';
-import { valueAt } from '../foundation/maps.ts';
-import { inputCatalogue, inputIds } from '../inputs/catalogue/catalogue.ts';
-import { minorVersion } from '../kubelet/kubelet-version.ts';
-import { statePrefix, type Taint } from '../kubernetes/scheduling-rules.ts';
-import { countPods } from '../ranking/rank-node.ts';
-import { withSignalRows } from '../ranking/signal-rows.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
+import { valueAt } from '../base/foundation/maps.ts';
+import { minorVersion } from '../base/kubelet/kubelet-version.ts';
+import { statePrefix, type Taint } from '../base/kubernetes/scheduling-rules.ts';
+import type { WorkloadRef } from '../rank/cluster/pod.ts';
+import type { KeptAmounts, KeptScheduling } from '../rank/cluster/scheduling.ts';
+import { inputCatalogue, inputIds } from '../rank/inputs/catalogue/catalogue.ts';
+import { countPods } from '../rank/ranking/rank-node.ts';
+import { withSignalRows } from '../rank/ranking/signal-rows.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 
 type NameKind =
   'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class' | 'taint' | 'limit';

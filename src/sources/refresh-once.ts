@@ -1,6 +1,6 @@
-import { createNodeWeek } from '../ledger/node-week.ts';
-import type { Snapshot } from '../ranking/snapshot.ts';
-import { noHistory } from '../sizing/history.ts';
+import { noHistory } from '../explain/sizing/history.ts';
+import { createNodeWeek } from '../rank/ledger/node-week.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { diskGrowth, fileGrowth, growth, limits, silences } from './extras/node-outlook.ts';
 import { sizing } from './extras/sizing.ts';
 import { applyExtrasOnce, type CoreFacts, type SnapshotExtra } from './extras/snapshot-extra.ts';

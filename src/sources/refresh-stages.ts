@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { urgently } from '../foundation/background.ts';
+import { urgently } from '../base/foundation/background.ts';
 
 /** Stages of a refresh, in order. */
 export type RefreshStage = 'collect' | 'join' | 'window' | 'rank' | 'extras' | 'render';

@@ -1,10 +1,18 @@
-import { joinCluster } from '../cluster/build.ts';
-import { clockProblems } from '../cluster/clock-problems.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { missingSeries } from '../cluster/missing-series.ts';
-import { type FindNode, hasNoPods, nodeFinder } from '../cluster/nodes.ts';
-import type { Pod } from '../cluster/pod.ts';
-import { type InputProblem, problem } from '../cluster/problem.ts';
+import { EvictrankError } from '../base/foundation/errors.ts';
+import { finishInTurns } from '../base/foundation/steps.ts';
+import type { KubeletThresholdReader } from '../base/kubernetes/kubelet-thresholds.ts';
+import type { PodSpecs } from '../base/kubernetes/pod-specs.ts';
+import type { Sample } from '../base/prometheus/client.ts';
+import { isUnanswered, PrometheusError } from '../base/prometheus/failures.ts';
+import type { Witness } from '../base/prometheus/witness.ts';
+import { noHistory } from '../explain/sizing/history.ts';
+import { joinCluster } from '../rank/cluster/build.ts';
+import { clockProblems } from '../rank/cluster/clock-problems.ts';
+import type { Cluster } from '../rank/cluster/cluster.ts';
+import { missingSeries } from '../rank/cluster/missing-series.ts';
+import { type FindNode, hasNoPods, nodeFinder } from '../rank/cluster/nodes.ts';
+import type { Pod } from '../rank/cluster/pod.ts';
+import { type InputProblem, problem } from '../rank/cluster/problem.ts';
 import {
   evaluationTime,
   lagProblems,
@@ -12,33 +20,25 @@ import {
   type StoreLag,
   storeLagOf,
   witnessPods,
-} from '../cluster/store-lag.ts';
-import { openTelemetryProblems, renamingProblems } from '../cluster/store-problems.ts';
-import { EvictrankError } from '../foundation/errors.ts';
-import { finishInTurns } from '../foundation/steps.ts';
-import { type AuditedCollector, withEvidence } from '../inputs/audit/evidence.ts';
-import { allExtraInputIds, inputIds } from '../inputs/catalogue/catalogue.ts';
+} from '../rank/cluster/store-lag.ts';
+import { openTelemetryProblems, renamingProblems } from '../rank/cluster/store-problems.ts';
+import { type AuditedCollector, withEvidence } from '../rank/inputs/audit/evidence.ts';
+import { allExtraInputIds, inputIds } from '../rank/inputs/catalogue/catalogue.ts';
 import {
   askNewestState,
   askNewestUsage,
   type LagQuestion,
   type NewestSamples,
-} from '../inputs/ledger/store-time.ts';
-import type { Backend, Question } from '../inputs/queries/ask-in-parts.ts';
-import { renamedLabels } from '../inputs/queries/renamed-labels.ts';
-import type { QueryScope } from '../inputs/queries/scope.ts';
-import { podUsageSources } from '../inputs/queries/usage-sources.ts';
-import { type CollectedInputs, collectInputs, collectNodeInputs } from '../inputs/refresh/collect.ts';
-import { withOwnUsage } from '../inputs/refresh/own-usage.ts';
-import { askOperatorContainers } from '../inputs/workloads/role-inputs.ts';
-import type { KubeletThresholdReader } from '../kubernetes/kubelet-thresholds.ts';
-import type { PodSpecs } from '../kubernetes/pod-specs.ts';
-import type { Sample } from '../prometheus/client.ts';
-import { isUnanswered, PrometheusError } from '../prometheus/failures.ts';
-import type { Witness } from '../prometheus/witness.ts';
-import { inputStates, rankCluster, type SnapshotSettings } from '../ranking/build-snapshot.ts';
-import type { InputState, Snapshot } from '../ranking/snapshot.ts';
-import { noHistory } from '../sizing/history.ts';
+} from '../rank/inputs/ledger/store-time.ts';
+import type { Backend, Question } from '../rank/inputs/queries/ask-in-parts.ts';
+import { renamedLabels } from '../rank/inputs/queries/renamed-labels.ts';
+import type { QueryScope } from '../rank/inputs/queries/scope.ts';
+import { podUsageSources } from '../rank/inputs/queries/usage-sources.ts';
+import { type CollectedInputs, collectInputs, collectNodeInputs } from '../rank/inputs/refresh/collect.ts';
+import { withOwnUsage } from '../rank/inputs/refresh/own-usage.ts';
+import { askOperatorContainers } from '../rank/inputs/workloads/role-inputs.ts';
+import { inputStates, rankCluster, type SnapshotSettings } from '../rank/ranking/build-snapshot.ts';
+import type { InputState, Snapshot } from '../rank/ranking/snapshot.ts';
 import type { SnapshotExtra } from './extras/snapshot-extra.ts';
 import type { LedgerReader } from './ledger/reader.ts';
 import type { LedgerRefresh } from './ledger/reading.ts';

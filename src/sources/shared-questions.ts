@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import NodeCache from 'node-cache';
-import { EvictrankError } from '../foundation/errors.ts';
-import { unlessAborted, unwanted } from '../prometheus/cancellation.ts';
+import { EvictrankError } from '../base/foundation/errors.ts';
+import { unlessAborted, unwanted } from '../base/prometheus/cancellation.ts';
 
 /** The queue of questions to Prometheus is full. */
 export class BusyError extends EvictrankError {

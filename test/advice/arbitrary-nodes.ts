@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import type { Node } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import type { Node } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 /** Small ranges on purpose: ties, equal priorities and pods exactly at their request must happen often. */

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
-import { coveringRequest } from '../../src/advice/remedies/covering-request.ts';
-import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
+import { coveringRequest } from '../../src/explain/advice/remedies/covering-request.ts';
+import type { WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
 import { seedFiles } from '../cli/kubectl-output.ts';
 import { answerRecorded, startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';

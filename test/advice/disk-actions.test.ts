@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { describeWorstSignal } from '../../src/advice/nodes/signal-sentences.ts';
-import { nodeActions, podActions } from '../../src/advice/planner/actions.ts';
-import { podWarnings } from '../../src/advice/threats/pod-warnings.ts';
-import { nodeDetailOf } from '../../src/answers/nodes.ts';
-import type { NodeDiskAndPids, Store } from '../../src/cluster/disk-and-pids.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { rankNode } from '../../src/ranking/rank-node.ts';
-import { withSignalRows } from '../../src/ranking/signal-rows.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { describeWorstSignal } from '../../src/explain/advice/nodes/signal-sentences.ts';
+import { nodeActions, podActions } from '../../src/explain/advice/planner/actions.ts';
+import { podWarnings } from '../../src/explain/advice/threats/pod-warnings.ts';
+import type { NodeDiskAndPids, Store } from '../../src/rank/cluster/disk-and-pids.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { rankNode } from '../../src/rank/ranking/rank-node.ts';
+import { withSignalRows } from '../../src/rank/ranking/signal-rows.ts';
+import { nodeDetailOf } from '../../src/show/answers/nodes.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { deletePod, restartWorkload } from '../../src/advice/remedies/commands.ts';
+import { deletePod, restartWorkload } from '../../src/explain/advice/remedies/commands.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 test.each([

@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
-import { planRequest } from '../../src/advice/planner/pod-request.ts';
-import { planInSteps } from '../../src/advice/planner/protection.ts';
-import { findCounterfactuals } from '../../src/advice/remedies/counterfactuals.ts';
-import { finishAtOnce } from '../../src/foundation/steps.ts';
+import { finishAtOnce } from '../../src/base/foundation/steps.ts';
+import { planRequest } from '../../src/explain/advice/planner/pod-request.ts';
+import { planInSteps } from '../../src/explain/advice/planner/protection.ts';
+import { findCounterfactuals } from '../../src/explain/advice/remedies/counterfactuals.ts';
 import { startSession } from '../cli/session.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { closestPodOf } from '../../src/advice/names/named-workload.ts';
-import { limitActions } from '../../src/advice/planner/limit-actions.ts';
-import { nearestLimitDanger } from '../../src/advice/threats/near-limit.ts';
-import { podListOf, podListParameters } from '../../src/answers/pods.ts';
-import type { NearMemoryLimit } from '../../src/cluster/memory-limits.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { FoundPod, Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { closestPodOf } from '../../src/explain/advice/names/named-workload.ts';
+import { limitActions } from '../../src/explain/advice/planner/limit-actions.ts';
+import { nearestLimitDanger } from '../../src/explain/advice/threats/near-limit.ts';
+import type { NearMemoryLimit } from '../../src/rank/cluster/memory-limits.ts';
+import type { FoundPod, Snapshot, WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
+import { podListOf, podListParameters } from '../../src/show/answers/pods.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
 

@@ -1,5 +1,5 @@
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nodeDanger, podDanger, podsInDanger } from '../../src/answers/nearest-threat.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { rankNode } from '../../src/ranking/rank-node.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { rankNode } from '../../src/rank/ranking/rank-node.ts';
+import { nodeDanger, podDanger, podsInDanger } from '../../src/show/answers/nearest-threat.ts';
 import { fromStored } from '../../src/sources/snapshot-file/from-stored.ts';
 import { storedJson } from '../../src/sources/snapshot-file/to-stored.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeWithoutCause, explainNodeHour } from '../../src/advice/causes/node-memory.ts';
-import { type Amount, sumUpNode } from '../../src/advice/causes/node-sums.ts';
+import { describeWithoutCause, explainNodeHour } from '../../src/explain/advice/causes/node-memory.ts';
+import { type Amount, sumUpNode } from '../../src/explain/advice/causes/node-sums.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { peakName } from '../../src/advice/words/peak-name.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
+import { peakName } from '../../src/explain/advice/words/peak-name.ts';
+import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
 
 test.each([
   [168, '7-day peak'],

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { explainPod, type PodExplanation } from '../../src/advice/explain/pod-explanation.ts';
-import type { Node } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { problem } from '../../src/cluster/problem.ts';
-import { compareText } from '../../src/foundation/text.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../../src/ranking/snapshot.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { explainPod, type PodExplanation } from '../../src/explain/advice/explain/pod-explanation.ts';
+import type { Node } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { problem } from '../../src/rank/cluster/problem.ts';
+import type { RankedNode, RankedPod, Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { arbitrarySnapshot } from './arbitrary-nodes.ts';

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Protection, planProtection } from '../../src/advice/planner/protection.ts';
-import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { nearestThreshold } from '../../src/kubelet/headroom.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { nearestThreshold } from '../../src/base/kubelet/headroom.ts';
+import { type Protection, planProtection } from '../../src/explain/advice/planner/protection.ts';
+import { simulateScenario } from '../../src/explain/advice/simulation/simulate.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from '../review/sample-review.ts';

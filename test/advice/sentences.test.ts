@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { pageCacheNote } from '../../src/advice/explain/distance.ts';
-import { comparatorNames, groupNames } from '../../src/advice/words/wording.ts';
+import { pageCacheNote } from '../../src/explain/advice/explain/distance.ts';
+import { comparatorNames, groupNames } from '../../src/explain/advice/words/wording.ts';
 import { nodeOf } from '../ranking/sample-snapshot.ts';
 
 const gib = 2 ** 30;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../../src/advice/simulation/scenario.ts';
-import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
-import { UsageError } from '../../src/foundation/errors.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { RankedNode } from '../../src/ranking/snapshot.ts';
+import { UsageError } from '../../src/base/foundation/errors.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { ScenarioError } from '../../src/explain/advice/simulation/scenario.ts';
+import { simulateScenario } from '../../src/explain/advice/simulation/simulate.ts';
+import type { RankedNode } from '../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 function ranked(facts: Parameters<typeof nodeOf>[0], threshold: string): RankedNode {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { parseChartFile } from '../../src/alerts/chart-file.ts';
-import { valuesSchema } from '../../src/alerts/chart-schema.ts';
-import { chartSettingsOf } from '../../src/alerts/chart-values.ts';
+import { parseChartFile } from '../../src/show/alerts/chart-file.ts';
+import { valuesSchema } from '../../src/show/alerts/chart-schema.ts';
+import { chartSettingsOf } from '../../src/show/alerts/chart-values.ts';
 import { type SessionResult, startSession } from '../cli/session.ts';
 
 const session = startSession();

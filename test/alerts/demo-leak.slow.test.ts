@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
-import { findDangers } from '../../src/dangers/list.ts';
+import { findDangers } from '../../src/explain/dangers/list.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { serveAt } from './served.ts';

@@ -7,8 +7,8 @@ import { type AlertmanagerServer, startAlertmanager } from '../../demo/alertmana
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import { requireTool } from '../../demo/tools.ts';
-import { withoutDefaultWait } from '../../src/alerts/default-lines.ts';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { withoutDefaultWait } from '../../src/show/alerts/default-lines.ts';
 import { startSession } from '../cli/session.ts';
 import { inCompact, type Store, startStore } from '../dashboards/store.ts';
 import { withoutWaiting } from '../support/eager-rules.ts';

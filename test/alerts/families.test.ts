@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { suffixOf } from '../../demo/cluster/random.ts';
 import { mi } from '../../demo/cluster/units.ts';
-import { conditionLookup } from '../../src/service/metrics/met-conditions.ts';
+import { conditionLookup } from '../../src/show/service/metrics/met-conditions.ts';
 import { deployed } from '../ledger/world.ts';
 import { loopAt, named } from '../service/loop-at.ts';
 import { ownedBy, sized, smallPool } from './small-pool.ts';

@@ -9,7 +9,7 @@ import { writeHistory } from '../../demo/history.ts';
 import { commandEnvironment } from '../../demo/service.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
 import { requireTool } from '../../demo/tools.ts';
-import { belowRequestAlert, overRequestAlert } from '../../src/alerts/workload-alerts.ts';
+import { belowRequestAlert, overRequestAlert } from '../../src/show/alerts/workload-alerts.ts';
 import { startSession } from '../cli/session.ts';
 import { loopAt, minutesAgo } from '../service/loop-at.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { belowRequestAlert, overRequestAlert } from '../../src/alerts/workload-alerts.ts';
+import { belowRequestAlert, overRequestAlert } from '../../src/show/alerts/workload-alerts.ts';
 import { startDocumentedRoute } from './documented-route.ts';
 
 it.each([

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
-import { belowRequestAlert, overRequestAlert } from '../../src/alerts/workload-alerts.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import { belowRequestAlert, overRequestAlert } from '../../src/show/alerts/workload-alerts.ts';
 import { startDocumentedRoute } from './documented-route.ts';
 
 const severities = new Map(alertsOf(defaultRuleSettings).map(({ alert, severity }) => [alert, severity]));

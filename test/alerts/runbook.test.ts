@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Danger } from '../../src/dangers/danger.ts';
-import { findDangers } from '../../src/dangers/list.ts';
-import { furtherSteps, stepFor } from '../../src/dangers/steps.ts';
+import type { Danger } from '../../src/explain/dangers/danger.ts';
+import { findDangers } from '../../src/explain/dangers/list.ts';
+import { furtherSteps, stepFor } from '../../src/explain/dangers/steps.ts';
 import { arbitraryCluster, clusterWith } from '../dangers/sample-clusters.ts';
 
 const runbook = readFileSync('alerts/RUNBOOK.md', 'utf8');

@@ -1,13 +1,17 @@
 /** Runs the steps of the service at chosen times, on a real Prometheus. */
 import { remoteWrite } from '../../demo/remote-write.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { evictionsSince, type ServedSnapshot, withAlertState } from '../../src/dangers/alert-state.ts';
-import { recentMs } from '../../src/dangers/danger.ts';
-import { reportedMinutes } from '../../src/dangers/end-progress.ts';
-import { createLogger } from '../../src/foundation/logger.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { createLogger } from '../../src/base/foundation/logger.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import {
+  evictionsSince,
+  type ServedSnapshot,
+  withAlertState,
+} from '../../src/explain/dangers/alert-state.ts';
+import { recentMs } from '../../src/explain/dangers/danger.ts';
+import { reportedMinutes } from '../../src/explain/dangers/end-progress.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { createEvictionSearch } from '../../src/sources/incidents/eviction-search.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';

@@ -6,8 +6,8 @@ import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
 import { chartTemplate } from '../../scripts/alerts/chart-template.ts';
-import { cautions } from '../../src/advice/remedies/commands.ts';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
+import { cautions } from '../../src/explain/advice/remedies/commands.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
 import { startSession } from '../cli/session.ts';
 
 const over = 'EvictrankWorkloadOverRequest';

@@ -3,7 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { dayMs, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import type { TeamPreview } from '../../src/alerts/preview.ts';
+import type { TeamPreview } from '../../src/show/alerts/preview.ts';
 import { ago, deployed, nowMs } from '../ledger/world.ts';
 import { loopAt, named } from '../service/loop-at.ts';
 import { clusterOf } from '../support/cluster.ts';

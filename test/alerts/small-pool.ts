@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
-import type { TeamPreview } from '../../src/alerts/preview.ts';
+import type { TeamPreview } from '../../src/show/alerts/preview.ts';
 import { startSession } from '../cli/session.ts';
 import { ago, nowMs } from '../ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
-import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
-import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { TextWriter } from '../../src/service/metrics/text-writer.ts';
+import type { ServedSnapshot } from '../../src/explain/dangers/alert-state.ts';
+import { createPodChooser } from '../../src/show/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { TextWriter } from '../../src/show/service/metrics/text-writer.ts';
 
 /** What the service exports for each snapshot; nothing while it is down. */
 export function scrapesOf(served: readonly (ServedSnapshot | undefined)[], isCompact = false): string[] {

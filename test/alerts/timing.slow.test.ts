@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Node } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { workloadText } from '../../src/cluster/workload.ts';
 import {
   afterFailure,
   type RecentEnds,
   type ServedSnapshot,
   withAlertState,
-} from '../../src/dangers/alert-state.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
-import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
-import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
+} from '../../src/explain/dangers/alert-state.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
+import type { PlanEntry } from '../../src/explain/sizing/plan-entry.ts';
+import type { Node } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { workloadText } from '../../src/rank/cluster/workload.ts';
+import type { Snapshot, WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
 import { startSession } from '../cli/session.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { firingSteps, scrapesOf } from './timeline.ts';

@@ -5,73 +5,54 @@ import { type Edge, fileCircles, folderCircles } from './circles.ts';
 import { waysToEffects } from './effects.ts';
 import { type Import, importsOf } from './imports-of.ts';
 
-/** Left to right; a folder imports only from folders to its left, and from itself. */
-const order = [
-  'foundation',
-  'kubelet',
-  'config',
-  'prometheus',
-  'kubernetes',
-  'inputs',
-  'cluster',
-  'ledger',
-  'ranking',
-  'sizing',
-  'advice',
-  'messages',
-  'incidents',
-  'dangers',
-  'rehearsal',
-  'placement',
-  'review',
-  'repository',
-  'sources',
-  'check',
-  'answers',
-  'web',
-  'report',
-  'service',
-  'alerts',
-  'cli',
-];
+/** A folder imports only from the layers above it, from folders to its left, and from itself. */
+const layers = {
+  base: ['foundation', 'kubelet', 'config', 'prometheus', 'kubernetes'],
+  rank: ['inputs', 'cluster', 'ledger', 'ranking'],
+  explain: ['sizing', 'advice', 'messages', 'incidents', 'dangers'],
+  plan: ['rehearsal', 'placement', 'review', 'repository'],
+  sources: [''],
+  show: ['check', 'answers', 'web', 'report', 'service', 'alerts', 'cli'],
+};
+const order = Object.entries(layers).flatMap(([layer, folders]) => folders.map((one) => join(layer, one)));
 
 /** Packages that only these folders may use. */
 const onlyUsers: Readonly<Record<string, string>> = {
-  axios: 'prometheus',
-  'prom-client': 'service/metrics',
-  'node-cache': 'service|sources',
-  bcryptjs: 'service',
-  express: 'service',
-  helmet: 'service',
-  compression: 'service',
-  pino: 'foundation',
+  axios: 'base/prometheus',
+  'prom-client': 'show/service/metrics',
+  'node-cache': 'show/service|sources',
+  bcryptjs: 'show/service',
+  express: 'show/service',
+  helmet: 'show/service',
+  compression: 'show/service',
+  pino: 'base/foundation',
   // The HTML report is drawn with the page's components.
-  preact: 'web|report',
+  preact: 'show/web|show/report',
 };
 
 /** Folders without a clock, the network or files: everything between inputs and snapshot, and the rules. */
 const pureFolders = [
-  'kubelet',
-  'cluster',
-  'ledger',
-  'sizing',
-  'ranking',
-  'advice',
-  'rehearsal',
-  'placement',
-  'review',
-  'messages',
-  'incidents',
-  'dangers',
-  'answers',
+  'base/kubelet',
+  'rank/cluster',
+  'rank/ledger',
+  'explain/sizing',
+  'rank/ranking',
+  'explain/advice',
+  'plan/rehearsal',
+  'plan/placement',
+  'plan/review',
+  'explain/messages',
+  'explain/incidents',
+  'explain/dangers',
+  'show/answers',
 ];
 
 /** Each puts the parts in its subfolders together. Those may still use the files next to it. */
 const assemblers = [
-  'src/alerts/rules.ts',
-  'src/cli/program.ts',
-  'src/prometheus/http-client.ts',
-  'src/web/app.tsx',
+  'src/show/alerts/rules.ts',
+  'src/show/cli/program.ts',
+  'src/base/prometheus/http-client.ts',
+  'src/show/web/app.tsx',
 ];
 
 const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
@@ -79,7 +60,11 @@ const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
   .map((file) => join('src', file));
 const imports = files.flatMap(importsOf);
 
-const folderOf = (file: string): string => relative('src', file).split('/')[0] ?? '';
+/** A layer and a folder in it, such as `base/kubelet`. The layer `sources` counts as one folder. */
+function folderOf(file: string): string {
+  const [layer = '', folder = ''] = relative('src', file).split('/');
+  return layer === 'sources' ? layer : join(layer, folder);
+}
 
 function brokenImports(edges: readonly Import[]): string[] {
   return edges
@@ -113,7 +98,7 @@ describe('the structure', () => {
     expect([...unknown].filter((folder) => !order.includes(folder))).toEqual([]);
   });
 
-  it('lets a folder import only from folders to its left', () => {
+  it('lets a folder import only from folders before it', () => {
     expect(brokenImports(imports)).toEqual([]);
   });
 
@@ -139,10 +124,11 @@ describe('the structure', () => {
   it('lets only serve import the service from the command line', () => {
     const users = imports
       .filter(
-        ({ file, target }) => folderOf(file) === 'cli' && folderOf(join(dirname(file), target)) === 'service',
+        ({ file, target }) =>
+          folderOf(file) === 'show/cli' && folderOf(join(dirname(file), target)) === 'show/service',
       )
       .map(({ file }) => file);
-    expect([...new Set(users)]).toEqual(['src/cli/commands/serve.ts']);
+    expect([...new Set(users)]).toEqual(['src/show/cli/commands/serve.ts']);
   });
 
   it('assembles the parts of a refresh only in sources', () => {
@@ -152,10 +138,18 @@ describe('the structure', () => {
   });
 
   it('detects each kind of violation', () => {
-    expect(brokenImports([{ file: 'src/kubelet/rank.ts', target: '../ranking/build.ts' }])).toHaveLength(1);
-    expect(brokenImports([{ file: 'src/ranking/snapshot.ts', target: '../sizing/gate.ts' }])).toHaveLength(1);
-    expect(brokenImports([{ file: 'src/cluster/pod.ts', target: '../app.ts' }])).toHaveLength(1);
-    expect(strayUsers([{ file: 'src/inputs/refresh/collect.ts', target: 'axios' }])).toHaveLength(1);
+    const wrong = [
+      { file: 'src/base/kubelet/rank.ts', target: '../../rank/ranking/snapshot.ts' },
+      { file: 'src/base/kubelet/rank.ts', target: '../config/options.ts' },
+      { file: 'src/rank/ranking/snapshot.ts', target: '../../explain/sizing/gate.ts' },
+      { file: 'src/sources/refresh.ts', target: '../show/cli/program.ts' },
+      { file: 'src/rank/cluster/pod.ts', target: '../../main.ts' },
+    ];
+    expect(brokenImports(wrong)).toHaveLength(wrong.length);
+    expect(
+      brokenImports([{ file: 'src/rank/cluster/pod.ts', target: '../../base/kubelet/rank.ts' }]),
+    ).toEqual([]);
+    expect(strayUsers([{ file: 'src/rank/inputs/refresh/collect.ts', target: 'axios' }])).toHaveLength(1);
   });
 });
 

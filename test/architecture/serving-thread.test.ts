@@ -14,11 +14,11 @@ function loadedWith(entry: string): string[] {
   return [...loaded];
 }
 
-it.each(['axios', 'src/sources/refresh.ts', 'src/service/operations.ts'])(
+it.each(['axios', 'src/sources/refresh.ts', 'src/show/service/operations.ts'])(
   'the service starts with %s only in its refreshing thread',
   (name) => {
-    expect(loadedWith('src/service/refresh-worker.ts')).toContain(name);
-    const serving = loadedWith('src/cli/commands/serve.ts');
+    expect(loadedWith('src/show/service/refresh-worker.ts')).toContain(name);
+    const serving = loadedWith('src/show/cli/commands/serve.ts');
     expect(serving).toContain('express');
     expect(serving).not.toContain(name);
   },
@@ -26,6 +26,6 @@ it.each(['axios', 'src/sources/refresh.ts', 'src/service/operations.ts'])(
 
 it('the core loads no extra', () => {
   const loaded = loadedWith('src/sources/refresh.ts');
-  expect(loaded).toContain('src/kubelet/rank.ts');
+  expect(loaded).toContain('src/base/kubelet/rank.ts');
   expect(loaded.filter((file) => /\/(extras|advice|dangers|review)\//.test(file))).toEqual([]);
 });

@@ -3,10 +3,10 @@ import { judge } from '../../bench/budgets.ts';
 import { makeCrowdedCluster } from '../../bench/commands/crowded-cluster.ts';
 import { startStandIn } from '../../bench/commands/stand-in.ts';
 import { commandBudgets } from '../../bench/commands/verdicts.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { nodeQueries } from '../../src/inputs/incidents/node-hour.ts';
-import { askSamples } from '../../src/inputs/queries/ask-in-parts.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { nodeQueries } from '../../src/rank/inputs/incidents/node-hour.ts';
+import { askSamples } from '../../src/rank/inputs/queries/ask-in-parts.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
 const grownTo = (cpuSeconds: number, peakRssBytes: number) => ({

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { briefPods, lastingPods, makeCluster } from '../../bench/cluster.ts';
 import { serveKubernetes } from '../../bench/wire-kubernetes.ts';
-import { apiOver, serviceAccountConnection } from '../../src/kubernetes/api.ts';
-import { createKubeletThresholdReader } from '../../src/kubernetes/kubelet-thresholds.ts';
-import { createPodSpecWatch } from '../../src/kubernetes/pod-spec-watch.ts';
-import { createPriorityClassReader } from '../../src/kubernetes/priority-classes.ts';
+import { apiOver, serviceAccountConnection } from '../../src/base/kubernetes/api.ts';
+import { createKubeletThresholdReader } from '../../src/base/kubernetes/kubelet-thresholds.ts';
+import { createPodSpecWatch } from '../../src/base/kubernetes/pod-spec-watch.ts';
+import { createPriorityClassReader } from '../../src/base/kubernetes/priority-classes.ts';
 import { folderWith } from '../service/api/access/web-config-files.ts';
 
 const cluster = makeCluster({ pods: 1_200, nodes: 40 });

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import type { CheckReport, InputReport } from '../../src/check/report.ts';
+import type { CheckReport, InputReport } from '../../src/show/check/report.ts';
 import { sendJson, startWireServer } from '../prometheus/wire-server.ts';
 import { vector } from '../support/wire-cluster.ts';
 import { startSession } from './session.ts';

@@ -1,11 +1,11 @@
 import { get } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { requireTool } from '../../demo/tools.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { type NamedService, parseServiceChoice } from '../../src/config/service-choice.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import { addressText, proxyPath } from '../../src/kubernetes/services.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { type NamedService, parseServiceChoice } from '../../src/base/config/service-choice.ts';
+import { addressText, proxyPath } from '../../src/base/kubernetes/services.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
 import { findCandidates, namedCandidate } from '../../src/sources/discovery/candidates.ts';
 import { findOwnSeries } from '../../src/sources/discovery/own-series.ts';
 import { lookalikes, service, stores } from '../kubernetes/chart-services.ts';

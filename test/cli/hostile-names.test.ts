@@ -1,8 +1,8 @@
 import { marked } from 'marked';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { csvText } from '../../src/cli/terminal/output.ts';
-import { escapeMarkdown } from '../../src/cli/terminal/table.ts';
+import { csvText } from '../../src/show/cli/terminal/output.ts';
+import { escapeMarkdown } from '../../src/show/cli/terminal/table.ts';
 import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { clusterFiles, nodeList, using } from './kubectl-output.ts';
 import { startSession } from './session.ts';

@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from 'vitest';
-import { buildKubernetesCluster } from '../../src/cluster/kubernetes-cluster.ts';
-import { parseList } from '../../src/kubernetes/documents.ts';
-import { parseManifests } from '../../src/kubernetes/manifests.ts';
-import { kinds } from '../../src/kubernetes/objects.ts';
-import { wantedWorkloads } from '../../src/placement/wanted-workloads.ts';
+import { parseList } from '../../src/base/kubernetes/documents.ts';
+import { parseManifests } from '../../src/base/kubernetes/manifests.ts';
+import { kinds } from '../../src/base/kubernetes/objects.ts';
+import { wantedWorkloads } from '../../src/plan/placement/wanted-workloads.ts';
+import { buildKubernetesCluster } from '../../src/rank/cluster/kubernetes-cluster.ts';
 import { nodeOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi } from './placement-cluster.ts';
 import { answeringRecorded, startRecordedApi } from './recorded-api.ts';

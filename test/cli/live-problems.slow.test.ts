@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { requireTool } from '../../demo/tools.ts';
-import type { SourceReport } from '../../src/check/cluster.ts';
-import { withKubectl } from '../../src/kubernetes/kubectl.ts';
+import { withKubectl } from '../../src/base/kubernetes/kubectl.ts';
+import type { SourceReport } from '../../src/show/check/cluster.ts';
 import { createAuthority } from '../prometheus/certificates.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { answerRecorded, startRecordedApi } from './recorded-api.ts';

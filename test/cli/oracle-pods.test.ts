@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { MemoryOrder } from '../../src/answers/memory-order.ts';
-import type { PodExplanation } from '../../src/answers/pod-explanation.ts';
-import type { CgroupMemory } from '../../src/kubelet/kernel-memory.ts';
-import type { EvictionMeaning } from '../../src/messages/eviction-message.ts';
+import type { CgroupMemory } from '../../src/base/kubelet/kernel-memory.ts';
+import type { EvictionMeaning } from '../../src/explain/messages/eviction-message.ts';
+import type { MemoryOrder } from '../../src/show/answers/memory-order.ts';
+import type { PodExplanation } from '../../src/show/answers/pod-explanation.ts';
 import {
   caseHead,
   caseName,

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { MemoryOrder } from '../../src/answers/memory-order.ts';
-import { SYSTEM_CRITICAL_PRIORITY } from '../../src/kubelet/critical.ts';
+import { SYSTEM_CRITICAL_PRIORITY } from '../../src/base/kubelet/critical.ts';
+import type { MemoryOrder } from '../../src/show/answers/memory-order.ts';
 import {
   caseHead,
   caseName,

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { Simulation } from '../../src/advice/simulation/simulate.ts';
+import type { Simulation } from '../../src/explain/advice/simulation/simulate.ts';
 import { caseHead, caseName, nullable, readOracleCases } from '../oracle-cases.ts';
 import { thresholdCaseName, thresholdCasesOf } from '../oracle-thresholds.ts';
 import { clusterFiles, type ListedPod, nodeList, using } from './kubectl-output.ts';

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { ThresholdAmount, ThresholdFacts } from '../../src/answers/thresholds.ts';
-import { formatQuantity, parseQuantity } from '../../src/foundation/quantity.ts';
-import { compareText } from '../../src/foundation/text.ts';
+import { formatQuantity, parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import type { ThresholdAmount, ThresholdFacts } from '../../src/show/answers/thresholds.ts';
 import { caseHead, caseName, readOracleCases } from '../oracle-cases.ts';
 import {
   roundedUp,

@@ -1,6 +1,6 @@
 // cspell:ignore thumbnailer
 import { afterAll, expect, test } from 'vitest';
-import { percentText } from '../../src/foundation/percent-text.ts';
+import { percentText } from '../../src/base/foundation/percent-text.ts';
 import { clusterFiles, seedFiles, using } from './kubectl-output.ts';
 import { type SessionResult, startSession } from './session.ts';
 
@@ -165,7 +165,9 @@ test('starts with the highest ratios, and folds replicas across nodes', async ()
 
 test('has a legend of three lines, and mentions the dangers other than memory', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
-  expect(stdout).toMatch(/\nRank 1.*\nNot listed: .*\n.*lists each pod\.\n2 pods are close to a memory limit/);
+  expect(stdout).toMatch(
+    /\nRank 1.*\nNot listed: .*\n.*lists each pod\.\n2 pods are close to a memory limit/,
+  );
   expect(stderr).toMatch(/another signal is worse on\s+ip-10-0-2-101/);
 });
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { clearLine, ProgressTurns } from '../../src/cli/terminal/progress-turns.ts';
+import { clearLine, ProgressTurns } from '../../src/show/cli/terminal/progress-turns.ts';
 import { startSession } from './session.ts';
 
 const shown: string[] = [];

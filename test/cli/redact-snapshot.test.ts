@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { written } from '../../src/answers/schema.ts';
-import { problem } from '../../src/cluster/problem.ts';
-import { compareText } from '../../src/foundation/text.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { abstentions } from '../../src/sizing/recommendation.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { abstentions } from '../../src/explain/sizing/recommendation.ts';
+import { problem } from '../../src/rank/cluster/problem.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { written } from '../../src/show/answers/schema.ts';
 import { redactSnapshot } from '../../src/sources/redact.ts';
 import { serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { assertProperty } from '../property.ts';

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from '../../src/cli/program.ts';
-import type { Progress } from '../../src/cli/terminal/progress.ts';
+import { runProgram } from '../../src/show/cli/program.ts';
+import type { Progress } from '../../src/show/cli/terminal/progress.ts';
 
 export interface SessionResult {
   readonly status: number;

@@ -1,10 +1,10 @@
 import { parser } from '@prometheus-io/lezer-promql';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { checkInputs } from '../../src/check/report.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import type { Answer, InstantQuery, Sample } from '../../src/prometheus/client.ts';
-import { PrometheusError } from '../../src/prometheus/failures.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { Answer, InstantQuery, Sample } from '../../src/base/prometheus/client.ts';
+import { PrometheusError } from '../../src/base/prometheus/failures.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import { checkInputs } from '../../src/show/check/report.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { sendJson, startWireServer } from '../prometheus/wire-server.ts';
 import { scenarioSeries, without } from '../service/scenarios.ts';

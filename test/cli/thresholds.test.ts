@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import * as files from '../../src/foundation/files.ts';
+import * as files from '../../src/base/foundation/files.ts';
 import { startSession } from './session.ts';
 
 const session = startSession();

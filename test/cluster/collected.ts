@@ -1,9 +1,9 @@
-import { buildCluster } from '../../src/cluster/build.ts';
-import type { Cluster } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { type InputId, inputCatalogue, inputIds } from '../../src/inputs/catalogue/catalogue.ts';
-import type { CollectedInput, CollectedInputs } from '../../src/inputs/refresh/collect.ts';
-import type { Labels } from '../../src/prometheus/client.ts';
+import type { Labels } from '../../src/base/prometheus/client.ts';
+import { buildCluster } from '../../src/rank/cluster/build.ts';
+import type { Cluster } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { type InputId, inputCatalogue, inputIds } from '../../src/rank/inputs/catalogue/catalogue.ts';
+import type { CollectedInput, CollectedInputs } from '../../src/rank/inputs/refresh/collect.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
 type Row = readonly [labels: Labels, value?: number];

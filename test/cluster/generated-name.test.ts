@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { controllerNameOf } from '../../src/cluster/generated-name.ts';
+import { controllerNameOf } from '../../src/rank/cluster/generated-name.ts';
 
 it.each([
   ['api-7d9c6b5f4-x2k9z', 'api-7d9c6b5f4'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { inputCatalogue, inputIds } from '../../src/inputs/catalogue/catalogue.ts';
+import { inputCatalogue, inputIds } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import { api, join, kindsOf, ksmRequests } from './collected.ts';
 
 describe('input problems', () => {

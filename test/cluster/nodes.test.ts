@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildCluster } from '../../src/cluster/build.ts';
+import { buildCluster } from '../../src/rank/cluster/build.ts';
 import { api, collected, join, kindsOf, twoPods } from './collected.ts';
 
 describe('a node', () => {

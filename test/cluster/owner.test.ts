@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
-import { objectWorkloadLookup } from '../../src/cluster/owner.ts';
-import { readLiveCluster } from '../../src/kubernetes/live-cluster.ts';
+import { readLiveCluster } from '../../src/base/kubernetes/live-cluster.ts';
+import { objectWorkloadLookup } from '../../src/rank/cluster/owner.ts';
 import { nodeList, statsSummary, using } from '../cli/kubectl-output.ts';
 import { startSession } from '../cli/session.ts';
 import { startApi } from '../kubernetes/kubernetes-api.ts';

@@ -1,8 +1,8 @@
 // cspell:ignore flink taskmanager
 import { expect, test } from 'vitest';
-import { topController } from '../../src/cluster/owner.ts';
-import { workloadMatcher } from '../../src/cluster/workload-name.ts';
-import { workloadPatch } from '../../src/sizing/workload-patch.ts';
+import { workloadPatch } from '../../src/explain/sizing/workload-patch.ts';
+import { topController } from '../../src/rank/cluster/owner.ts';
+import { workloadMatcher } from '../../src/rank/cluster/workload-name.ts';
 
 test.each([
   ['clicks-taskmanager-1-12', 'Deployment/clicks', 'clicks:taskmanager'],

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { podOrWorkloadMatcher, searchMatcher, workloadMatcher } from '../../src/cluster/workload-name.ts';
+import {
+  podOrWorkloadMatcher,
+  searchMatcher,
+  workloadMatcher,
+} from '../../src/rank/cluster/workload-name.ts';
 
 const pod = (kind: string, namespace = 'shop') => ({
   namespace,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { collectors } from '../../src/check/collectors.ts';
-import { keepingExported } from '../../src/check/exported-labels.ts';
-import { allowListEntries, allowListOf } from '../../src/cluster/allow-list.ts';
+import { allowListEntries, allowListOf } from '../../src/rank/cluster/allow-list.ts';
+import { collectors } from '../../src/show/check/collectors.ts';
+import { keepingExported } from '../../src/show/check/exported-labels.ts';
 
 it.each(Object.values(collectors))(
   'the recipe for $name exports pools, teams and opt-outs',

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { MemoryOrder } from '../../src/answers/memory-order.ts';
-import { collectors } from '../../src/check/collectors.ts';
-import type { CheckReport } from '../../src/check/report.ts';
+import type { MemoryOrder } from '../../src/show/answers/memory-order.ts';
+import { collectors } from '../../src/show/check/collectors.ts';
+import type { CheckReport } from '../../src/show/check/report.ts';
 import { startSession } from '../cli/session.ts';
 import { type Backend, PROMETHEUS, startBackend } from '../prometheus/start-prometheus.ts';
 import { until } from '../support/until.ts';

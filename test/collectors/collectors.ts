@@ -3,7 +3,7 @@
  * only the metrics of `exposition/`. Labels are like those from service discovery.
  */
 import { parse } from 'yaml';
-import { collectors } from '../../src/check/collectors.ts';
+import { collectors } from '../../src/show/check/collectors.ts';
 
 interface StackValues {
   readonly kubelet: {

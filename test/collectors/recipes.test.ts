@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { allInputs } from '../../src/inputs/catalogue/catalogue.ts';
-import { stagedInputs } from '../../src/inputs/catalogue/detail-inputs.ts';
+import { allInputs } from '../../src/rank/inputs/catalogue/catalogue.ts';
+import { stagedInputs } from '../../src/rank/inputs/catalogue/detail-inputs.ts';
 import { type Page, type ScrapeJob, withSettings } from './collectors.ts';
 
 /** The first source of each input. The others stand in for it. */

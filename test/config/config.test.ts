@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../../src/config/load.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { formatQuantity } from '../../src/foundation/quantity.ts';
-import { thresholdLookup } from '../../src/ranking/node-thresholds.ts';
+import { ConfigError } from '../../src/base/config/load.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { formatQuantity } from '../../src/base/foundation/quantity.ts';
+import { thresholdLookup } from '../../src/rank/ranking/node-thresholds.ts';
 
 const url = { 'prometheus.url': 'http://127.0.0.1:9090' };
 

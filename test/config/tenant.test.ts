@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { headersWithTenant } from '../../src/config/tenant.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { headersWithTenant } from '../../src/base/config/tenant.ts';
 
 const load = (flags: object) =>
   loadConfig({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { unknownVariableWarnings } from '../../src/config/unknown-variables.ts';
+import { unknownVariableWarnings } from '../../src/base/config/unknown-variables.ts';
 import { startSession } from '../cli/session.ts';
 
 it('warns about a misspelled variable without its value, and runs the command', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { endDangers } from '../../src/dangers/end-dangers.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
+import { endDangers } from '../../src/explain/dangers/end-dangers.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
 import { snapshotOf } from '../ranking/sample-snapshot.ts';
 
 test('names the period in which it counts the kills of a workload', () => {

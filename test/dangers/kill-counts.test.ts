@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { countKills, type KillCounts, noKillCounts } from '../../src/dangers/kill-counts.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
+import { countKills, type KillCounts, noKillCounts } from '../../src/explain/dangers/kill-counts.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
 
 const minuteMs = 60_000;
 

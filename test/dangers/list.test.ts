@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { deletePod } from '../../src/advice/remedies/commands.ts';
-import { dangerListOf } from '../../src/answers/dangers.ts';
-import { joinKey } from '../../src/cluster/keys.ts';
-import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
-import { findDangers } from '../../src/dangers/list.ts';
-import { furtherSteps, stepFor } from '../../src/dangers/steps.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
-import { withSignalRows } from '../../src/ranking/signal-rows.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { isDanger, worstSignal } from '../../src/ranking/worst-signal.ts';
+import { deletePod } from '../../src/explain/advice/remedies/commands.ts';
+import type { WatchedSnapshot } from '../../src/explain/dangers/danger.ts';
+import { findDangers } from '../../src/explain/dangers/list.ts';
+import { furtherSteps, stepFor } from '../../src/explain/dangers/steps.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
+import { joinKey } from '../../src/rank/cluster/keys.ts';
+import { withSignalRows } from '../../src/rank/ranking/signal-rows.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { isDanger, worstSignal } from '../../src/rank/ranking/worst-signal.ts';
+import { dangerListOf } from '../../src/show/answers/dangers.ts';
 import { podOf } from '../ranking/sample-snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, Mi, type NodeFacts } from './sample-clusters.ts';
 

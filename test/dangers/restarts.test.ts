@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import { type AlertState, withAlertState } from '../../src/dangers/alert-state.ts';
+import { type AlertState, withAlertState } from '../../src/explain/dangers/alert-state.ts';
 import { deployed, nowMs, service } from '../ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
-import type { Node } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import type { Node } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 export const Mi = 2 ** 20;

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { closestPodOf } from '../../src/advice/names/named-workload.ts';
-import { judgePod, urgencyLookup } from '../../src/advice/threats/judge-pod.ts';
-import { withAlertState } from '../../src/dangers/alert-state.ts';
-import type { WatchedSnapshot } from '../../src/dangers/danger.ts';
-import { findDangers } from '../../src/dangers/list.ts';
-import { podVerdict } from '../../src/dangers/pod-verdict.ts';
-import { sortBy } from '../../src/foundation/sort.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
-import { withSignalRows } from '../../src/ranking/signal-rows.ts';
-import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
+import { sortBy } from '../../src/base/foundation/sort.ts';
+import { closestPodOf } from '../../src/explain/advice/names/named-workload.ts';
+import { judgePod, urgencyLookup } from '../../src/explain/advice/threats/judge-pod.ts';
+import { withAlertState } from '../../src/explain/dangers/alert-state.ts';
+import type { WatchedSnapshot } from '../../src/explain/dangers/danger.ts';
+import { findDangers } from '../../src/explain/dangers/list.ts';
+import { podVerdict } from '../../src/explain/dangers/pod-verdict.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
+import { withSignalRows } from '../../src/rank/ranking/signal-rows.ts';
+import type { WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, type PodFacts } from './sample-clusters.ts';
 
 const workload = { kind: 'Deployment', name: 'api' };

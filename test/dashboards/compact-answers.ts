@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
-import { tuned } from '../../src/alerts/tuning.ts';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import { tuned } from '../../src/show/alerts/tuning.ts';
 import { panelsOf, textsOf, variablesOf } from './shown.ts';
 import {
   answersOf,

@@ -7,13 +7,13 @@ import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
-import { nodeDanger } from '../../src/answers/nearest-threat.ts';
-import { compareText } from '../../src/foundation/text.ts';
-import { isDanger } from '../../src/ranking/worst-signal.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { stateNumbers } from '../../src/service/metrics/overview-gauges.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { workloadsWithPods } from '../../src/service/metrics/sum-gauges.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { isDanger } from '../../src/rank/ranking/worst-signal.ts';
+import { nodeDanger } from '../../src/show/answers/nearest-threat.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { workloadsWithPods } from '../../src/show/service/metrics/sum-gauges.ts';
 import { testFirstRelease } from '../alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueExceptions } from '../support/review.ts';
@@ -222,7 +222,7 @@ describe('the committed dashboards', () => {
   });
 
   test('use the colors of the page', () => {
-    const css = readFileSync('src/web/styles/colors.css', 'utf8');
+    const css = readFileSync('src/show/web/styles/colors.css', 'utf8');
     expect(
       Object.values(colors)
         .flatMap((color) => [color, fillOf(color)])

@@ -2,7 +2,7 @@ import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { labelsOf, samplesIn } from '../../demo/exposition.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { createReplay } from '../../demo/replay.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 
 interface ExportedHistory {
   readonly series: readonly WrittenSeries[];

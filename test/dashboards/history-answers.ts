@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { boards, panelOf, variablesOf } from './shown.ts';
 import { answersOf, ask, type Chosen, type Series, type Store, type Target } from './store.ts';

@@ -1,6 +1,6 @@
 /** What Grafana and other stores than Prometheus allow. */
 import { expect, onTestFinished, test } from 'vitest';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { boards, panelOf, textsOf } from './shown.ts';
 import { answersOf, type Board, interpolate, isReal, readBoards, withHidden } from './store.ts';

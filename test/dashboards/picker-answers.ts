@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
-import { workloadStandings } from '../../src/ranking/workload-standings.ts';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
+import { workloadStandings } from '../../src/rank/ranking/workload-standings.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
 import { type Chosen, choices, interpolate, type Store, type Target } from './store.ts';
 

@@ -11,9 +11,9 @@ import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { PrometheusServerOptions } from '../../demo/prometheus-server.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
-import { tuned } from '../../src/alerts/tuning.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import { tuned } from '../../src/show/alerts/tuning.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { exportedHistory } from './exported-history.ts';
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { runsAt } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs, weekMs } from '../../demo/cluster/units.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { withMargin } from '../../src/sizing/margin.ts';
+import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
+import { withMargin } from '../../src/explain/sizing/margin.ts';
 
 // The demo's usage moves with its start, but the hours of the clock don't, and a margin depends on the median of their peaks.
 test('no new request depends on the minute at which the demo starts', () => {

@@ -40,7 +40,7 @@ afterAll(() => void mirror.close());
 
 beforeEach(() => {
   project = mkdtempSync(join(tmpdir(), 'evictrank-obtain-'));
-  for (const path of ['demo', 'scripts', 'test/support', 'src/foundation', 'package.json']) {
+  for (const path of ['demo', 'scripts', 'test/support', 'src/base/foundation', 'package.json']) {
     cpSync(path, join(project, path), { recursive: true });
   }
   symlinkSync(resolve('node_modules'), join(project, 'node_modules'));

@@ -9,7 +9,7 @@ import { gi, mi, minuteMs } from '../../demo/cluster/units.ts';
 import { requireTool } from '../../demo/tools.ts';
 import { chartSettings, chartSettingsFile } from '../../scripts/docs/chart-settings.ts';
 import { readChartValues } from '../../scripts/docs/chart-values.ts';
-import { loadConfig, options } from '../../src/config/options.ts';
+import { loadConfig, options } from '../../src/base/config/options.ts';
 import { startSession } from '../cli/session.ts';
 import { missingBuild } from '../support/build.ts';
 import { clusterOf } from '../support/cluster.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { type MetricFamily, metrics } from '../../src/service/metrics/catalogue.ts';
+import { type MetricFamily, metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { minimum } from './chart-values.ts';
 import { chart, Helm, objectsOf, only, type Values } from './helm.ts';

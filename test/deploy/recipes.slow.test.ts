@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
-import { loadConfig } from '../../src/config/options.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, objectsOf, only, settingsOf } from './helm.ts';
 

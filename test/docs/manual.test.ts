@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { projectFiles } from '../../scripts/project-files.ts';
-import { allInputs } from '../../src/inputs/catalogue/catalogue.ts';
+import { allInputs } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import { startSession } from '../cli/session.ts';
 
 const pages = projectFiles(/\.md$/);

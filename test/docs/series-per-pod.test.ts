@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const pods = [podOf({ name: 'a', usageBytes: 100, requestBytes: 400 })];

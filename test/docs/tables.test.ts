@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { filesWithAddresses, fillAddresses } from '../../scripts/docs/address.ts';
 import { docTables, fillTables } from '../../scripts/docs/tables.ts';
-import { collectors } from '../../src/check/collectors.ts';
+import { collectors } from '../../src/show/check/collectors.ts';
 
 const homes: Readonly<Record<string, string>> = {
   unpublished: 'README.md',

@@ -1,6 +1,6 @@
-import { compareText } from '../../src/foundation/text.ts';
-import { totalGauges } from '../../src/service/metrics/cluster-gauges.ts';
-import { serviceEvents, serviceGauges } from '../../src/service/metrics/service-families.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { totalGauges } from '../../src/show/service/metrics/cluster-gauges.ts';
+import { serviceEvents, serviceGauges } from '../../src/show/service/metrics/service-families.ts';
 
 const ofInstance = Object.values({ ...serviceGauges, ...serviceEvents, ...totalGauges });
 

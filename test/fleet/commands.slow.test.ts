@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { mayReadSeveralClusters, unnamedClusterWarnings } from '../../src/config/cluster-selector.ts';
+import { mayReadSeveralClusters, unnamedClusterWarnings } from '../../src/base/config/cluster-selector.ts';
 import { startSession } from '../cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { fleetFlags, full, only, startFleetStore } from './store.ts';

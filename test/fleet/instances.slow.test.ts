@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { minuteMs } from '../../demo/cluster/units.ts';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startServiceAt } from '../support/service.ts';
 import { ofClusters } from './cluster-samples.ts';

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { pages } from '../../src/alerts/links.ts';
+import { pages } from '../../src/show/alerts/links.ts';
 import { startTestService } from '../support/service.ts';
 import { openPage, startBrowser } from '../web/browser.ts';
 import { fleetFlags, full, startFleetStore } from './store.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
 import { everything } from '../deploy/chart-values.ts';
 import { Helm, type KubernetesObject, only, requiredValues } from '../deploy/helm.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withPlainSpaces, withPlainYamlSpaces } from '../../src/foundation/copied-text.ts';
-import { parseDocuments } from '../../src/foundation/parse-documents.ts';
+import { withPlainSpaces, withPlainYamlSpaces } from '../../src/base/foundation/copied-text.ts';
+import { parseDocuments } from '../../src/base/foundation/parse-documents.ts';
 
 /** `_` stands for a no-break space, and three apostrophes for a fence. */
 const copied = (text: string) => text.replaceAll('_', '\u00a0').replaceAll("'''", '```');

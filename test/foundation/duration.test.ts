@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatDuration, parseDurationMs } from '../../src/foundation/time.ts';
+import { formatDuration, parseDurationMs } from '../../src/base/foundation/time.ts';
 
 describe('a Prometheus duration', () => {
   it.each([

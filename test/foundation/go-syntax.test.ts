@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseGoDuration, parseGoFloat32 } from '../../src/foundation/go-syntax.ts';
+import { parseGoDuration, parseGoFloat32 } from '../../src/base/foundation/go-syntax.ts';
 
 describe('parseGoDuration', () => {
   const READ: readonly [text: string, ms: number][] = [

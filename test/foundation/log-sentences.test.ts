@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createSentenceFormatter, type LogEvent } from '../../src/foundation/log-sentences.ts';
-import { chosenLogFormat } from '../../src/foundation/logger.ts';
+import { createSentenceFormatter, type LogEvent } from '../../src/base/foundation/log-sentences.ts';
+import { chosenLogFormat } from '../../src/base/foundation/logger.ts';
 
 function linesOf(...events: LogEvent[]): string[] {
   const format = createSentenceFormatter();

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatLogfmt } from '../../src/foundation/logfmt.ts';
+import { formatLogfmt } from '../../src/base/foundation/logfmt.ts';
 import { assertProperty } from '../property.ts';
 
 /** Reads a line as logfmt is read: bare values as they are, quoted ones as JSON texts. */

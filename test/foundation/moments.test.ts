@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseMoment } from '../../src/foundation/time.ts';
+import { parseMoment } from '../../src/base/foundation/time.ts';
 
 const nowMs = Date.parse('2026-12-25T14:00:00Z');
 

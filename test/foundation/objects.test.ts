@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { extend } from '../../src/foundation/objects.ts';
+import { extend } from '../../src/base/foundation/objects.ts';
 
 test('extend copies like a spread, even a field named __proto__', () => {
   const base = JSON.parse('{"a":1,"__proto__":{"b":2}}');

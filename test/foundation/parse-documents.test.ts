@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { JsonSplitter } from '../../src/foundation/json-pieces.ts';
-import { objectsOf, parseDocuments } from '../../src/foundation/parse-documents.ts';
+import { JsonSplitter } from '../../src/base/foundation/json-pieces.ts';
+import { objectsOf, parseDocuments } from '../../src/base/foundation/parse-documents.ts';
 
 it.each([
   ['a: 1\r\n---\r\n# nothing\r\n---\r\nb: 2\r\n', [{ a: 1 }, { b: 2 }]],

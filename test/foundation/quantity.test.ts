@@ -1,7 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../src/foundation/byte-text.ts';
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import {
+  formatMebibyteDifference,
+  formatMebibytes,
+  readableBytes,
+} from '../../src/base/foundation/byte-text.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
 import {
   compareQuantities,
   formatQuantity,
@@ -10,7 +14,7 @@ import {
   quantityOfBytes,
   quantityToNumber,
   wholeValue,
-} from '../../src/foundation/quantity.ts';
+} from '../../src/base/foundation/quantity.ts';
 import { assertProperty } from '../property.ts';
 
 describe('notations', () => {

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { readPieces } from '../../src/foundation/file-pieces.ts';
-import { readTextSync } from '../../src/foundation/files.ts';
+import { readPieces } from '../../src/base/foundation/file-pieces.ts';
+import { readTextSync } from '../../src/base/foundation/files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'evictrank-refusals-'));
 const file = join(folder, 'input');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { retryAfterMs } from '../../src/foundation/retry-after.ts';
+import { retryAfterMs } from '../../src/base/foundation/retry-after.ts';
 
 it.each<unknown[]>([
   ['2', 2000],

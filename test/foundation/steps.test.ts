@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { finishInTurns } from '../../src/foundation/steps.ts';
+import { finishInTurns } from '../../src/base/foundation/steps.ts';
 
 it('lets other work run between the steps', async () => {
   const order: string[] = [];

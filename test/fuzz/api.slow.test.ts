@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { packText } from '../../src/service/metrics/packed-text.ts';
-import { operations } from '../../src/service/operations.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { packText } from '../../src/show/service/metrics/packed-text.ts';
+import { operations } from '../../src/show/service/operations.ts';
 import { type ApiServer, startApi } from '../service/api/api-server.ts';
 import { sampleDetail, sampleSnapshot } from '../service/api/sample-data.ts';
 import { nearly, nearlyText, runs } from './mutations.ts';

@@ -1,4 +1,4 @@
-import { EvictrankError } from '../../src/foundation/errors.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
 
 /** Returns an expected error, if one is thrown. Throws all others, which fail the test. */
 export function errorOf(attempt: () => unknown): EvictrankError | undefined {

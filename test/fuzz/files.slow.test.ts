@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ConfigError } from '../../src/config/load.ts';
-import { readWebConfig } from '../../src/service/access/web-config.ts';
+import { ConfigError } from '../../src/base/config/load.ts';
+import { readWebConfig } from '../../src/show/service/access/web-config.ts';
 import {
   readSnapshotFile,
   SnapshotFileError,

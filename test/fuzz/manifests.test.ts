@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { FileError } from '../../src/foundation/file-limits.ts';
-import { parseManifests } from '../../src/kubernetes/manifests.ts';
-import { admitWorkloads } from '../../src/placement/admission.ts';
-import { wantedWorkloads } from '../../src/placement/wanted-workloads.ts';
+import { FileError } from '../../src/base/foundation/file-limits.ts';
+import { parseManifests } from '../../src/base/kubernetes/manifests.ts';
+import { admitWorkloads } from '../../src/plan/placement/admission.ts';
+import { wantedWorkloads } from '../../src/plan/placement/wanted-workloads.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { workloads } from '../real-cluster/suites/scheduler/generated.ts';

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EvictrankError } from '../../src/foundation/errors.ts';
-import { findKubeletSettings } from '../../src/kubelet/find-settings.ts';
-import { kubeletConfigOf } from '../../src/kubelet/kubelet-config.ts';
-import { CURRENT_RULES } from '../../src/kubelet/kubelet-version.ts';
-import { explainPastedText } from '../../src/messages/findings.ts';
+import { EvictrankError } from '../../src/base/foundation/errors.ts';
+import { findKubeletSettings } from '../../src/base/kubelet/find-settings.ts';
+import { kubeletConfigOf } from '../../src/base/kubelet/kubelet-config.ts';
+import { CURRENT_RULES } from '../../src/base/kubelet/kubelet-version.ts';
+import { explainPastedText } from '../../src/explain/messages/findings.ts';
 import { assertProperty } from '../property.ts';
 import { nearly, nearlyText, runs } from './mutations.ts';
 

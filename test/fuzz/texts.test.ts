@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../../src/config/load.ts';
-import { loadConfig, options } from '../../src/config/options.ts';
-import { parseGoDuration } from '../../src/foundation/go-syntax.ts';
-import { formatQuantity, parseQuantity, QuantityError } from '../../src/foundation/quantity.ts';
-import { parseKubeletConfig } from '../../src/kubelet/kubelet-config.ts';
-import { parseMinimumReclaim, parseThresholdStatement } from '../../src/kubelet/threshold.ts';
+import { ConfigError } from '../../src/base/config/load.ts';
+import { loadConfig, options } from '../../src/base/config/options.ts';
+import { parseGoDuration } from '../../src/base/foundation/go-syntax.ts';
+import { formatQuantity, parseQuantity, QuantityError } from '../../src/base/foundation/quantity.ts';
+import { parseKubeletConfig } from '../../src/base/kubelet/kubelet-config.ts';
+import { parseMinimumReclaim, parseThresholdStatement } from '../../src/base/kubelet/threshold.ts';
 import { assertProperty } from '../property.ts';
 import { errorOf } from './error-of.ts';
 import { nearlyText, runs } from './mutations.ts';

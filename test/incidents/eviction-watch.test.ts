@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
 import { createEvictionWatch } from '../../src/sources/incidents/eviction-watch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
-import { askHostPeak } from '../../src/inputs/incidents/host-usage.ts';
-import { createKillNodeFinder } from '../../src/inputs/incidents/kill-nodes.ts';
-import { narrow } from '../../src/inputs/queries/scope.ts';
+import { askHostPeak } from '../../src/rank/inputs/incidents/host-usage.ts';
+import { createKillNodeFinder } from '../../src/rank/inputs/incidents/kill-nodes.ts';
+import { narrow } from '../../src/rank/inputs/queries/scope.ts';
 import { findScrapedKills } from '../../src/sources/incidents/series-kills.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { joinEvictions } from '../../src/incidents/evictions.ts';
-import { lastEndOfPod, lastEvictionOrEnd } from '../../src/incidents/last-end.ts';
-import { mergeEnds } from '../../src/incidents/merge-ends.ts';
-import { endsInObjects } from '../../src/incidents/object-ends.ts';
-import { rankBefore } from '../../src/incidents/past-eviction.ts';
-import type { PodEnd, ScrapedEviction } from '../../src/incidents/pod-end.ts';
-import { eventKind } from '../../src/kubernetes/events.ts';
+import { eventKind } from '../../src/base/kubernetes/events.ts';
+import { joinEvictions } from '../../src/explain/incidents/evictions.ts';
+import { lastEndOfPod, lastEvictionOrEnd } from '../../src/explain/incidents/last-end.ts';
+import { mergeEnds } from '../../src/explain/incidents/merge-ends.ts';
+import { endsInObjects } from '../../src/explain/incidents/object-ends.ts';
+import { rankBefore } from '../../src/explain/incidents/past-eviction.ts';
+import type { PodEnd, ScrapedEviction } from '../../src/explain/incidents/pod-end.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

@@ -1,8 +1,8 @@
 // cspell:ignore pmtkx cpcx
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Backtest } from '../../src/alerts/backtest.ts';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
-import type { EvictionList, PastEviction } from '../../src/answers/past.ts';
+import type { Backtest } from '../../src/show/alerts/backtest.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import type { EvictionList, PastEviction } from '../../src/show/answers/past.ts';
 import { serveAt, storeServed } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';

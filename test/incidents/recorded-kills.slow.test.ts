@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { alertsOf, defaultRuleSettings } from '../../src/alerts/rules.ts';
-import type { KillList } from '../../src/answers/kills.ts';
+import { alertsOf, defaultRuleSettings } from '../../src/show/alerts/rules.ts';
+import type { KillList } from '../../src/show/answers/kills.ts';
 import { serveAt, storeServed } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';

@@ -1,5 +1,5 @@
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { Series } from '../../src/prometheus/client.ts';
+import type { Series } from '../../src/base/prometheus/client.ts';
 import { readRecordedSeries } from '../real-cluster/recording.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
 import type { TestPrometheus } from '../support/prometheus.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { EvictionRow } from '../../src/answers/past.ts';
-import { compareText } from '../../src/foundation/text.ts';
-import { counterStepMs } from '../../src/inputs/incidents/eviction-inputs.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { counterStepMs } from '../../src/rank/inputs/incidents/eviction-inputs.ts';
+import type { EvictionRow } from '../../src/show/answers/past.ts';
 import { startSession } from '../cli/session.ts';
 import { readRun, stepMs } from '../real-cluster/recording.ts';
 import { worldAt } from '../real-cluster/replay.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { replayAlert } from '../../src/alerts/replay.ts';
-import type { RankedNode } from '../../src/ranking/snapshot.ts';
+import type { RankedNode } from '../../src/rank/ranking/snapshot.ts';
+import { replayAlert } from '../../src/show/alerts/replay.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';

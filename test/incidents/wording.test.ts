@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { type EvictionList, evictionList, evictionListOf } from '../../src/answers/past.ts';
-import { written } from '../../src/answers/schema.ts';
-import { evictionListFormats } from '../../src/cli/views/eviction-list.ts';
-import { periodText } from '../../src/foundation/words.ts';
+import { periodText } from '../../src/base/foundation/words.ts';
+import { type EvictionList, evictionList, evictionListOf } from '../../src/show/answers/past.ts';
+import { written } from '../../src/show/answers/schema.ts';
+import { evictionListFormats } from '../../src/show/cli/views/eviction-list.ts';
 
 it('dates a period across midnight by its start', () => {
   expect(periodText({ after: '2026-12-19T23:56:00Z', before: '2026-12-20T00:00:00Z' })).toBe(

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareText } from '../../src/foundation/text.ts';
-import { askByName, askHistoryInParts, askInParts } from '../../src/inputs/queries/ask-in-parts.ts';
-import { PrometheusError } from '../../src/prometheus/failures.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
+import { PrometheusError } from '../../src/base/prometheus/failures.ts';
+import { askByName, askHistoryInParts, askInParts } from '../../src/rank/inputs/queries/ask-in-parts.ts';
 
 const failure = (kind: 'too_large' | 'timeout'): PrometheusError =>
   new PrometheusError({ kind, message: 'no' }, { id: 'x', url: 'http://x' });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { narrow } from '../../src/inputs/queries/scope.ts';
-import { collectInputs } from '../../src/inputs/refresh/collect.ts';
+import { narrow } from '../../src/rank/inputs/queries/scope.ts';
+import { collectInputs } from '../../src/rank/inputs/refresh/collect.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { collectEvictions } from '../../src/inputs/incidents/eviction-inputs.ts';
-import { collectNodeHour } from '../../src/inputs/incidents/node-hour.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { collectEvictions } from '../../src/rank/inputs/incidents/eviction-inputs.ts';
+import { collectNodeHour } from '../../src/rank/inputs/incidents/node-hour.ts';
 import { createPastReader } from '../../src/sources/past.ts';
 import type { RefreshParts } from '../../src/sources/refresh.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collectLabeledPods } from '../../src/inputs/workloads/pod-labels.ts';
-import { readSelector } from '../../src/kubernetes/label-selector.ts';
+import { readSelector } from '../../src/base/kubernetes/label-selector.ts';
+import { collectLabeledPods } from '../../src/rank/inputs/workloads/pod-labels.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { podsCgroups } from '../../src/inputs/catalogue/node-inputs.ts';
+import { podsCgroups } from '../../src/rank/inputs/catalogue/node-inputs.ts';
 
 it.each(['/kubepods', '/kubepods.slice', '/kubelet/kubepods', '/kubelet.slice/kubelet-kubepods.slice'])(
   'selects %s as the cgroup of all pods, without its children',

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { buildCluster } from '../../src/cluster/build.ts';
-import type { Question } from '../../src/inputs/queries/ask-in-parts.ts';
-import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
-import type { PrometheusClient, Sample } from '../../src/prometheus/client.ts';
+import type { PrometheusClient, Sample } from '../../src/base/prometheus/client.ts';
+import { buildCluster } from '../../src/rank/cluster/build.ts';
+import type { Question } from '../../src/rank/inputs/queries/ask-in-parts.ts';
+import { createInputCollector } from '../../src/rank/inputs/refresh/refresh-inputs.ts';
 import { plainScope } from '../support/plain-scope.ts';
 
 const minuteMs = 60_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createTimer, type TaskName } from '../../src/inputs/refresh/schedule.ts';
+import { createTimer, type TaskName } from '../../src/rank/inputs/refresh/schedule.ts';
 
 const minuteMs = 60_000;
 

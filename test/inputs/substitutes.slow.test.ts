@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import type { CheckReport } from '../../src/check/report.ts';
-import { findKills } from '../../src/inputs/incidents/kill-series.ts';
-import { collectInputs } from '../../src/inputs/refresh/collect.ts';
-import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
-import { killsIn } from '../../src/ledger/kills.ts';
+import { findKills } from '../../src/rank/inputs/incidents/kill-series.ts';
+import { collectInputs } from '../../src/rank/inputs/refresh/collect.ts';
+import { createInputCollector } from '../../src/rank/inputs/refresh/refresh-inputs.ts';
+import { killsIn } from '../../src/rank/ledger/kills.ts';
+import type { CheckReport } from '../../src/show/check/report.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { readFullRecording } from '../real-cluster/full-recording.ts';

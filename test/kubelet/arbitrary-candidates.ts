@@ -1,6 +1,11 @@
 import * as fc from 'fast-check';
-import type { MemoryCandidate } from '../../src/kubelet/headroom.ts';
-import { type EvictionCandidate, inodesPolicy, memoryPolicy, pidPolicy } from '../../src/kubelet/rank.ts';
+import type { MemoryCandidate } from '../../src/base/kubelet/headroom.ts';
+import {
+  type EvictionCandidate,
+  inodesPolicy,
+  memoryPolicy,
+  pidPolicy,
+} from '../../src/base/kubelet/rank.ts';
 
 /** Small ranges, so that equal priorities, ties and usage equal to the request are common. */
 export const arbitraryCandidate: fc.Arbitrary<EvictionCandidate> = fc.record({

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { evictionDistances, evictUntilRelieved } from '../../src/kubelet/evictions.ts';
-import { leastFreed, type MemoryCandidate, nearestThreshold } from '../../src/kubelet/headroom.ts';
-import { memoryPolicy, rankCandidates } from '../../src/kubelet/rank.ts';
+import { evictionDistances, evictUntilRelieved } from '../../src/base/kubelet/evictions.ts';
+import { leastFreed, type MemoryCandidate, nearestThreshold } from '../../src/base/kubelet/headroom.ts';
+import { memoryPolicy, rankCandidates } from '../../src/base/kubelet/rank.ts';
 import { assertProperty } from '../property.ts';
 import { arbitraryMemoryCandidates } from './arbitrary-candidates.ts';
 

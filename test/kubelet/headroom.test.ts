@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
 import {
   availableMemory,
   type Headroom,
@@ -9,7 +9,7 @@ import {
   mostFreed,
   type NodeMemory,
   nearestThreshold,
-} from '../../src/kubelet/headroom.ts';
+} from '../../src/base/kubelet/headroom.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { CriticalityFacts } from '../../src/kubelet/critical.ts';
-import { type MemoryQosSettings, oomScorer, podMemoryQos } from '../../src/kubelet/kernel-memory.ts';
-import { CURRENT_RULES, OLDEST_RULES, rulesOfKubelet } from '../../src/kubelet/kubelet-version.ts';
+import type { CriticalityFacts } from '../../src/base/kubelet/critical.ts';
+import { type MemoryQosSettings, oomScorer, podMemoryQos } from '../../src/base/kubelet/kernel-memory.ts';
+import { CURRENT_RULES, OLDEST_RULES, rulesOfKubelet } from '../../src/base/kubelet/kubelet-version.ts';
 import { parseResourceList } from '../support/resource-list.ts';
 
 /** Cases that the results of real kubelets don't cover (test/cli/oracle-*.test.ts): other versions and unknown values. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { formatQuantity } from '../../src/foundation/quantity.ts';
-import { KubeletConfigError, parseKubeletConfig } from '../../src/kubelet/kubelet-config.ts';
-import { rulesOfKubelet } from '../../src/kubelet/kubelet-version.ts';
+import { formatQuantity } from '../../src/base/foundation/quantity.ts';
+import { KubeletConfigError, parseKubeletConfig } from '../../src/base/kubelet/kubelet-config.ts';
+import { rulesOfKubelet } from '../../src/base/kubelet/kubelet-version.ts';
 
 const KIND = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n';
 const ONE = `${KIND}evictionHard: { memory.available: 500Mi }\n`;

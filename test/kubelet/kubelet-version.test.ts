@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CURRENT_RULES, minorVersion, rulesOfKubelet } from '../../src/kubelet/kubelet-version.ts';
+import { CURRENT_RULES, minorVersion, rulesOfKubelet } from '../../src/base/kubelet/kubelet-version.ts';
 
 test.each([undefined, '', 'unknown', 'v2.0.0', '1', 'v1.x', 'v1.1234.0'])(
   'uses the newest rules for the version %s',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heldMemory, scoredSharedMemory } from '../../src/kubelet/memory-kinds.ts';
+import { heldMemory, scoredSharedMemory } from '../../src/base/kubelet/memory-kinds.ts';
 
 test.each([
   ['shared memory, with its page tables', { sharedBytes: 77, activeCacheBytes: 1 }, [99, 99]],

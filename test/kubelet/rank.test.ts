@@ -7,7 +7,7 @@ import {
   pidPolicy,
   rankCandidates,
   type Standing,
-} from '../../src/kubelet/rank.ts';
+} from '../../src/base/kubelet/rank.ts';
 import { assertProperty } from '../property.ts';
 import { arbitraryCandidate, arbitraryCandidates, arbitraryPolicy } from './arbitrary-candidates.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { effectiveRequest } from '../../src/kubelet/request.ts';
+import { effectiveRequest } from '../../src/base/kubelet/request.ts';
 
 const plain = (request: number | undefined) => ({ request, isSidecar: false });
 const sidecar = (request: number | undefined) => ({ request, isSidecar: true });

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { compareText } from '../../src/foundation/text.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedJson, recordedText } from './recordings.ts';
 

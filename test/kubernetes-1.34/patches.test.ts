@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { Action } from '../../src/advice/remedies/commands.ts';
+import type { Action } from '../../src/explain/advice/remedies/commands.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedJson } from './recordings.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { requireTool } from '../../demo/tools.ts';
-import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
+import { parseQuantity, quantityToNumber } from '../../src/base/foundation/quantity.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { startSession } from '../cli/session.ts';
 import { type Backend, PROMETHEUS, startBackend } from '../prometheus/start-prometheus.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { serviceAccountApi } from '../../src/kubernetes/api.ts';
-import { createCurrentThresholds } from '../../src/kubernetes/current-thresholds.ts';
+import { serviceAccountApi } from '../../src/base/kubernetes/api.ts';
+import { createCurrentThresholds } from '../../src/base/kubernetes/current-thresholds.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { startApi } from './kubernetes-api.ts';
 

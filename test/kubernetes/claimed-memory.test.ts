@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { formatQuantity } from '../../src/foundation/quantity.ts';
-import { rulesOfKubelet } from '../../src/kubelet/kubelet-version.ts';
-import { podRequest } from '../../src/kubelet/request.ts';
-import { kinds } from '../../src/kubernetes/objects.ts';
+import { formatQuantity } from '../../src/base/foundation/quantity.ts';
+import { rulesOfKubelet } from '../../src/base/kubelet/kubelet-version.ts';
+import { podRequest } from '../../src/base/kubelet/request.ts';
+import { kinds } from '../../src/base/kubernetes/objects.ts';
 
 const container = (name: string, memory: string) => ({ name, resources: { requests: { memory } } });
 const mapped = { containers: ['a', 'b'], mapping: [{ name: 'memory', quantity: '1Gi' }] };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { withDirectKubelets } from '../../src/kubernetes/direct-kubelets.ts';
-import { createKubeletThresholdReader } from '../../src/kubernetes/kubelet-thresholds.ts';
+import { withDirectKubelets } from '../../src/base/kubernetes/direct-kubelets.ts';
+import { createKubeletThresholdReader } from '../../src/base/kubernetes/kubelet-thresholds.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { otherAuthority, startApi } from './kubernetes-api.ts';
 

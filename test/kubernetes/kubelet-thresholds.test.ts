@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { formatQuantity } from '../../src/foundation/quantity.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { formatQuantity } from '../../src/base/foundation/quantity.ts';
 import {
   createKubeletThresholdReader,
   type KubeletThresholds,
-} from '../../src/kubernetes/kubelet-thresholds.ts';
-import { evictionProblems } from '../../src/ranking/eviction-problems.ts';
-import { thresholdLookup, thresholdProblems } from '../../src/ranking/node-thresholds.ts';
+} from '../../src/base/kubernetes/kubelet-thresholds.ts';
+import { evictionProblems } from '../../src/rank/ranking/eviction-problems.ts';
+import { thresholdLookup, thresholdProblems } from '../../src/rank/ranking/node-thresholds.ts';
 import { join } from '../cluster/collected.ts';
 import { type Answerer, sendJson } from '../prometheus/wire-server.ts';
 import { startApi, token } from './kubernetes-api.ts';

@@ -1,4 +1,4 @@
-import { type KubernetesApi, serviceAccountApi } from '../../src/kubernetes/api.ts';
+import { type KubernetesApi, serviceAccountApi } from '../../src/base/kubernetes/api.ts';
 import { createAuthority, issueCertificate } from '../prometheus/certificates.ts';
 import { type Answerer, startWireServer, type WireServer } from '../prometheus/wire-server.ts';
 import { folderWith } from '../service/api/access/web-config-files.ts';

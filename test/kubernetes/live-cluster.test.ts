@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { readClusterFiles } from '../../src/kubernetes/cluster-objects.ts';
-import { readLiveCluster } from '../../src/kubernetes/live-cluster.ts';
+import { readClusterFiles } from '../../src/base/kubernetes/cluster-objects.ts';
+import { readLiveCluster } from '../../src/base/kubernetes/live-cluster.ts';
 import { type ListedPod, nodeList, podList, statsSummary } from '../cli/kubectl-output.ts';
 import { startSession } from '../cli/session.ts';
 import { sendJson } from '../prometheus/wire-server.ts';

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { expect, it } from 'vitest';
-import { serviceAccountConnection } from '../../src/kubernetes/api.ts';
-import { createPodSpecWatch } from '../../src/kubernetes/pod-spec-watch.ts';
+import { serviceAccountConnection } from '../../src/base/kubernetes/api.ts';
+import { createPodSpecWatch } from '../../src/base/kubernetes/pod-spec-watch.ts';
 import { sendJson } from '../prometheus/wire-server.ts';
 import { startApi } from './kubernetes-api.ts';
 

@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { buildCluster } from '../../src/cluster/build.ts';
-import { type KubernetesApi, serviceAccountApi } from '../../src/kubernetes/api.ts';
-import { createPriorityClassReader } from '../../src/kubernetes/priority-classes.ts';
+import { type KubernetesApi, serviceAccountApi } from '../../src/base/kubernetes/api.ts';
+import { createPriorityClassReader } from '../../src/base/kubernetes/priority-classes.ts';
+import { buildCluster } from '../../src/rank/cluster/build.ts';
 import { collected } from '../cluster/collected.ts';
 import { type Answerer, sendJson } from '../prometheus/wire-server.ts';
 import { otherAuthority, startApi, token } from './kubernetes-api.ts';

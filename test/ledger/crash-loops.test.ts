@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hourAt, hourMs } from '../../src/foundation/time.ts';
-import type { KillSign } from '../../src/inputs/incidents/kill-queries.ts';
-import type { KillStep } from '../../src/inputs/incidents/kill-series.ts';
+import { hourAt, hourMs } from '../../src/base/foundation/time.ts';
+import type { KillSign } from '../../src/rank/inputs/incidents/kill-queries.ts';
+import type { KillStep } from '../../src/rank/inputs/incidents/kill-series.ts';
 import {
   countOldKillsByHour,
   killStepsOf,
@@ -10,8 +10,8 @@ import {
   killsOf,
   recordKills,
   singleKills,
-} from '../../src/ledger/kills.ts';
-import { createLedger, type Ledger } from '../../src/ledger/ledger.ts';
+} from '../../src/rank/ledger/kills.ts';
+import { createLedger, type Ledger } from '../../src/rank/ledger/ledger.ts';
 import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 
 const minuteMs = 60_000;

@@ -1,8 +1,8 @@
 /** The reader during the refreshes of a large cluster, which defer its reads of usage. The test gives the clock. */
 import { expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import { withoutHeavyWork } from '../../src/foundation/heavy-work.ts';
-import { knownWindowCoverage, type Snapshot } from '../../src/ranking/snapshot.ts';
+import { withoutHeavyWork } from '../../src/base/foundation/heavy-work.ts';
+import { knownWindowCoverage, type Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { minutesAgo } from '../service/loop-at.ts';
 import { deployed, service, world } from './world.ts';

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { createRefreshLoop } from '../../src/show/service/refresh-loop.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { ago, deployed, nowMs, summaryOf, world } from './world.ts';
 

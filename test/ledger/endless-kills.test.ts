@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../src/foundation/logger.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
 import { createLane } from '../../src/sources/ledger/lane.ts';
 import type { LedgerReading, ReadTarget } from '../../src/sources/ledger/reading.ts';
 

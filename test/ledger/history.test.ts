@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { forget } from '../../src/ledger/forget.ts';
-import { raise } from '../../src/ledger/hour-rows.ts';
-import { createLedger, podsNamed } from '../../src/ledger/ledger.ts';
+import { forget } from '../../src/rank/ledger/forget.ts';
+import { raise } from '../../src/rank/ledger/hour-rows.ts';
+import { createLedger, podsNamed } from '../../src/rank/ledger/ledger.ts';
 import { startStandIn, tooManySamples } from './stand-in-prometheus.ts';
 import {
   cgroupOf,

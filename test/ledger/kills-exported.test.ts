@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { askAreKillsExported } from '../../src/inputs/ledger/sizing-inputs.ts';
-import { narrow } from '../../src/inputs/queries/scope.ts';
+import { askAreKillsExported } from '../../src/rank/inputs/ledger/sizing-inputs.ts';
+import { narrow } from '../../src/rank/inputs/queries/scope.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope } from '../support/plain-scope.ts';

@@ -3,7 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { WorkloadHistory } from '../../src/sizing/history.ts';
+import type { WorkloadHistory } from '../../src/explain/sizing/history.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { podOf } from '../ranking/sample-snapshot.ts';
 import { lastingClient } from '../sources/revised-cluster.ts';

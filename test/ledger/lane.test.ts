@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { minuteMs } from '../../demo/cluster/units.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
 import { createLane } from '../../src/sources/ledger/lane.ts';
 import type { LedgerReading, ReadTarget } from '../../src/sources/ledger/reading.ts';
 

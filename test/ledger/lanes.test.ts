@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { InstantQuery } from '../../src/prometheus/client.ts';
+import type { InstantQuery } from '../../src/base/prometheus/client.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { until } from '../support/until.ts';
 import { startStandIn } from './stand-in-prometheus.ts';

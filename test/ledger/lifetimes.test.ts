@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { collectContainerUsage } from '../../src/inputs/containers/container-usage.ts';
-import { collectNodeHour } from '../../src/inputs/incidents/node-hour.ts';
+import { collectContainerUsage } from '../../src/rank/inputs/containers/container-usage.ts';
+import { collectNodeHour } from '../../src/rank/inputs/incidents/node-hour.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startPrometheusWithParts } from '../real-cluster/scrapes.ts';

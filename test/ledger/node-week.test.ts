@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { hourMs } from '../../src/foundation/time.ts';
-import { hoursIn } from '../../src/ledger/hour-states.ts';
-import { createLedger } from '../../src/ledger/ledger.ts';
-import { type NodeWeek, recordLife } from '../../src/ledger/node-week.ts';
+import { hourMs } from '../../src/base/foundation/time.ts';
+import { hoursIn } from '../../src/rank/ledger/hour-states.ts';
+import { createLedger } from '../../src/rank/ledger/ledger.ts';
+import { type NodeWeek, recordLife } from '../../src/rank/ledger/node-week.ts';
 import { decodeWindow, encodeWindow } from '../../src/sources/ledger/window-format.ts';
 import { readPart } from '../../src/sources/nodes/read-week.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
-import type { History } from '../../src/sizing/history.ts';
+import type { History } from '../../src/explain/sizing/history.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { podUsageSources } from '../../src/rank/inputs/queries/usage-sources.ts';
 import type { ReaderSettings } from '../../src/sources/ledger/reader.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { backends, type Store } from '../support/backends.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
 import {
   lastingClient,
   nowMs,

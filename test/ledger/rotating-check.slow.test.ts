@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { createRefreshLoop } from '../../src/show/service/refresh-loop.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { startQueryFrontend } from '../support/query-frontend.ts';
 import { ago, deployed, summaryOf, world } from './world.ts';

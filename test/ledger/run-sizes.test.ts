@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sizesOfRuns } from '../../src/ledger/run-sizes.ts';
+import { sizesOfRuns } from '../../src/rank/ledger/run-sizes.ts';
 
 test.each([
   ['a raise', [1, 1, 2], ['1,1,2']],

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
 import { ledgerFileOf } from '../../src/sources/ledger/saved-ledger.ts';
 import { startStandIn } from './stand-in-prometheus.ts';
 import {

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { type HourRange, hourAt } from '../../src/foundation/time.ts';
-import { askSpecs } from '../../src/inputs/ledger/spec-inputs.ts';
-import { hoursIn, rangesOf } from '../../src/ledger/hour-states.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { type HourRange, hourAt } from '../../src/base/foundation/time.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { askSpecs } from '../../src/rank/inputs/ledger/spec-inputs.ts';
+import { hoursIn, rangesOf } from '../../src/rank/ledger/hour-states.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { ago, deployed, nowMs, world } from './world.ts';

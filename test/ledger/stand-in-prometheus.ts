@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { parseDurationMs } from '../../src/foundation/time.ts';
+import { parseDurationMs } from '../../src/base/foundation/time.ts';
 import { sendJson, startWireServer, type WireServer } from '../prometheus/wire-server.ts';
 
 /** One scraped series; times ascend. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { podUsageSources } from '../../src/inputs/queries/usage-sources.ts';
+import { podUsageSources } from '../../src/rank/inputs/queries/usage-sources.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { majorVersion, startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

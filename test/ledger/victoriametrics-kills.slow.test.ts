@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { findKills } from '../../src/inputs/incidents/kill-series.ts';
-import { killsIn } from '../../src/ledger/kills.ts';
+import { findKills } from '../../src/rank/inputs/incidents/kill-series.ts';
+import { killsIn } from '../../src/rank/ledger/kills.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startVictoriaMetricsWith } from '../support/victoriametrics.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { explainEvictionMessage } from '../../src/messages/eviction-message.ts';
-import { explainPastedText } from '../../src/messages/findings.ts';
+import { explainEvictionMessage } from '../../src/explain/messages/eviction-message.ts';
+import { explainPastedText } from '../../src/explain/messages/findings.ts';
 
 const current =
   'The node was low on resource: memory. Threshold quantity: 100Mi, available: 84Mi. Container api was using 1408Mi, request is 1Gi, has larger consumption of memory. ';

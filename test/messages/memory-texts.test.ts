@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainPastedText } from '../../src/messages/findings.ts';
+import { explainPastedText } from '../../src/explain/messages/findings.ts';
 
 const summariesOf = (text: string) => explainPastedText(text).map(({ summary }) => summary);
 

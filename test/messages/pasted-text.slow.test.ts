@@ -3,9 +3,9 @@ import { gunzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { comparableSizes } from '../../src/messages/amounts.ts';
-import { explainPastedText as explain } from '../../src/messages/findings.ts';
-import { compareOrder, type RankedPods } from '../../src/messages/kubelet-log.ts';
+import { comparableSizes } from '../../src/explain/messages/amounts.ts';
+import { explainPastedText as explain } from '../../src/explain/messages/findings.ts';
+import { compareOrder, type RankedPods } from '../../src/explain/messages/kubelet-log.ts';
 
 const low = 'The node was low on resource: memory. Threshold quantity: 100Mi, available: 70124Ki. ';
 const using = (who: string, usage: string, request: string) =>

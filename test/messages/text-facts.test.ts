@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { explainPastedText } from '../../src/messages/findings.ts';
-import { askForMore } from '../../src/messages/next-text.ts';
+import { explainPastedText } from '../../src/explain/messages/findings.ts';
+import { askForMore } from '../../src/explain/messages/next-text.ts';
 
 const answers = (text: string) =>
   explainPastedText(text).map((one) => [one.summary, ...('remedies' in one ? one.remedies : [])].join(' '));

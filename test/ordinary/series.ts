@@ -11,7 +11,7 @@ import {
 } from '../../demo/cluster/scrape-target.ts';
 import { minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { Labels } from '../../src/prometheus/client.ts';
+import type { Labels } from '../../src/base/prometheus/client.ts';
 import type { OrdinaryCluster, OrdinaryNode } from './cluster.ts';
 
 type AddedSeries = Pick<ExposedSeries, 'target' | 'metric' | 'labels' | 'valueAt'>;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { type Admission, admitWorkloads, type WantedWorkload } from '../../src/placement/admission.ts';
+import { type Admission, admitWorkloads, type WantedWorkload } from '../../src/plan/placement/admission.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const admitWorkload = (all: Parameters<typeof admitWorkloads>[0], one: WantedWorkload) =>

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { packFirstFit } from '../../src/placement/nodes-needed.ts';
+import { packFirstFit } from '../../src/plan/placement/nodes-needed.ts';
 
 const pod = (memoryBytes: number, cpuCores = 0) => ({ memoryBytes, cpuCores });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { restrictionScheduling } from '../../src/cluster/scheduling.ts';
-import { newNodeCheck } from '../../src/placement/new-nodes.ts';
+import { newNodeCheck } from '../../src/plan/placement/new-nodes.ts';
+import { restrictionScheduling } from '../../src/rank/cluster/scheduling.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 const gi = 2 ** 30;

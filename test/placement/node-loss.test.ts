@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { simulateScenario } from '../../src/advice/simulation/simulate.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { nearestThreshold } from '../../src/kubelet/headroom.ts';
-import { loseNodes } from '../../src/placement/node-loss.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { nearestThreshold } from '../../src/base/kubelet/headroom.ts';
+import { simulateScenario } from '../../src/explain/advice/simulation/simulate.ts';
+import { loseNodes } from '../../src/plan/placement/node-loss.ts';
 import { assertProperty } from '../property.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { countSpareNodes } from '../support/spare-nodes.ts';

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LabelMap, PodTerm } from '../../src/kubernetes/scheduling-rules.ts';
-import { createAntiAffinity } from '../../src/placement/anti-affinity.ts';
-import { matchesSelector } from '../../src/placement/selectors.ts';
-import { Tournament } from '../../src/placement/tournament.ts';
+import type { LabelMap, PodTerm } from '../../src/base/kubernetes/scheduling-rules.ts';
+import { createAntiAffinity } from '../../src/plan/placement/anti-affinity.ts';
+import { matchesSelector } from '../../src/plan/placement/selectors.ts';
+import { Tournament } from '../../src/plan/placement/tournament.ts';
 import { assertProperty } from '../property.ts';
 
 test('a tournament finds the first of the highest scores after every change', () => {

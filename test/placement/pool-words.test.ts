@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { capacityRows } from '../../src/answers/pool-rows.ts';
-import { poolTable, tableNotes } from '../../src/answers/pool-table.ts';
-import { type Clusters, poolList } from '../../src/answers/pools.ts';
-import { written } from '../../src/answers/schema.ts';
-import type { PoolCapacity } from '../../src/cluster/pool-figures.ts';
-import { gibibyte } from '../../src/foundation/byte-units.ts';
+import { gibibyte } from '../../src/base/foundation/byte-units.ts';
+import type { PoolCapacity } from '../../src/rank/cluster/pool-figures.ts';
+import { capacityRows } from '../../src/show/answers/pool-rows.ts';
+import { poolTable, tableNotes } from '../../src/show/answers/pool-table.ts';
+import { type Clusters, poolList } from '../../src/show/answers/pools.ts';
+import { written } from '../../src/show/answers/schema.ts';
 
 const atMs = Date.parse('2026-12-15T14:10:00Z');
 const amounts = {

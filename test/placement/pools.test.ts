@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
-import { capacityRows } from '../../src/answers/pool-rows.ts';
-import { widePoolTable } from '../../src/answers/pool-table.ts';
-import { joinKey } from '../../src/cluster/keys.ts';
-import { type NodeTraits, poolNameOf } from '../../src/cluster/pools.ts';
-import { workloadText } from '../../src/cluster/workload.ts';
-import { finishAtOnce } from '../../src/foundation/steps.ts';
-import { capacityInSteps } from '../../src/placement/capacity.ts';
-import { loseNodes } from '../../src/placement/node-loss.ts';
-import { weekFigures } from '../../src/placement/pool-moments.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { finishAtOnce } from '../../src/base/foundation/steps.ts';
+import { capacityInSteps } from '../../src/plan/placement/capacity.ts';
+import { loseNodes } from '../../src/plan/placement/node-loss.ts';
+import { weekFigures } from '../../src/plan/placement/pool-moments.ts';
+import { joinKey } from '../../src/rank/cluster/keys.ts';
+import { type NodeTraits, poolNameOf } from '../../src/rank/cluster/pools.ts';
+import { workloadText } from '../../src/rank/cluster/workload.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { capacityRows } from '../../src/show/answers/pool-rows.ts';
+import { widePoolTable } from '../../src/show/answers/pool-table.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { countSpareNodes } from '../support/spare-nodes.ts';
 

@@ -5,7 +5,7 @@ import {
   type RowReader,
   readSample,
   readSeries,
-} from '../../src/prometheus/answer-reader.ts';
+} from '../../src/base/prometheus/answer-reader.ts';
 
 /** Reads a body in pieces of these lengths, repeatedly. Without lengths, reads it at once. */
 function read<Row>(body: string, readRow: RowReader<Row>, lengths: readonly number[] = [body.length]) {

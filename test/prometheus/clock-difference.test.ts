@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clockAhead } from '../../src/prometheus/clock-difference.ts';
+import { clockAhead } from '../../src/base/prometheus/clock-difference.ts';
 
 const header = new Date(100_000).toUTCString();
 

@@ -3,7 +3,7 @@ import { Writable } from 'node:stream';
 import { inspect } from 'node:util';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
+import type { PrometheusSettings } from '../../src/base/prometheus/settings.ts';
 import { clientFor, failureOf, QUERY, temporaryFile } from './settings.ts';
 import { type Answerer, ONE_SAMPLE, sendJson, startWireServer } from './wire-server.ts';
 

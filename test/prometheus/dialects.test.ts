@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { createDialect } from '../../src/prometheus/dialects.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { createDialect } from '../../src/base/prometheus/dialects.ts';
 import { clientFor, failureOf, QUERY } from './settings.ts';
 import { ONE_SAMPLE, sendJson, startWireServer } from './wire-server.ts';
 

@@ -1,13 +1,13 @@
 import { createServer } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { answerFailure, type FailureKind } from '../../src/prometheus/failures.ts';
-import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
+import { answerFailure, type FailureKind } from '../../src/base/prometheus/failures.ts';
+import type { PrometheusSettings } from '../../src/base/prometheus/settings.ts';
 import { until } from '../support/until.ts';
 import { clientFor, failureOf, QUERY } from './settings.ts';
 import { type Answerer, ONE_SAMPLE, sendJson, startWireServer } from './wire-server.ts';
 
-/** Messages from the sources in src/prometheus/failures.ts, or recorded ones. */
+/** Messages from the sources in src/base/prometheus/failures.ts, or recorded ones. */
 test.each<[FailureKind, number, string]>([
   ['too_large', 422, 'query processing would load too many samples into memory in query execution'],
   ['too_large', 400, 'exceeded maximum resolution of 11,000 points per timeseries.'],

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { oneOf, quoteRegex, quoteString, select } from '../../src/prometheus/promql.ts';
+import { oneOf, quoteRegex, quoteString, select } from '../../src/base/prometheus/promql.ts';
 
 test.each([
   ['a plain value', 'default', '"default"'],

@@ -1,8 +1,8 @@
 import type { TLSSocket } from 'node:tls';
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { isExcluded } from '../../src/prometheus/no-proxy.ts';
-import { proxyFor } from '../../src/prometheus/proxy.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { isExcluded } from '../../src/base/prometheus/no-proxy.ts';
+import { proxyFor } from '../../src/base/prometheus/proxy.ts';
 import { until } from '../support/until.ts';
 import { issueCertificate } from './certificates.ts';
 import { startProxy } from './forward-proxy.ts';

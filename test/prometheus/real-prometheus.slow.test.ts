@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { Config } from '../../src/config/options.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { labelMatcher, oneOf, quoteString, select } from '../../src/prometheus/promql.ts';
+import type { Config } from '../../src/base/config/options.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { labelMatcher, oneOf, quoteString, select } from '../../src/base/prometheus/promql.ts';
 import { queryInstant, startPrometheusWith } from '../support/prometheus.ts';
 import { whileSuspended } from '../support/suspended.ts';
 import { until } from '../support/until.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { base64, formEncoded, redaction } from '../../src/prometheus/redaction.ts';
+import { base64, formEncoded, redaction } from '../../src/base/prometheus/redaction.ts';
 
 const hex = (char: string, digits: number) => (char.codePointAt(0) ?? 0).toString(16).padStart(digits, '0');
 const json = (text: string) => JSON.stringify(text).slice(1, -1);

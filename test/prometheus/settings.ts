@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { PrometheusError } from '../../src/prometheus/failures.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { PrometheusError } from '../../src/base/prometheus/failures.ts';
 import {
   type ClientOptions,
   createPrometheusClient,
   type HttpPrometheusClient,
-} from '../../src/prometheus/http-client.ts';
-import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
+} from '../../src/base/prometheus/http-client.ts';
+import type { PrometheusSettings } from '../../src/base/prometheus/settings.ts';
 
 /** A client without retries that is closed at the end of the test. */
 export function clientFor(

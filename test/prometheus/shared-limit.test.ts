@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { sharedLimit } from '../../src/prometheus/shared-limit.ts';
+import { sharedLimit } from '../../src/base/prometheus/shared-limit.ts';
 
 test('a client whose queries hang leaves room for another, within the total', async () => {
   const sent: string[] = [];

@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createAnswerReader, readSample, readSampleSharing } from '../../src/prometheus/answer-reader.ts';
+import {
+  createAnswerReader,
+  readSample,
+  readSampleSharing,
+} from '../../src/base/prometheus/answer-reader.ts';
 
 it('reads the same samples with the names of earlier answers as without', () => {
   const name = fc.oneof(fc.constantFrom('shop', 'api-1', ''), fc.string());

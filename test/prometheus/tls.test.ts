@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { TLSSocket } from 'node:tls';
 import { beforeAll, expect, test } from 'vitest';
-import type { PrometheusSettings } from '../../src/prometheus/settings.ts';
+import type { PrometheusSettings } from '../../src/base/prometheus/settings.ts';
 import { until } from '../support/until.ts';
 import { createAuthority, issueCertificate } from './certificates.ts';
 import { clientFor, failureOf, QUERY, temporaryFile } from './settings.ts';

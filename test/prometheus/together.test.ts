@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { together } from '../../src/prometheus/together.ts';
+import { together } from '../../src/base/prometheus/together.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { clientFor } from './settings.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { describeWorstSignal } from '../../src/advice/nodes/signal-sentences.ts';
-import { createKubeletThresholdReader } from '../../src/kubernetes/kubelet-thresholds.ts';
-import { rankNode } from '../../src/ranking/rank-node.ts';
+import { createKubeletThresholdReader } from '../../src/base/kubernetes/kubelet-thresholds.ts';
+import { describeWorstSignal } from '../../src/explain/advice/nodes/signal-sentences.ts';
+import { rankNode } from '../../src/rank/ranking/rank-node.ts';
 import { nodeOf } from './sample-snapshot.ts';
 
 async function rankedWith(kubeletconfig: object) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { turningPoints, withPrecedents } from '../../src/ranking/disk-cycles.ts';
+import { turningPoints, withPrecedents } from '../../src/rank/ranking/disk-cycles.ts';
 
 const capacity = 1000;
 /** Loses 5 an hour, from 200 down to 165, and is then collected. The threshold is at 100. */

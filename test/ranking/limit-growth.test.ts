@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { earliestSeconds, isWarmUp, secondsUntilLimit } from '../../src/ranking/limit-growth.ts';
+import { earliestSeconds, isWarmUp, secondsUntilLimit } from '../../src/rank/ranking/limit-growth.ts';
 
 const day = 1440;
 /** Share of the limit by the minute since the container started. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { growingContainer, isNearEviction, projectGrowth } from '../../src/ranking/near-eviction.ts';
+import { growingContainer, isNearEviction, projectGrowth } from '../../src/rank/ranking/near-eviction.ts';
 
 /** Growth over 10 and 30 minutes. */
 const steady = (hourly: number) => [hourly / 6, hourly / 2];

@@ -1,14 +1,14 @@
 /** One situation, once as memory and once as disk space. */
 import { describe, expect, it } from 'vitest';
-import { signalActions } from '../../src/advice/planner/actions.ts';
-import { simulateEvictions } from '../../src/advice/simulation/simulate.ts';
-import { simulateSignal } from '../../src/answers/signal-simulation.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { projectGrowth } from '../../src/ranking/near-eviction.ts';
-import { rankNode } from '../../src/ranking/rank-node.ts';
-import { type RowSignal, rowOf, unknownPods } from '../../src/ranking/signal-row.ts';
-import { withSignalRows } from '../../src/ranking/signal-rows.ts';
-import type { RankedNode } from '../../src/ranking/snapshot.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { signalActions } from '../../src/explain/advice/planner/actions.ts';
+import { simulateEvictions } from '../../src/explain/advice/simulation/simulate.ts';
+import { projectGrowth } from '../../src/rank/ranking/near-eviction.ts';
+import { rankNode } from '../../src/rank/ranking/rank-node.ts';
+import { type RowSignal, rowOf, unknownPods } from '../../src/rank/ranking/signal-row.ts';
+import { withSignalRows } from '../../src/rank/ranking/signal-rows.ts';
+import type { RankedNode } from '../../src/rank/ranking/snapshot.ts';
+import { simulateSignal } from '../../src/show/answers/signal-simulation.ts';
 import { nodeOf, podOf, snapshotOf } from './sample-snapshot.ts';
 
 const capacity = 4000;

@@ -1,11 +1,11 @@
-import type { Node } from '../../src/cluster/cluster.ts';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import { availableMemory } from '../../src/kubelet/headroom.ts';
-import type { SnapshotSettings } from '../../src/ranking/build-snapshot.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { buildSnapshot } from '../../src/review/sized-snapshot.ts';
-import { type History, noHistory } from '../../src/sizing/history.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import { availableMemory } from '../../src/base/kubelet/headroom.ts';
+import { type History, noHistory } from '../../src/explain/sizing/history.ts';
+import { buildSnapshot } from '../../src/plan/review/sized-snapshot.ts';
+import type { Node } from '../../src/rank/cluster/cluster.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import type { SnapshotSettings } from '../../src/rank/ranking/build-snapshot.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 
 export const settings: SnapshotSettings = {
   threshold: { quantity: parseQuantity('100') },

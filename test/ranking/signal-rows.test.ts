@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
-import { parseThresholdStatement } from '../../src/kubelet/threshold.ts';
-import { rankNode } from '../../src/ranking/rank-node.ts';
-import type { SignalRow } from '../../src/ranking/signal-row.ts';
-import { withLayout } from '../../src/ranking/signal-rows.ts';
+import { parseThresholdStatement } from '../../src/base/kubelet/threshold.ts';
+import { rankNode } from '../../src/rank/ranking/rank-node.ts';
+import type { SignalRow } from '../../src/rank/ranking/signal-row.ts';
+import { withLayout } from '../../src/rank/ranking/signal-rows.ts';
 import { redactSnapshot } from '../../src/sources/redact.ts';
 import { readSnapshotFile, serializeSnapshot } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../cli/session.ts';

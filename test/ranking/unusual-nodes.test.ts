@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { KubernetesApiError } from '../../src/kubernetes/api.ts';
-import type { KubeletThresholds } from '../../src/kubernetes/kubelet-thresholds.ts';
-import { snapshotSettings } from '../../src/ranking/build-snapshot.ts';
-import { buildSnapshot } from '../../src/review/sized-snapshot.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { noHistory } from '../../src/sizing/history.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { KubernetesApiError } from '../../src/base/kubernetes/api.ts';
+import type { KubeletThresholds } from '../../src/base/kubernetes/kubelet-thresholds.ts';
+import { noHistory } from '../../src/explain/sizing/history.ts';
+import { buildSnapshot } from '../../src/plan/review/sized-snapshot.ts';
+import { snapshotSettings } from '../../src/rank/ranking/build-snapshot.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { join } from '../cluster/collected.ts';
 
 const settings = snapshotSettings(

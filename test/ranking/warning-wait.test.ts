@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { advanceWait, noWait } from '../../src/ranking/warning-wait.ts';
+import { advanceWait, noWait } from '../../src/rank/ranking/warning-wait.ts';
 
 /** The first minute in which a warning is due, or -1. */
 function firstDue(headroomAt: (minute: number) => number, hourly: number, isCollected = false): number {

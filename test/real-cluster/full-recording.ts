@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Series } from '../../src/prometheus/client.ts';
+import type { Series } from '../../src/base/prometheus/client.ts';
 import type { NodeRecord } from './judge.ts';
 import { prometheusUrl } from './observers.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
-import { buildCluster } from '../../src/cluster/build.ts';
-import { createInputCollector } from '../../src/inputs/refresh/refresh-inputs.ts';
+import { buildCluster } from '../../src/rank/cluster/build.ts';
+import { createInputCollector } from '../../src/rank/inputs/refresh/refresh-inputs.ts';
 import { servedEvictions } from '../alerts/served.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import type { Series } from '../../src/prometheus/client.ts';
+import type { Series } from '../../src/base/prometheus/client.ts';
 import type { KubernetesObjects } from './objects.ts';
 import type { Run } from './verdict.ts';
 

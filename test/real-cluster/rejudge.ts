@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import { findTool } from '../../demo/tools.ts';
-import type { EvictionList, EvictionRow, PastEviction } from '../../src/answers/past.ts';
+import type { EvictionList, EvictionRow, PastEviction } from '../../src/show/answers/past.ts';
 import { servedEvictions } from '../alerts/served.ts';
 import { startRecordedApi } from '../cli/recorded-api.ts';
 import { type Session, startSession } from '../cli/session.ts';

@@ -1,6 +1,6 @@
 import { remoteWrite, type WrittenSeries } from '../../demo/remote-write.ts';
-import { groupBy } from '../../src/foundation/maps.ts';
-import type { Labels, Series } from '../../src/prometheus/client.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
+import type { Labels, Series } from '../../src/base/prometheus/client.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { remembering } from '../support/remembering-proxy.ts';
 

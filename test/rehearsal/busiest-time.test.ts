@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
-import { capacityRows } from '../../src/answers/pool-rows.ts';
-import { joinKey } from '../../src/cluster/keys.ts';
-import { hourAt } from '../../src/foundation/time.ts';
-import type { PoolWeek } from '../../src/ledger/pool-week.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { PrometheusError } from '../../src/prometheus/failures.ts';
+import { hourAt } from '../../src/base/foundation/time.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { PrometheusError } from '../../src/base/prometheus/failures.ts';
+import { joinKey } from '../../src/rank/cluster/keys.ts';
+import type { PoolWeek } from '../../src/rank/ledger/pool-week.ts';
+import { capacityRows } from '../../src/show/answers/pool-rows.ts';
 import { poolWeek as weekExtra } from '../../src/sources/extras/pool-facts.ts';
 import { applyExtrasOnce } from '../../src/sources/extras/snapshot-extra.ts';
 import { todaysRequests } from '../../src/sources/extras/todays-requests.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { finishAtOnce } from '../../src/foundation/steps.ts';
-import { changedRequests } from '../../src/ledger/changed-requests.ts';
-import { createRowPool, raise } from '../../src/ledger/hour-rows.ts';
-import type { Life, Template } from '../../src/ledger/ledger.ts';
-import { emptyMoment, type PoolWeek } from '../../src/ledger/pool-week.ts';
+import { finishAtOnce } from '../../src/base/foundation/steps.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { changedRequests } from '../../src/rank/ledger/changed-requests.ts';
+import { createRowPool, raise } from '../../src/rank/ledger/hour-rows.ts';
+import type { Life, Template } from '../../src/rank/ledger/ledger.ts';
+import { emptyMoment, type PoolWeek } from '../../src/rank/ledger/pool-week.ts';
 import { sumByPool } from '../../src/sources/nodes/restated-sums.ts';
 
 const window = { first: 0, last: 168 };

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
-import { finishAtOnce } from '../../src/foundation/steps.ts';
-import { rehearseChanges } from '../../src/rehearsal/changes.ts';
-import { basicResources, podsOf } from '../../src/rehearsal/model.ts';
-import { rollOut } from '../../src/rehearsal/rollout.ts';
-import { hasPlentyOfRoom } from '../../src/rehearsal/room.ts';
-import { hostOf } from '../../src/rehearsal/scheduler.ts';
-import { randomOfTrial } from '../../src/rehearsal/trial-random.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
-import { chooseWorkloads } from '../../src/review/choice.ts';
+import { finishAtOnce } from '../../src/base/foundation/steps.ts';
+import { rehearseChanges } from '../../src/plan/rehearsal/changes.ts';
+import { basicResources, podsOf } from '../../src/plan/rehearsal/model.ts';
+import { rollOut } from '../../src/plan/rehearsal/rollout.ts';
+import { hasPlentyOfRoom } from '../../src/plan/rehearsal/room.ts';
+import { hostOf } from '../../src/plan/rehearsal/scheduler.ts';
+import { randomOfTrial } from '../../src/plan/rehearsal/trial-random.ts';
+import { chooseWorkloads } from '../../src/plan/review/choice.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { busier, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 7 };

@@ -1,11 +1,15 @@
 // cspell:ignore topolvm dobs linstor linbit microk8s controlplane
 import { expect, test } from 'vitest';
-import { type Constraints, constraintsInSeries, unknownConstraints } from '../../src/cluster/constraints.ts';
-import { restrictionScheduling } from '../../src/cluster/scheduling.ts';
-import { KubernetesApiError } from '../../src/kubernetes/api.ts';
-import { listConstraintObjects } from '../../src/kubernetes/constraint-objects.ts';
-import { loseNodes } from '../../src/placement/node-loss.ts';
-import { withConstraintObjects, withConstraints } from '../../src/placement/volumes.ts';
+import { KubernetesApiError } from '../../src/base/kubernetes/api.ts';
+import { listConstraintObjects } from '../../src/base/kubernetes/constraint-objects.ts';
+import { loseNodes } from '../../src/plan/placement/node-loss.ts';
+import { withConstraintObjects, withConstraints } from '../../src/plan/placement/volumes.ts';
+import {
+  type Constraints,
+  constraintsInSeries,
+  unknownConstraints,
+} from '../../src/rank/cluster/constraints.ts';
+import { restrictionScheduling } from '../../src/rank/cluster/scheduling.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { nodesOf, type SampleNode, sample } from './sample-pools.ts';
 

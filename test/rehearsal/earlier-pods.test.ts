@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { hourMs } from '../../src/foundation/time.ts';
-import { type ChangedRequest, creatorKey } from '../../src/ledger/changed-requests.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
+import { hourMs } from '../../src/base/foundation/time.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { type ChangedRequest, creatorKey } from '../../src/rank/ledger/changed-requests.ts';
 import { type KnownPods, readEarlierPods } from '../../src/sources/nodes/earlier-pods.ts';
 import { plainScope } from '../support/plain-scope.ts';
 

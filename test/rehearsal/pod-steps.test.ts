@@ -1,9 +1,9 @@
 /** The commands on a pod's screen must not undo the rehearsal. */
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
-import { podActions, whyNoRequest } from '../../src/advice/planner/actions.ts';
-import { limitActions } from '../../src/advice/planner/limit-actions.ts';
-import type { FoundPod, Snapshot } from '../../src/ranking/snapshot.ts';
+import { podActions, whyNoRequest } from '../../src/explain/advice/planner/actions.ts';
+import { limitActions } from '../../src/explain/advice/planner/limit-actions.ts';
+import type { FoundPod, Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { app } from '../review/sample-review.ts';
 import { sample } from './sample-pools.ts';
 

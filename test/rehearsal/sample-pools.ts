@@ -1,21 +1,21 @@
 /** Clusters with a week of history, without Prometheus. Amounts of memory are GiB. */
 
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
-import { capacityRows } from '../../src/answers/pool-rows.ts';
-import { unknownConstraints } from '../../src/cluster/constraints.ts';
-import { joinKey } from '../../src/cluster/keys.ts';
-import type { NodeTraits } from '../../src/cluster/pools.ts';
-import { groupBy } from '../../src/foundation/maps.ts';
-import { finishAtOnce } from '../../src/foundation/steps.ts';
-import type { PoolMoment } from '../../src/ledger/pool-week.ts';
-import { capacityInSteps } from '../../src/placement/capacity.ts';
-import { presentOf } from '../../src/placement/pool-sums.ts';
-import { removalsInSteps, withRemovals } from '../../src/placement/removable-nodes.ts';
-import { withScheduling } from '../../src/ranking/kept-scheduling.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { planEntries, planOf } from '../../src/review/plan.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
+import { groupBy } from '../../src/base/foundation/maps.ts';
+import { finishAtOnce } from '../../src/base/foundation/steps.ts';
+import { capacityInSteps } from '../../src/plan/placement/capacity.ts';
+import { presentOf } from '../../src/plan/placement/pool-sums.ts';
+import { removalsInSteps, withRemovals } from '../../src/plan/placement/removable-nodes.ts';
+import { planEntries, planOf } from '../../src/plan/review/plan.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
+import { unknownConstraints } from '../../src/rank/cluster/constraints.ts';
+import { joinKey } from '../../src/rank/cluster/keys.ts';
+import type { NodeTraits } from '../../src/rank/cluster/pools.ts';
+import type { PoolMoment } from '../../src/rank/ledger/pool-week.ts';
+import { withScheduling } from '../../src/rank/ranking/kept-scheduling.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { capacityRows } from '../../src/show/answers/pool-rows.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app } from '../review/sample-review.ts';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { environmentName } from '../../src/config/load.ts';
-import { options } from '../../src/config/options.ts';
-import { valueAt } from '../../src/foundation/maps.ts';
+import { environmentName } from '../../src/base/config/load.ts';
+import { options } from '../../src/base/config/options.ts';
+import { valueAt } from '../../src/base/foundation/maps.ts';
 import { startSession } from '../cli/session.ts';
 import { missingFields } from './fields.ts';
 import { missing, recorded, releases } from './releases.ts';

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { metrics } from '../../src/service/metrics/catalogue.ts';
-import { createPodChooser } from '../../src/service/metrics/pods-at-risk.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import { openApiDocument } from '../../src/service/openapi.ts';
+import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { createPodChooser } from '../../src/show/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';
+import { openApiDocument } from '../../src/show/service/openapi.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { missing, releases } from './releases.ts';
 

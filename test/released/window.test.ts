@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import type { HourRange } from '../../src/foundation/time.ts';
-import { listHours } from '../../src/ledger/hour-rows.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { HourRange } from '../../src/base/foundation/time.ts';
+import { listHours } from '../../src/rank/ledger/hour-rows.ts';
+import type { Ledger } from '../../src/rank/ledger/ledger.ts';
 import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
 import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 import { readWindowFile, writeWindowFile } from '../../src/sources/ledger/window-file.ts';

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import * as fc from 'fast-check';
 import { parse, stringify } from 'yaml';
-import type { StatedRelease } from '../../src/config/release-settings.ts';
+import type { StatedRelease } from '../../src/base/config/release-settings.ts';
 import { deployment, request } from './sample-repository.ts';
 
 export const names = ['api', 'web'] as const;

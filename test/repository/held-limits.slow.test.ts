@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { findHeapsAboveHeldLimits } from '../../src/repository/held-limits.ts';
-import { Programs } from '../../src/repository/programs.ts';
-import { openWorkingTree } from '../../src/repository/working-tree.ts';
-import type { WorkloadReview } from '../../src/review/review.ts';
+import { findHeapsAboveHeldLimits } from '../../src/plan/repository/held-limits.ts';
+import { Programs } from '../../src/plan/repository/programs.ts';
+import { openWorkingTree } from '../../src/plan/repository/working-tree.ts';
+import type { WorkloadReview } from '../../src/plan/review/review.ts';
 import { deployment, repositoryWith, running } from './sample-repository.ts';
 
 const Mi = 2 ** 20;

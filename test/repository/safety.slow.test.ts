@@ -11,13 +11,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { patchFolder } from '../../src/report/patch-folder.ts';
-import { editRepository } from '../../src/repository/edit.ts';
-import { closureOf } from '../../src/repository/kustomization.ts';
-import { Programs } from '../../src/repository/programs.ts';
-import { diffOf, saveEdits } from '../../src/repository/save.ts';
-import { openWorkingTree } from '../../src/repository/working-tree.ts';
-import { containersPatch, workloadPatch } from '../../src/sizing/workload-patch.ts';
+import { containersPatch, workloadPatch } from '../../src/explain/sizing/workload-patch.ts';
+import { editRepository } from '../../src/plan/repository/edit.ts';
+import { closureOf } from '../../src/plan/repository/kustomization.ts';
+import { Programs } from '../../src/plan/repository/programs.ts';
+import { diffOf, saveEdits } from '../../src/plan/repository/save.ts';
+import { openWorkingTree } from '../../src/plan/repository/working-tree.ts';
+import { patchFolder } from '../../src/show/report/patch-folder.ts';
 import { obtainProgram } from '../support/test-programs.ts';
 import {
   deployment,

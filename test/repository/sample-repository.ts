@@ -12,13 +12,13 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { StatedRelease } from '../../src/config/release-settings.ts';
-import { listDownloadedCharts } from '../../src/repository/charts.ts';
-import { editRepository } from '../../src/repository/edit.ts';
-import { Programs } from '../../src/repository/programs.ts';
-import { saveEdits } from '../../src/repository/save.ts';
-import { openWorkingTree } from '../../src/repository/working-tree.ts';
-import type { RunningWorkload } from '../../src/repository/workload.ts';
+import type { StatedRelease } from '../../src/base/config/release-settings.ts';
+import { listDownloadedCharts } from '../../src/plan/repository/charts.ts';
+import { editRepository } from '../../src/plan/repository/edit.ts';
+import { Programs } from '../../src/plan/repository/programs.ts';
+import { saveEdits } from '../../src/plan/repository/save.ts';
+import { openWorkingTree } from '../../src/plan/repository/working-tree.ts';
+import type { RunningWorkload } from '../../src/plan/repository/workload.ts';
 import { missingProgram, obtainProgram } from '../support/test-programs.ts';
 
 export const missing = missingProgram('helm') || missingProgram('kustomize');

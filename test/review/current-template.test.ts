@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { quantityOfBytes } from '../../src/foundation/quantity.ts';
-import { currentSpec } from '../../src/review/current-template.ts';
+import { quantityOfBytes } from '../../src/base/foundation/quantity.ts';
+import { currentSpec } from '../../src/plan/review/current-template.ts';
 import { podOf } from '../ranking/sample-snapshot.ts';
 
 const podWith = (name: string, createdAtMs: number | undefined) => ({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
-import { excessNote } from '../../src/review/excess-note.ts';
-import { rolloutNotes } from '../../src/review/plan-room.ts';
-import type { PlanEntry } from '../../src/sizing/plan-entry.ts';
+import type { PlanEntry } from '../../src/explain/sizing/plan-entry.ts';
+import { excessNote } from '../../src/plan/review/excess-note.ts';
+import { rolloutNotes } from '../../src/plan/review/plan-room.ts';
+import type { WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
 
 const summary = { requestBytes: 100, hourly: { peakBytes: 200 } } as WorkloadSummary;
 const noteFor = (status: PlanEntry['status'], note: string, rolloutNotes: string[] = []) =>

@@ -6,7 +6,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../demo/cluster/pod.ts';
 import { dayMs, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
+import { parseQuantity, quantityToNumber } from '../../src/base/foundation/quantity.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

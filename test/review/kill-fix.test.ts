@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { requestAdviceOf } from '../../src/answers/request-advice.ts';
-import { workloadListOf } from '../../src/answers/workloads.ts';
-import { reviewDocument } from '../../src/cli/review/document.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { requestAdviceOf } from '../../src/show/answers/request-advice.ts';
+import { workloadListOf } from '../../src/show/answers/workloads.ts';
+import { reviewDocument } from '../../src/show/cli/review/document.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { killed, leaking, samplePlan } from './sample-plan.ts';
 import { mi } from './sample-review.ts';
 

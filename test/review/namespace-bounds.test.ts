@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { gi, hourMs, mi } from '../../demo/cluster/units.ts';
-import { noBounds } from '../../src/cluster/namespace-bounds.ts';
-import { exceededBounds, type Raise } from '../../src/sizing/namespace-gate.ts';
+import { exceededBounds, type Raise } from '../../src/explain/sizing/namespace-gate.ts';
+import { noBounds } from '../../src/rank/cluster/namespace-bounds.ts';
 import { startSession } from '../cli/session.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';

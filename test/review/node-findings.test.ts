@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { findDangers } from '../../src/dangers/list.ts';
-import { findAll, memoryOfNode, nodeFindings } from '../../src/review/findings.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
+import { findDangers } from '../../src/explain/dangers/list.ts';
+import { findAll, memoryOfNode, nodeFindings } from '../../src/plan/review/findings.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
 import { clusterWith } from '../dangers/sample-clusters.ts';
 import { settings } from './sample-review.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { requestAdviceOf } from '../../src/answers/request-advice.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { entryOf, planEntries, planOf } from '../../src/review/plan.ts';
+import { entryOf, planEntries, planOf } from '../../src/plan/review/plan.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { requestAdviceOf } from '../../src/show/answers/request-advice.ts';
 import { snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app, mi, reviewOf } from './sample-review.ts';
 

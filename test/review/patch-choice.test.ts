@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { reviewPatches } from '../../src/report/patch.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app, mi, settings } from './sample-review.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app, memory, mi, reviewOf, settings } from './sample-review.ts';
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { listTemplates } from '../../src/kubernetes/workload-templates.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
-import type { TemplateLookup } from '../../src/review/patch-reach.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
+import { listTemplates } from '../../src/base/kubernetes/workload-templates.ts';
+import type { TemplateLookup } from '../../src/plan/review/patch-reach.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { memory, mi, settings } from './sample-review.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { KubernetesSchemas } from '../deploy/kubernetes-schemas.ts';
 import { memory, mi, reviewOf } from './sample-review.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { reviewPatches } from '../../src/report/patch.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { app, memory, mi, reviewOf } from './sample-review.ts';
 
 const requests = (mebibytes: number) => ({ requests: { memory: `${mebibytes}Mi` } });

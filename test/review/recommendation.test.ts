@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { MINIMUM_REQUEST_BYTES } from '../../src/sizing/memory-amount.ts';
+import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
+import { MINIMUM_REQUEST_BYTES } from '../../src/explain/sizing/memory-amount.ts';
 import {
   type Abstention,
   type Confidence,
   recommendRequest,
   type SizingFacts,
-} from '../../src/sizing/recommendation.ts';
+} from '../../src/explain/sizing/recommendation.ts';
 
 const mi = (count: number): number => count * 1_048_576;
 const hoursOf = (count: number, bytes = mi(100)): number[] => Array<number>(count).fill(bytes);

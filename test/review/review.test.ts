@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../src/cluster/pod.ts';
-import { problem } from '../../src/cluster/problem.ts';
-import { parseQuantity, quantityOfBytes } from '../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts, type ReviewFacts } from '../../src/review/workload-sizing.ts';
+import { parseQuantity, quantityOfBytes } from '../../src/base/foundation/quantity.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../src/plan/review/workload-sizing.ts';
+import type { Pod } from '../../src/rank/cluster/pod.ts';
+import { problem } from '../../src/rank/cluster/problem.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { mi, settings } from './sample-review.ts';
 

@@ -1,10 +1,10 @@
-import { choiceOf } from '../../src/cli/review/choice.ts';
-import type { Snapshot, WorkloadSummary } from '../../src/ranking/snapshot.ts';
-import type { Report } from '../../src/report/report.ts';
-import { chooseWorkloads } from '../../src/review/choice.ts';
-import { planEntries, planOf } from '../../src/review/plan.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts, type SizingSettings } from '../../src/review/workload-sizing.ts';
+import { chooseWorkloads } from '../../src/plan/review/choice.ts';
+import { planEntries, planOf } from '../../src/plan/review/plan.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts, type SizingSettings } from '../../src/plan/review/workload-sizing.ts';
+import type { Snapshot, WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
+import { choiceOf } from '../../src/show/cli/review/choice.ts';
+import type { Report } from '../../src/show/report/report.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { app, mi, settings } from './sample-review.ts';
 

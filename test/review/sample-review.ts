@@ -1,7 +1,7 @@
-import { quantityOfBytes } from '../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts, type ReviewFacts } from '../../src/review/workload-sizing.ts';
+import { quantityOfBytes } from '../../src/base/foundation/quantity.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts, type ReviewFacts } from '../../src/plan/review/workload-sizing.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 
 export const mi = (count: number): number => count * 1_048_576;

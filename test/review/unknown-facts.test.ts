@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../demo/cluster/units.ts';
-import { prometheusSource } from '../../src/cli/source-options.ts';
-import { workloadText } from '../../src/cluster/workload.ts';
+import { workloadText } from '../../src/rank/cluster/workload.ts';
+import { prometheusSource } from '../../src/show/cli/source-options.ts';
 import { previewPlan } from '../../src/sources/extras/plan.ts';
 import { policies } from '../../src/sources/extras/policies.ts';
 import { loadSource } from '../../src/sources/load.ts';

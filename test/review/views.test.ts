@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { reviewDocument } from '../../src/cli/review/document.ts';
-import { reviewMarkdown, reviewText } from '../../src/cli/review/text.ts';
-import { layoutOf } from '../../src/cli/terminal/terminal.ts';
-import { reviewHtml } from '../../src/report/html.tsx';
-import type { Report } from '../../src/report/report.ts';
-import { plannedFindings } from '../../src/review/planned-findings.ts';
-import { excessOfHours } from '../../src/sizing/time-over.ts';
+import { excessOfHours } from '../../src/explain/sizing/time-over.ts';
+import { plannedFindings } from '../../src/plan/review/planned-findings.ts';
+import { reviewDocument } from '../../src/show/cli/review/document.ts';
+import { reviewMarkdown, reviewText } from '../../src/show/cli/review/text.ts';
+import { layoutOf } from '../../src/show/cli/terminal/terminal.ts';
+import { reviewHtml } from '../../src/show/report/html.tsx';
+import type { Report } from '../../src/show/report/report.ts';
 import { killed, leaking, type SampleWorkload, samplePlan } from './sample-plan.ts';
 import { mi } from './sample-review.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { joinWorkloadFacts } from '../../src/cluster/workload-facts.ts';
-import { type ReviewInputId, reviewInputIds } from '../../src/inputs/catalogue/catalogue.ts';
-import type { CollectedReview } from '../../src/inputs/refresh/collect.ts';
+import { joinWorkloadFacts } from '../../src/rank/cluster/workload-facts.ts';
+import { type ReviewInputId, reviewInputIds } from '../../src/rank/inputs/catalogue/catalogue.ts';
+import type { CollectedReview } from '../../src/rank/inputs/refresh/collect.ts';
 import { podOf } from '../ranking/sample-snapshot.ts';
 
 const keys = {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { scoreMonth } from '../../scripts/sizing/follow-month.ts';
-import { requestAdviceOf } from '../../src/answers/request-advice.ts';
-import { reviewDocument } from '../../src/cli/review/document.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
-import { dueRaiseBytes } from '../../src/sizing/worth-restart.ts';
+import { dueRaiseBytes } from '../../src/explain/sizing/worth-restart.ts';
+import { requestAdviceOf } from '../../src/show/answers/request-advice.ts';
+import { reviewDocument } from '../../src/show/cli/review/document.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { type SampleWorkload, samplePlan } from './sample-plan.ts';
 import { mi } from './sample-review.ts';
 

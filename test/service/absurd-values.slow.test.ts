@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { refreshOnce } from '../../src/sources/refresh-once.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';

@@ -1,16 +1,16 @@
 import { gunzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import { withAlertState } from '../../src/dangers/alert-state.ts';
-import { gzipWithTail } from '../../src/service/metrics/packed-text.ts';
-import { packSnapshot } from '../../src/service/metrics/render.ts';
-import { packRefresh } from '../../src/service/pack-refresh.ts';
+import { withAlertState } from '../../src/explain/dangers/alert-state.ts';
+import { gzipWithTail } from '../../src/show/service/metrics/packed-text.ts';
+import { packSnapshot } from '../../src/show/service/metrics/render.ts';
+import { packRefresh } from '../../src/show/service/pack-refresh.ts';
 import { plan } from '../../src/sources/extras/plan.ts';
 import { deployed, world } from '../ledger/world.ts';
 import { parseGauges } from '../simulation/views.ts';
 import { loopAt, named } from './loop-at.ts';
 
-vi.mock('../../src/dangers/alert-state.ts', { spy: true });
+vi.mock('../../src/explain/dangers/alert-state.ts', { spy: true });
 
 test('a bug in putting the extras together or rendering them leaves ratios and ranks, and is reported', async () => {
   const { url } = await world([deployed('api-a1-x', [99], { request: mi(100), usage: mi(200) })]);

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { startApp } from '../../src/service/app.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { startApp } from '../../src/show/service/app.ts';
 import { sendJson, startWireServer } from '../prometheus/wire-server.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { serviceClient } from '../support/service.ts';
@@ -11,8 +11,8 @@ import { until } from '../support/until.ts';
 
 // The built module, because a thread needs a file that Node can run.
 vi.mock(
-  '../../src/service/refresh-thread.ts',
-  () => import(new URL('../../dist/service/refresh-thread.js', import.meta.url).href),
+  '../../src/show/service/refresh-thread.ts',
+  () => import(new URL('../../dist/show/service/refresh-thread.js', import.meta.url).href),
 );
 
 /** One node with two pods. The second in its eviction order was evicted at `evictedMs`, ten scrapes after the first. */

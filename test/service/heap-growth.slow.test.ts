@@ -1,6 +1,6 @@
 import vm from 'node:vm';
 import { expect, it, vi } from 'vitest';
-import { limitGrowthOfLargeHeap } from '../../src/service/heap-growth.ts';
+import { limitGrowthOfLargeHeap } from '../../src/show/service/heap-growth.ts';
 
 const usedMebibytes = () => process.memoryUsage().heapUsed / 2 ** 20;
 

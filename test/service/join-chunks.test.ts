@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { ChunkJoiner, joinChunks } from '../../src/service/shared/join-chunks.ts';
+import { ChunkJoiner, joinChunks } from '../../src/show/service/shared/join-chunks.ts';
 
 function joinOneByOne(chunks: readonly Uint8Array[]) {
   const joiner = new ChunkJoiner();

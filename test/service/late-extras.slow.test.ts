@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { deployed, world } from '../ledger/world.ts';
 import { loopAt, named } from './loop-at.ts';
 

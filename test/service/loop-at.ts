@@ -2,12 +2,12 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { minuteMs } from '../../demo/cluster/units.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import type { FullHeap } from '../../src/service/full-heap.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import type { FullHeap } from '../../src/show/service/full-heap.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { createRefreshLoop } from '../../src/show/service/refresh-loop.ts';
 import { flaky, nowMs } from '../ledger/world.ts';
 import { type GaugeSample, parseGauges } from '../simulation/views.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { PrometheusError } from '../../src/prometheus/failures.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { PrometheusError } from '../../src/base/prometheus/failures.ts';
 import { createEvictionWatch } from '../../src/sources/incidents/eviction-watch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { plainScope } from '../support/plain-scope.ts';

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { type FailureKind, PrometheusError } from '../../src/prometheus/failures.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { type FailureKind, PrometheusError } from '../../src/base/prometheus/failures.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { type InputProblem, problem } from '../../src/cluster/problem.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { noAnswerYet } from '../../src/inputs/refresh/extras.ts';
-import { createProblemLog } from '../../src/service/problem-log.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { type InputProblem, problem } from '../../src/rank/cluster/problem.ts';
+import { noAnswerYet } from '../../src/rank/inputs/refresh/extras.ts';
+import { createProblemLog } from '../../src/show/service/problem-log.ts';
 
 const gap = (subject: string, message = 'no usage'): InputProblem =>
   problem('node_without_usage', { subject, message, remedy: 'scrape it' });

@@ -1,13 +1,13 @@
 import { onTestFinished } from 'vitest';
-import { type Config, loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { listen } from '../../src/service/listen.ts';
-import { packSnapshot } from '../../src/service/metrics/render.ts';
-import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import type { startRefreshThread as StartRefreshThread } from '../../src/service/refresh-thread.ts';
-import { createWebApp } from '../../src/service/server.ts';
+import { type Config, loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import { listen } from '../../src/show/service/listen.ts';
+import { packSnapshot } from '../../src/show/service/metrics/render.ts';
+import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';
+import type { startRefreshThread as StartRefreshThread } from '../../src/show/service/refresh-thread.ts';
+import { createWebApp } from '../../src/show/service/server.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { type ServiceClient, serviceClient } from '../support/service.ts';
@@ -15,7 +15,7 @@ import { startApi } from './api/api-server.ts';
 
 /** The built module, because a thread needs a file that Node can run. */
 export const { startRefreshThread }: { startRefreshThread: typeof StartRefreshThread } = await import(
-  new URL('../../dist/service/refresh-thread.js', import.meta.url).href
+  new URL('../../dist/show/service/refresh-thread.js', import.meta.url).href
 );
 
 /** The data is stale after three intervals, which must be longer than a refresh on a busy machine. */

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
 import { createEvictionSearch } from '../../src/sources/incidents/eviction-search.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';

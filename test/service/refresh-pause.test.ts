@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { asHeavyWork, withoutHeavyWork } from '../../src/foundation/heavy-work.ts';
-import { pauseAfterRefresh, pauseOf } from '../../src/service/refresh-pause.ts';
+import { asHeavyWork, withoutHeavyWork } from '../../src/base/foundation/heavy-work.ts';
+import { pauseAfterRefresh, pauseOf } from '../../src/show/service/refresh-pause.ts';
 
 test.each([
   ['a small cluster refreshes as soon as a first result is there', 58, 1, 58, 0],

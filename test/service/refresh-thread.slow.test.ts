@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { nextRestartDelayMs } from '../../src/service/restart-delays.ts';
-import type { RefreshState } from '../../src/service/shared/refresh-state.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { nextRestartDelayMs } from '../../src/show/service/restart-delays.ts';
+import type { RefreshState } from '../../src/show/service/shared/refresh-state.ts';
 import { startRefreshThread } from './quick-service.ts';
 
 it('reports that the refreshing thread ended, and restarts it', async () => {

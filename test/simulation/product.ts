@@ -1,23 +1,23 @@
 /** The only file of the simulation that runs `src`: the service with a clock that is set, and the commands. */
 import { Readable } from 'node:stream';
 import { vi } from 'vitest';
-import { type DangerRow, dangerListOf } from '../../src/answers/dangers.ts';
-import type { NodeRow } from '../../src/answers/nodes.ts';
-import { workloadListOf } from '../../src/answers/workloads.ts';
-import { type InputProblem, quietKinds } from '../../src/cluster/problem.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import type { ServedSnapshot } from '../../src/dangers/alert-state.ts';
-import { podVerdict } from '../../src/dangers/pod-verdict.ts';
-import { describeError, EvictrankError } from '../../src/foundation/errors.ts';
-import { nullForUnknown } from '../../src/foundation/json.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import type { PodEnd } from '../../src/incidents/pod-end.ts';
-import { killCause } from '../../src/kubelet/kill-cause.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { createPrometheusClient, type HttpPrometheusClient } from '../../src/prometheus/http-client.ts';
-import { answerApi } from '../../src/service/api.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { createRefreshLoop } from '../../src/service/refresh-loop.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { describeError, EvictrankError } from '../../src/base/foundation/errors.ts';
+import { nullForUnknown } from '../../src/base/foundation/json.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { killCause } from '../../src/base/kubelet/kill-cause.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { createPrometheusClient, type HttpPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import type { ServedSnapshot } from '../../src/explain/dangers/alert-state.ts';
+import { podVerdict } from '../../src/explain/dangers/pod-verdict.ts';
+import type { PodEnd } from '../../src/explain/incidents/pod-end.ts';
+import { type InputProblem, quietKinds } from '../../src/rank/cluster/problem.ts';
+import { type DangerRow, dangerListOf } from '../../src/show/answers/dangers.ts';
+import type { NodeRow } from '../../src/show/answers/nodes.ts';
+import { workloadListOf } from '../../src/show/answers/workloads.ts';
+import { answerApi } from '../../src/show/service/api.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { createRefreshLoop } from '../../src/show/service/refresh-loop.ts';
 import { createPastReader } from '../../src/sources/past.ts';
 import { commandOutput, type ReviewJson } from '../support/review.ts';
 import type { Store } from './store.ts';
@@ -27,7 +27,7 @@ import { type GaugeSample, jsonView, parseGauges, type View } from './views.ts';
 const wire = vi.hoisted((): { store?: Store } => ({}));
 
 // Queries go straight to the store. A proxy and the HTTP library would take as long as everything else together.
-vi.mock(import('../../src/prometheus/transport.ts'), async (importOriginal) => ({
+vi.mock(import('../../src/base/prometheus/transport.ts'), async (importOriginal) => ({
   ...(await importOriginal()),
   async send({ url, body }) {
     const [status, text] = await (wire.store as Store).answer(url.pathname, new URLSearchParams(body));

@@ -1,5 +1,5 @@
 /** The ids of the service's queries, by what may be missing while one fails. A test keeps the lists complete. */
-import { extraInputIds, type InputId, inputIds } from '../../src/inputs/catalogue/catalogue.ts';
+import { extraInputIds, type InputId, inputIds } from '../../src/rank/inputs/catalogue/catalogue.ts';
 
 /** They decide which pods run, and their class, group and rank. */
 export const rankQueries: readonly string[] = [

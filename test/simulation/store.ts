@@ -4,7 +4,7 @@ import { Agent } from 'node:http';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeRequest, type RequestSeries } from '../../demo/write-request.ts';
-import { parseDurationMs } from '../../src/foundation/time.ts';
+import { parseDurationMs } from '../../src/base/foundation/time.ts';
 import { targetsOf } from './exporters.ts';
 import { errors, type Query, type TargetName } from './faults.ts';
 import { type Plan, perCluster } from './plan.ts';

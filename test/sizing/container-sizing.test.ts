@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { quantityOfBytes, quantityToNumber } from '../../src/foundation/quantity.ts';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import { computeQosClass } from '../../src/kubelet/qos.ts';
-import { podRequest } from '../../src/kubelet/request.ts';
-import { applySizing, sizeContainers } from '../../src/sizing/container-sizing.ts';
+import { quantityOfBytes, quantityToNumber } from '../../src/base/foundation/quantity.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { computeQosClass } from '../../src/base/kubelet/qos.ts';
+import { podRequest } from '../../src/base/kubelet/request.ts';
+import { applySizing, sizeContainers } from '../../src/explain/sizing/container-sizing.ts';
 
 const mi = (count: number): number => count * 1_048_576;
 const memory = (bytes: number) => ({ memory: quantityOfBytes(bytes) });

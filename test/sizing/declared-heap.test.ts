@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { declaredHeaps, heapAbove } from '../../src/sizing/declared-heap.ts';
+import { declaredHeaps, heapAbove } from '../../src/explain/sizing/declared-heap.ts';
 
 const mebibyte = 2 ** 20;
 

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { proposeChanges } from '../../src/advice/remedies/proposals.ts';
-import type { PodSpec } from '../../src/kubelet/pod-spec.ts';
-import type { WorkloadSummary } from '../../src/ranking/snapshot.ts';
-import { reviewPatches } from '../../src/report/patch.ts';
-import { planPatchSet } from '../../src/review/patch-set.ts';
-import { reviewCapacity } from '../../src/review/review.ts';
-import { noFacts } from '../../src/review/workload-sizing.ts';
-import type { KilledContainer } from '../../src/sizing/history.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
+import type { PodSpec } from '../../src/base/kubelet/pod-spec.ts';
+import { proposeChanges } from '../../src/explain/advice/remedies/proposals.ts';
+import type { KilledContainer } from '../../src/explain/sizing/history.ts';
+import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
+import { planPatchSet } from '../../src/plan/review/patch-set.ts';
+import { reviewCapacity } from '../../src/plan/review/review.ts';
+import { noFacts } from '../../src/plan/review/workload-sizing.ts';
+import type { WorkloadSummary } from '../../src/rank/ranking/snapshot.ts';
+import { reviewPatches } from '../../src/show/report/patch.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { memory, mi } from '../review/sample-review.ts';
 

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { planRequest } from '../../src/advice/planner/pod-request.ts';
-import { killFix } from '../../src/advice/remedies/kill-fix.ts';
-import { requestAdviceOf } from '../../src/answers/request-advice.ts';
-import { workloadListOf } from '../../src/answers/workloads.ts';
-import { excessNote } from '../../src/review/excess-note.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
-import { summarizeHourlyPeaks } from '../../src/sizing/hourly-peaks.ts';
-import { isSteady, largeRaiseOf } from '../../src/sizing/large-raise.ts';
+import { planRequest } from '../../src/explain/advice/planner/pod-request.ts';
+import { killFix } from '../../src/explain/advice/remedies/kill-fix.ts';
+import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
+import { isSteady, largeRaiseOf } from '../../src/explain/sizing/large-raise.ts';
+import { excessNote } from '../../src/plan/review/excess-note.ts';
+import { requestAdviceOf } from '../../src/show/answers/request-advice.ts';
+import { workloadListOf } from '../../src/show/answers/workloads.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { samplePlan } from '../review/sample-plan.ts';
 import { mi } from '../review/sample-review.ts';
 

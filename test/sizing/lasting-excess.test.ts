@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { excessOfHours, largeHours, timeOverOf } from '../../src/sizing/time-over.ts';
+import { excessOfHours, largeHours, timeOverOf } from '../../src/explain/sizing/time-over.ts';
 
 const week = 168;
 const steps = 60 / 7;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createLedger, noteTemplate } from '../../src/ledger/ledger.ts';
-import { readLedger } from '../../src/sizing/workload-history.ts';
+import { readLedger } from '../../src/explain/sizing/workload-history.ts';
+import { createLedger, noteTemplate } from '../../src/rank/ledger/ledger.ts';
 
 test('a workload without pods lasts only while it exists', () => {
   const window = { first: 1000, last: 1024 };

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { findLeak } from '../../src/sizing/leaks.ts';
+import { findLeak } from '../../src/explain/sizing/leaks.ts';
 
 const week = (bytesAt: (hour: number) => number): number[] =>
   Array.from({ length: 168 }, (_, i) => bytesAt(i));

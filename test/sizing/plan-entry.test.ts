@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noteWithCommand } from '../../src/sizing/plan-entry.ts';
+import { noteWithCommand } from '../../src/explain/sizing/plan-entry.ts';
 
 test.each([
   [

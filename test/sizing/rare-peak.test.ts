@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { gi, mi } from '../../demo/cluster/units.ts';
-import { findRareEpisodes } from '../../src/sizing/rare-peak.ts';
+import { findRareEpisodes } from '../../src/explain/sizing/rare-peak.ts';
 
 const highUntilNow = (hours: number) =>
   Object.fromEntries(Array.from({ length: hours }, (_, i) => [168 - i, 4000]));

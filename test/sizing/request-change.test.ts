@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { quantityToNumber } from '../../src/foundation/quantity.ts';
-import { listContainers } from '../../src/kubelet/pod-spec.ts';
-import { podRequest } from '../../src/kubelet/request.ts';
-import { memoryOf } from '../../src/sizing/memory-amount.ts';
-import { highestRequest, raiseRequestTo } from '../../src/sizing/request-change.ts';
+import { quantityToNumber } from '../../src/base/foundation/quantity.ts';
+import { listContainers } from '../../src/base/kubelet/pod-spec.ts';
+import { podRequest } from '../../src/base/kubelet/request.ts';
+import { memoryOf } from '../../src/explain/sizing/memory-amount.ts';
+import { highestRequest, raiseRequestTo } from '../../src/explain/sizing/request-change.ts';
 import { app, memory, mi } from '../review/sample-review.ts';
 
 const size = fc.nat(300);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstHourAfterCut, firstHourAfterLeak } from '../../src/sizing/revisions.ts';
+import { firstHourAfterCut, firstHourAfterLeak } from '../../src/explain/sizing/revisions.ts';
 
 const hours = (length: number, bytes: (hour: number) => number) => Array.from({ length }, (_, i) => bytes(i));
 const leak = hours(96, (hour) => 400 + (hour % 24) * 150);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { earlierRevisionsAt, findRolledBack } from '../../src/sizing/rollbacks.ts';
+import { earlierRevisionsAt, findRolledBack } from '../../src/explain/sizing/rollbacks.ts';
 
 /** One word for each hour, with a letter for each revision that ran in it. The last is the present. */
 function revisionsOf(text: string, line = '') {

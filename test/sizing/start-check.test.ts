@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { sizeContainers } from '../../src/sizing/container-sizing.ts';
-import { declaredHeaps } from '../../src/sizing/declared-heap.ts';
-import { type StartEvidence, withSafeLimits } from '../../src/sizing/start-check.ts';
+import { sizeContainers } from '../../src/explain/sizing/container-sizing.ts';
+import { declaredHeaps } from '../../src/explain/sizing/declared-heap.ts';
+import { type StartEvidence, withSafeLimits } from '../../src/explain/sizing/start-check.ts';
 import { app, mi } from '../review/sample-review.ts';
 
 const need = { neededBytes: mi(1000), margin: 0, observedHours: 1, changesLimits: true };

@@ -1,14 +1,14 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import type { startRefreshThread as StartRefreshThread } from '../../src/service/refresh-thread.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import type { startRefreshThread as StartRefreshThread } from '../../src/show/service/refresh-thread.ts';
 import { smallCluster } from '../support/wire-cluster.ts';
 
 /** The built module, because a thread needs a file that Node can run. */
 const built: { startRefreshThread: typeof StartRefreshThread } = await import(
-  new URL('../../dist/service/refresh-thread.js', import.meta.url).href
+  new URL('../../dist/show/service/refresh-thread.js', import.meta.url).href
 );
 
 interface Reading {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createExtraRunner } from '../../src/inputs/refresh/extra-runner.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { createExtraRunner } from '../../src/rank/inputs/refresh/extra-runner.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { cpu } from '../../src/sources/extras/cpu.ts';
 import { applyExtras, applyExtrasOnce } from '../../src/sources/extras/snapshot-extra.ts';
 import { clientFor } from '../prometheus/settings.ts';

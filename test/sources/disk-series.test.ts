@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
+import { parseQuantity, quantityToNumber } from '../../src/base/foundation/quantity.ts';
 import { startSession } from '../cli/session.ts';
 import { recordedText } from '../kubernetes-1.34/recordings.ts';
 import { fixedMoment } from '../support/moment.ts';

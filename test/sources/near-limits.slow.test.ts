@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
-import { replayLimitAlert } from '../../src/alerts/replay-limits.ts';
+import { replayLimitAlert } from '../../src/show/alerts/replay-limits.ts';
 import { askCandidates, askSuspectsSince } from '../../src/sources/outlook/limit-candidates.ts';
 import { startSession } from '../cli/session.ts';
 import { clientFor } from '../prometheus/settings.ts';

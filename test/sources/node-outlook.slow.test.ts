@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dayMs, hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
-import type { DangerList } from '../../src/answers/dangers.ts';
-import type { NodeList } from '../../src/answers/nodes.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import type { RangeQuery } from '../../src/prometheus/client.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { RangeQuery } from '../../src/base/prometheus/client.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import type { DangerList } from '../../src/show/answers/dangers.ts';
+import type { NodeList } from '../../src/show/answers/nodes.ts';
 import { nodeDays } from '../../src/sources/extras/node-outlook.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { loadConfig } from '../../src/config/options.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
 import { withPrometheus } from '../../src/sources/backend.ts';
 import type { SourceContext } from '../../src/sources/source.ts';
 

@@ -1,10 +1,10 @@
 /** Two days of pods whose containers and requests change, as series. Memory is in MiB, and time in hours before `nowMs`. */
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import type { PrometheusClient } from '../../src/prometheus/client.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { PrometheusClient } from '../../src/base/prometheus/client.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import type { RefreshParts } from '../../src/sources/refresh.ts';

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import { findUnexportedLabels } from '../../src/check/workload-labels.ts';
-import { objectWorkloadLookup } from '../../src/cluster/owner.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import type { KubernetesPod } from '../../src/kubernetes/objects.ts';
-import { isPatchable } from '../../src/sizing/workload-patch.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import type { KubernetesPod } from '../../src/base/kubernetes/objects.ts';
+import { isPatchable } from '../../src/explain/sizing/workload-patch.ts';
+import { objectWorkloadLookup } from '../../src/rank/cluster/owner.ts';
+import { findUnexportedLabels } from '../../src/show/check/workload-labels.ts';
 import { clientFor } from '../prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

@@ -1,5 +1,5 @@
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { Config } from '../../src/config/options.ts';
+import type { Config } from '../../src/base/config/options.ts';
 import { majorVersion, startPrometheusWith } from './prometheus.ts';
 import { hasThanos, startThanosWith } from './thanos.ts';
 import { startVictoriaMetricsWith } from './victoriametrics.ts';

@@ -1,4 +1,4 @@
-import type { Labels, Series } from '../../src/prometheus/client.ts';
+import type { Labels, Series } from '../../src/base/prometheus/client.ts';
 
 type Stored = Series & { readonly staleAtMs?: number | undefined };
 type Reshape = (all: readonly Stored[]) => readonly Stored[];

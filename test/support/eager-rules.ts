@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { withoutDefaultWait } from '../../src/alerts/default-lines.ts';
+import { withoutDefaultWait } from '../../src/show/alerts/default-lines.ts';
 
 /** Writes a copy of the rules whose alerts fire exactly while their expression is true. Returns its path. */
 export function withoutWaiting(file: string, folder: string): string {

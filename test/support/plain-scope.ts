@@ -1,5 +1,5 @@
-import { loadConfig } from '../../src/config/options.ts';
-import { type QueryScope, queryScope } from '../../src/inputs/queries/scope.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { type QueryScope, queryScope } from '../../src/rank/inputs/queries/scope.ts';
 
 /** The scope of queries with default settings. */
 export const plainScope: QueryScope = queryScope(

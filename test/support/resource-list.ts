@@ -1,5 +1,5 @@
-import { parseQuantity } from '../../src/foundation/quantity.ts';
-import type { ResourceList } from '../../src/kubelet/pod-spec.ts';
+import { parseQuantity } from '../../src/base/foundation/quantity.ts';
+import type { ResourceList } from '../../src/base/kubelet/pod-spec.ts';
 
 /** Resources as a manifest writes them. */
 export function parseResourceList(list: Readonly<Record<string, string>>): ResourceList {

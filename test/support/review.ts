@@ -1,5 +1,5 @@
 import type { DemoCluster } from '../../demo/cluster/description.ts';
-import type { reviewDocument } from '../../src/cli/review/document.ts';
+import type { reviewDocument } from '../../src/show/cli/review/document.ts';
 import { startSession } from '../cli/session.ts';
 
 export type ReviewJson = ReturnType<typeof reviewDocument>;

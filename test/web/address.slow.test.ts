@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { formatAddress, parseAddress, withoutPresentTime } from '../../src/web/address.ts';
+import { formatAddress, parseAddress, withoutPresentTime } from '../../src/show/web/address.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { startBrowser } from './browser.ts';
 import { servePage } from './page-server.ts';

@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { problem } from '../../src/cluster/problem.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
+import { problem } from '../../src/rank/cluster/problem.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
 import { openPage, startBrowser } from './browser.ts';
 import { servePage } from './page-server.ts';

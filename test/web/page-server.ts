@@ -1,10 +1,10 @@
-import { silentLogger } from '../../src/foundation/logger.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { answerApi } from '../../src/service/api.ts';
-import { listen, type WebServer } from '../../src/service/listen.ts';
-import { createServiceMetrics } from '../../src/service/metrics/service-metrics.ts';
-import { createWebApp } from '../../src/service/server.ts';
-import type { RefreshState } from '../../src/service/shared/refresh-state.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { answerApi } from '../../src/show/service/api.ts';
+import { listen, type WebServer } from '../../src/show/service/listen.ts';
+import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';
+import { createWebApp } from '../../src/show/service/server.ts';
+import type { RefreshState } from '../../src/show/service/shared/refresh-state.ts';
 import { withoutPast } from '../service/api/api-server.ts';
 
 /** The real HTTP server with the built page, serving the snapshot of a test. */

@@ -1,7 +1,7 @@
 import { h } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import { describe, expect, it } from 'vitest';
-import { PeakChart } from '../../src/web/parts/peak-chart.tsx';
+import { PeakChart } from '../../src/show/web/parts/peak-chart.tsx';
 
 const mebibyte = 2 ** 20;
 

@@ -3,17 +3,17 @@
 import { Readable } from 'node:stream';
 import { vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { podActions } from '../../src/advice/planner/actions.ts';
-import { requestAdviceOf } from '../../src/answers/request-advice.ts';
-import { workloadText } from '../../src/cluster/workload.ts';
-import { loadConfig } from '../../src/config/options.ts';
-import { silentLogger } from '../../src/foundation/logger.ts';
-import { parseQuantity, quantityToNumber } from '../../src/foundation/quantity.ts';
-import { queryScope } from '../../src/inputs/queries/scope.ts';
-import { createPrometheusClient } from '../../src/prometheus/http-client.ts';
-import type { Snapshot } from '../../src/ranking/snapshot.ts';
-import { alertCandidates } from '../../src/service/metrics/ratio-conditions.ts';
-import { renderSnapshot } from '../../src/service/metrics/render.ts';
+import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
+import { parseQuantity, quantityToNumber } from '../../src/base/foundation/quantity.ts';
+import { createPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { podActions } from '../../src/explain/advice/planner/actions.ts';
+import { workloadText } from '../../src/rank/cluster/workload.ts';
+import { queryScope } from '../../src/rank/inputs/queries/scope.ts';
+import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
+import { requestAdviceOf } from '../../src/show/answers/request-advice.ts';
+import { alertCandidates } from '../../src/show/service/metrics/ratio-conditions.ts';
+import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { createStageTimes } from '../../src/sources/refresh-stages.ts';
 import { createRefresher } from '../../src/sources/refresher/refresher.ts';
 import { startSession } from '../cli/session.ts';
@@ -23,7 +23,7 @@ import { type Store, scrapeDelayMs } from './store.ts';
 const wire = vi.hoisted((): { store?: Store } => ({}));
 
 // Queries go straight to Prometheus. The HTTP library and compression would take a third of the time.
-vi.mock(import('../../src/prometheus/transport.ts'), async (importOriginal) => ({
+vi.mock(import('../../src/base/prometheus/transport.ts'), async (importOriginal) => ({
   ...(await importOriginal()),
   async send({ url, body }) {
     const [status, text] = await (wire.store as Store).answer(url.pathname, new URLSearchParams(body));

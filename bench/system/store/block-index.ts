@@ -1,4 +1,4 @@
-import { compareText } from '../../../src/foundation/text.ts';
+import { compareText } from '../../../src/base/foundation/text.ts';
 import { Bytes } from './bytes.ts';
 
 export type LabelPairs = readonly (readonly [name: string, value: string])[];

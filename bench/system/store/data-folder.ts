@@ -3,7 +3,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hourMs } from '../../../demo/cluster/units.ts';
-import { compareText } from '../../../src/foundation/text.ts';
+import { compareText } from '../../../src/base/foundation/text.ts';
 import { createIndexWriter, type IndexWriter, type LabelPairs } from './block-index.ts';
 import { Bytes, crc32c } from './bytes.ts';
 import { writeChunk } from './chunk.ts';

@@ -1,6 +1,6 @@
-import type { PoolVerdict, SpareLimit } from '../../../src/cluster/pool-figures.ts';
-import { maxBy, minBy, select, sumBy } from '../../../src/prometheus/promql.ts';
-import { type MetricFamily, metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql.ts';
+import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pool-figures.ts';
+import { type MetricFamily, metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { choice, idOf, layOut } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';

@@ -1,7 +1,7 @@
-import { nodeKey } from '../../../src/alerts/promql.ts';
-import { maxBy, minBy, select, sumBy } from '../../../src/prometheus/promql.ts';
-import { tightRatio } from '../../../src/ranking/signal-state.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql.ts';
+import { tightRatio } from '../../../src/rank/ranking/signal-state.ts';
+import { nodeKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { allDangers, dangerTiles, firstDangers, importantPods, nodeCounts } from '../danger-panels.ts';
 import { endTables, killRate, timeLine, timeLineVariables } from '../ending-panels.ts';

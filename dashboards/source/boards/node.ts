@@ -1,7 +1,7 @@
 import { BarGaugeNamePlacement } from '@grafana/grafana-foundation-sdk/common';
-import { everyPod, nodeKey, podKey } from '../../../src/alerts/promql.ts';
-import { maxBy, minBy, select } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy, minBy, select } from '../../../src/base/prometheus/promql.ts';
+import { everyPod, nodeKey, podKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { endTables } from '../ending-panels.ts';
 import { countedEvictions } from '../ending-queries.ts';

@@ -1,6 +1,6 @@
-import { select, sumBy } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { evictedRanks } from '../../../src/service/metrics/service-families.ts';
+import { select, sumBy } from '../../../src/base/prometheus/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
+import { evictedRanks } from '../../../src/show/service/metrics/service-families.ts';
 import { layOut } from '../layout.ts';
 import { colors, upDown } from '../look.ts';
 import { barGauge, timeSeries } from '../panels.ts';

@@ -1,9 +1,9 @@
 import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
-import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
-import { mebibyte } from '../../../src/foundation/byte-units.ts';
-import { maxBy, select } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { flagNotePattern } from '../../../src/sizing/plan-entry.ts';
+import { mebibyte } from '../../../src/base/foundation/byte-units.ts';
+import { maxBy, select } from '../../../src/base/prometheus/promql.ts';
+import { flagNotePattern } from '../../../src/explain/sizing/plan-entry.ts';
+import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
 import { hasPlan, isReady, plannedRequest, shownRatio, withStatus } from '../fit-queries.ts';

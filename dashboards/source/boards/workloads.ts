@@ -1,8 +1,8 @@
 import { VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
-import { podNameKey, workloadKey } from '../../../src/alerts/promql.ts';
-import { maxBy, select } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
-import { commandNote, flagNotePattern } from '../../../src/sizing/plan-entry.ts';
+import { maxBy, select } from '../../../src/base/prometheus/promql.ts';
+import { commandNote, flagNotePattern } from '../../../src/explain/sizing/plan-entry.ts';
+import { podNameKey, workloadKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictingNodes } from '../danger-panels.ts';
 import {

@@ -1,10 +1,10 @@
-import { highPriorityShare, workloadWaste } from '../../../src/alerts/classic/capacity.ts';
-import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
-import { ours, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
-import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
-import { workloadKey } from '../../../src/alerts/promql.ts';
-import { maxBy } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy } from '../../../src/base/prometheus/promql.ts';
+import { highPriorityShare, workloadWaste } from '../../../src/show/alerts/classic/capacity.ts';
+import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
+import { ours, watchedNamespaces } from '../../../src/show/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/show/alerts/classic/rule.ts';
+import { workloadKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { formatShare, theWorkload, value } from './wording.ts';
 
 /** Alerts about how memory and priorities are handed out. */

@@ -1,9 +1,9 @@
-import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
-import { ours, replaceLabel, restoreLabels, theirs } from '../../../src/alerts/classic/promql.ts';
-import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
-import { nodeKey, podKey, podNameKey } from '../../../src/alerts/promql.ts';
-import { maxBy } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy } from '../../../src/base/prometheus/promql.ts';
+import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
+import { ours, replaceLabel, restoreLabels, theirs } from '../../../src/show/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/show/alerts/classic/rule.ts';
+import { nodeKey, podKey, podNameKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { listOf, rankNode, theNode, thePod, value } from './wording.ts';
 
 /** Alerts about what has happened already: no `for`, the expression looks back over 15 minutes. */

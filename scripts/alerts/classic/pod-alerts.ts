@@ -1,10 +1,10 @@
-import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
-import { integersFrom } from '../../../src/alerts/classic/priority-pattern.ts';
-import { nodeHeadroom, ours, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
-import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
-import { nodeKey, podKey } from '../../../src/alerts/promql.ts';
-import { maxBy, quoteString } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy, quoteString } from '../../../src/base/prometheus/promql.ts';
+import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
+import { integersFrom } from '../../../src/show/alerts/classic/priority-pattern.ts';
+import { nodeHeadroom, ours, watchedNamespaces } from '../../../src/show/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/show/alerts/classic/rule.ts';
+import { nodeKey, podKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { explainPod, formatShare, rankNode, thePod, value } from './wording.ts';
 
 /** Alerts about pods in the eviction order, most useful first. */

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
-import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
-import { recordingGroup } from '../../../src/alerts/classic/recording-rules.ts';
-import { type AlertDefinition, type RuleGroup, toAlertRule } from '../../../src/alerts/classic/rule.ts';
+import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
+import { recordingGroup } from '../../../src/show/alerts/classic/recording-rules.ts';
+import { type AlertDefinition, type RuleGroup, toAlertRule } from '../../../src/show/alerts/classic/rule.ts';
 import { capacityAlerts } from './capacity-alerts.ts';
 import { eventAlerts } from './event-alerts.ts';
 import { nodeAlerts } from './node-alerts.ts';

@@ -1,10 +1,10 @@
-import type { Parameters } from '../../../src/alerts/classic/parameters.ts';
-import { ours } from '../../../src/alerts/classic/promql.ts';
-import type { AlertDefinition } from '../../../src/alerts/classic/rule.ts';
-import { nodeKey } from '../../../src/alerts/promql.ts';
-import { nodeTraitKinds } from '../../../src/cluster/problem.ts';
-import { maxBy } from '../../../src/prometheus/promql.ts';
-import { metrics } from '../../../src/service/metrics/catalogue.ts';
+import { maxBy } from '../../../src/base/prometheus/promql.ts';
+import { nodeTraitKinds } from '../../../src/rank/cluster/problem.ts';
+import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
+import { ours } from '../../../src/show/alerts/classic/promql.ts';
+import type { AlertDefinition } from '../../../src/show/alerts/classic/rule.ts';
+import { nodeKey } from '../../../src/show/alerts/promql.ts';
+import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { formatShare, theNode, theService, value } from './wording.ts';
 
 /** A replica of the service; two scrape jobs for one target are one replica. */

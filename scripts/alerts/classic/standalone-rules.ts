@@ -1,13 +1,13 @@
-import { type Parameters, servedRunbook } from '../../../src/alerts/classic/parameters.ts';
-import { restoreLabels, theirs, watchedNamespaces } from '../../../src/alerts/classic/promql.ts';
+import { maxBy, select } from '../../../src/base/prometheus/promql.ts';
+import { type Parameters, servedRunbook } from '../../../src/show/alerts/classic/parameters.ts';
+import { restoreLabels, theirs, watchedNamespaces } from '../../../src/show/alerts/classic/promql.ts';
 import {
   type AlertDefinition,
   type RecordingDefinition,
   type RuleGroup,
   toAlertRule,
-} from '../../../src/alerts/classic/rule.ts';
-import { podNameKey } from '../../../src/alerts/promql.ts';
-import { maxBy, select } from '../../../src/prometheus/promql.ts';
+} from '../../../src/show/alerts/classic/rule.ts';
+import { podNameKey } from '../../../src/show/alerts/promql.ts';
 import { formatShare, thePod, value } from './wording.ts';
 
 const recorded = {

@@ -1,14 +1,14 @@
-import type { Config } from '../../config/options.ts';
-import type { NamedService } from '../../config/service-choice.ts';
-import { UsageError } from '../../foundation/errors.ts';
-import { isDenied, type KubernetesApi, KubernetesApiError } from '../../kubernetes/api.ts';
+import type { Config } from '../../base/config/options.ts';
+import type { NamedService } from '../../base/config/service-choice.ts';
+import { UsageError } from '../../base/foundation/errors.ts';
+import { isDenied, type KubernetesApi, KubernetesApiError } from '../../base/kubernetes/api.ts';
 import {
   listServices,
   readService,
   type Service,
   type ServiceAddress,
   type ServicePort,
-} from '../../kubernetes/services.ts';
+} from '../../base/kubernetes/services.ts';
 
 /** A Service that may have a query API. */
 export interface Candidate extends ServiceAddress {

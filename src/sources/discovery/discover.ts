@@ -3,12 +3,12 @@
  * and no nodes of another cluster. If a label tells this cluster apart from others, evictrank adds it to every query.
  */
 
-import type { NamedService } from '../../config/service-choice.ts';
-import { describeError, EvictrankError } from '../../foundation/errors.ts';
-import { count, enumerate, sentences } from '../../foundation/words.ts';
-import { isDenied, type KubernetesApi } from '../../kubernetes/api.ts';
-import { type ClusterIdentity, readClusterIdentity } from '../../kubernetes/cluster-identity.ts';
-import { addressText } from '../../kubernetes/services.ts';
+import type { NamedService } from '../../base/config/service-choice.ts';
+import { describeError, EvictrankError } from '../../base/foundation/errors.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { isDenied, type KubernetesApi } from '../../base/kubernetes/api.ts';
+import { type ClusterIdentity, readClusterIdentity } from '../../base/kubernetes/cluster-identity.ts';
+import { addressText } from '../../base/kubernetes/services.ts';
 import { type Candidate, findCandidates, namedCandidate } from './candidates.ts';
 import { type ProbeSettings, type Rejected, startProbe, type Usable } from './probe.ts';
 

@@ -1,16 +1,16 @@
 /** Finds the series of one cluster in a store that may have several, or only others. */
 
-import { targetLabel, usualClusterLabels } from '../../config/cluster-selector.ts';
-import { EvictrankError } from '../../foundation/errors.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { enumerate } from '../../foundation/words.ts';
-import { inputCatalogue } from '../../inputs/catalogue/catalogue.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { type LabelKeys, narrow, series } from '../../inputs/queries/scope.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import type { ClusterIdentity, KnownPod } from '../../kubernetes/cluster-identity.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { countBy, labelMatcher, oneOf } from '../../prometheus/promql.ts';
+import { targetLabel, usualClusterLabels } from '../../base/config/cluster-selector.ts';
+import { EvictrankError } from '../../base/foundation/errors.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { enumerate } from '../../base/foundation/words.ts';
+import type { ClusterIdentity, KnownPod } from '../../base/kubernetes/cluster-identity.ts';
+import type { Sample } from '../../base/prometheus/client.ts';
+import { countBy, labelMatcher, oneOf } from '../../base/prometheus/promql.ts';
+import { inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { type LabelKeys, narrow, series } from '../../rank/inputs/queries/scope.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
 
 /** The store answers, but its data cannot be used for this cluster. */
 export class WrongStoreError extends EvictrankError {

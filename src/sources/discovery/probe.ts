@@ -1,10 +1,10 @@
-import type { Config } from '../../config/options.ts';
-import { describeError } from '../../foundation/errors.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { narrow, queryScope, series } from '../../inputs/queries/scope.ts';
-import type { ClusterIdentity } from '../../kubernetes/cluster-identity.ts';
-import { type FailureKind, PrometheusError } from '../../prometheus/failures.ts';
-import { rangeUntil } from '../../prometheus/range-until.ts';
+import type { Config } from '../../base/config/options.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import type { ClusterIdentity } from '../../base/kubernetes/cluster-identity.ts';
+import { type FailureKind, PrometheusError } from '../../base/prometheus/failures.ts';
+import { rangeUntil } from '../../base/prometheus/range-until.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { narrow, queryScope, series } from '../../rank/inputs/queries/scope.ts';
 import type { Candidate } from './candidates.ts';
 import { findOwnSeries, type OwnSeries, WrongStoreError } from './own-series.ts';
 import { createProxyClient } from './proxy-client.ts';

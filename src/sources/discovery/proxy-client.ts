@@ -1,10 +1,10 @@
-import { type Config, loadConfig } from '../../config/options.ts';
-import { addressText, proxyPath } from '../../kubernetes/services.ts';
+import { type Config, loadConfig } from '../../base/config/options.ts';
+import { addressText, proxyPath } from '../../base/kubernetes/services.ts';
 import {
   type ClientOptions,
   createPrometheusClient,
   type HttpPrometheusClient,
-} from '../../prometheus/http-client.ts';
+} from '../../base/prometheus/http-client.ts';
 import type { Candidate } from './candidates.ts';
 
 /** The tenant under which Mimir's chart stores series that name none. */

@@ -1,16 +1,20 @@
 /** Adds CPU and devices to a snapshot, for the count of spare nodes. */
 
-import { type PodScheduling, restrictionScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
-import { nodesWithCpu, schedulingWithCpu } from '../../cluster/scheduling-series.ts';
-import { ownerText, ownerTextLookup } from '../../cluster/workload.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { valueAt } from '../../foundation/maps.ts';
-import type { Steps } from '../../foundation/steps.ts';
-import { collectCpu, collectNodeCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import { withScheduling } from '../../ranking/kept-scheduling.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import {
+  type PodScheduling,
+  restrictionScheduling,
+  type SchedulingFacts,
+} from '../../rank/cluster/scheduling.ts';
+import { nodesWithCpu, schedulingWithCpu } from '../../rank/cluster/scheduling-series.ts';
+import { ownerText, ownerTextLookup } from '../../rank/cluster/workload.ts';
+import { collectCpu, collectNodeCpu } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
+import { withScheduling } from '../../rank/ranking/kept-scheduling.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { keyOfNode } from '../outlook/node-usage.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 

@@ -1,7 +1,7 @@
 /** The labels of workloads and namespaces that decide who gets an alert. */
 
-import { type LabelValues, optOutLabel } from '../../cluster/teams.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
+import { type LabelValues, optOutLabel } from '../../rank/cluster/teams.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { createLabelReader, type LabelReader, labelMinutes } from '../workloads/owner-labels.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';

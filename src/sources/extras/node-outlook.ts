@@ -1,12 +1,12 @@
 /** What a single moment doesn't show of a node: growth, containers near their limits, and daily peaks. */
 
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { together } from '../../prometheus/together.ts';
-import { type DailyPeaks, withDays } from '../../ranking/node-days.ts';
-import { withSignalRows } from '../../ranking/signal-rows.ts';
-import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
-import { readingsMs } from '../../ranking/warning-wait.ts';
+import { together } from '../../base/prometheus/together.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { type DailyPeaks, withDays } from '../../rank/ranking/node-days.ts';
+import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
+import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import { readingsMs } from '../../rank/ranking/warning-wait.ts';
 import { readDailyPeaks } from '../nodes/peaks.ts';
 import { createDiskHoursReader } from '../outlook/disk-cycles.ts';
 import { readDiskGrowth } from '../outlook/disk-growth.ts';

@@ -2,17 +2,18 @@
  * Finds the workloads whose excess is mostly page cache. Reading the cache of the whole week would double the cost of the
  * history. So one query finds the pods that have much cache now, and only the hour of their workload's peak is read.
  */
-import { joinKey, podKey } from '../../cluster/keys.ts';
-import { isPodOf, type PodPrefixes, prefixLookup } from '../../cluster/pod-prefixes.ts';
-import { workloadText } from '../../cluster/workload.ts';
-import { extend } from '../../foundation/objects.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { hourAt } from '../../foundation/time.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../inputs/workloads/page-cache.ts';
-import { highest } from '../../ledger/hour-rows.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
+
+import { extend } from '../../base/foundation/objects.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import { joinKey, podKey } from '../../rank/cluster/keys.ts';
+import { isPodOf, type PodPrefixes, prefixLookup } from '../../rank/cluster/pod-prefixes.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../rank/inputs/workloads/page-cache.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import {
   allWorkloads,
   isHistoryKnown,
@@ -20,8 +21,8 @@ import {
   mapWorkloads,
   type Snapshot,
   type WorkloadSummary,
-} from '../../ranking/snapshot.ts';
-import { groupPods } from '../../ranking/workload-pods.ts';
+} from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 

@@ -1,21 +1,26 @@
 /** Adds the plan of changes to a snapshot. Containers come from the ledger, so it needs few queries. */
 
-import { workloadText } from '../../cluster/workload.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { extend } from '../../foundation/objects.ts';
-import { clustersWithLimits } from '../../inputs/queries/any-limit.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { allWorkloads, isHistoryKnown, type Snapshot, type WorkloadSummary } from '../../ranking/snapshot.ts';
-import { buildFacts } from '../../review/facts.ts';
-import { type Plan, planEntries, planInSteps } from '../../review/plan.ts';
-import { injectedRaiseNotes, reachNotes } from '../../review/plan-notes.ts';
-import { type Review, reviewInSteps } from '../../review/review.ts';
-import { familiesBetweenRuns, getsPodsAgain } from '../../review/without-pods.ts';
-import type { History } from '../../sizing/history.ts';
-import { largeRaiseOf } from '../../sizing/large-raise.ts';
-import type { PlanEntry } from '../../sizing/plan-entry.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { extend } from '../../base/foundation/objects.ts';
+import type { History } from '../../explain/sizing/history.ts';
+import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
+import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import { buildFacts } from '../../plan/review/facts.ts';
+import { type Plan, planEntries, planInSteps } from '../../plan/review/plan.ts';
+import { injectedRaiseNotes, reachNotes } from '../../plan/review/plan-notes.ts';
+import { type Review, reviewInSteps } from '../../plan/review/review.ts';
+import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-pods.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import {
+  allWorkloads,
+  isHistoryKnown,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';

@@ -1,14 +1,14 @@
 /** What decides whether a patch would be admitted and kept: quotas, LimitRanges, operators and vertical autoscalers. */
 
-import { settersFromSeries } from '../../cluster/amount-setters.ts';
-import { boundsFromSeries } from '../../cluster/namespace-bounds.ts';
-import { planInputIds } from '../../inputs/catalogue/catalogue.ts';
-import { collectInputs } from '../../inputs/refresh/collect.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import type { PrometheusClient } from '../../prometheus/client.ts';
-import { withWitness } from '../../prometheus/witness.ts';
-import { clustersIn } from '../../ranking/snapshot.ts';
-import type { ReviewFacts } from '../../review/workload-sizing.ts';
+import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import { withWitness } from '../../base/prometheus/witness.ts';
+import type { ReviewFacts } from '../../plan/review/workload-sizing.ts';
+import { settersFromSeries } from '../../rank/cluster/amount-setters.ts';
+import { boundsFromSeries } from '../../rank/cluster/namespace-bounds.ts';
+import { planInputIds } from '../../rank/inputs/catalogue/catalogue.ts';
+import { collectInputs } from '../../rank/inputs/refresh/collect.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { clustersIn } from '../../rank/ranking/snapshot.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 
 export interface Policies extends Pick<ReviewFacts, 'boundsOf' | 'setterOf'> {

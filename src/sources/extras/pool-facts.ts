@@ -1,12 +1,13 @@
 /** The extras that read the facts about pools. */
-import { type ConstraintsByCluster, constraintsInSeries } from '../../cluster/constraints.ts';
-import { constraintsQuery } from '../../inputs/pools/volume-queries.ts';
-import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { createNodeWeek } from '../../ledger/node-week.ts';
-import type { PoolWeek } from '../../ledger/pool-week.ts';
-import type { KnownTraits } from '../../placement/node-pools.ts';
-import { isHistoryKnown } from '../../ranking/snapshot.ts';
+
+import type { KnownTraits } from '../../plan/placement/node-pools.ts';
+import { type ConstraintsByCluster, constraintsInSeries } from '../../rank/cluster/constraints.ts';
+import { constraintsQuery } from '../../rank/inputs/pools/volume-queries.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { createNodeWeek } from '../../rank/ledger/node-week.ts';
+import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
+import { isHistoryKnown } from '../../rank/ranking/snapshot.ts';
 import { readPoolWeek } from '../nodes/moments.ts';
 import { readTraits } from '../nodes/traits.ts';
 import { keyOfNode } from '../outlook/node-usage.ts';

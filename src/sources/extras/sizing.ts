@@ -1,11 +1,11 @@
-import { finishInBackground } from '../../foundation/background.ts';
-import { owners } from '../../inputs/refresh/extra-inputs.ts';
-import type { Extra } from '../../inputs/refresh/extras.ts';
-import { askOperatorContainers } from '../../inputs/workloads/role-inputs.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { noSizes, type Sizes, sizesOf, withSizes } from '../../review/sized-snapshot.ts';
-import type { KnownWeeks } from '../../review/workload-summary.ts';
-import { noHistory } from '../../sizing/history.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import type { Sample } from '../../base/prometheus/client.ts';
+import { noHistory } from '../../explain/sizing/history.ts';
+import { noSizes, type Sizes, sizesOf, withSizes } from '../../plan/review/sized-snapshot.ts';
+import type { KnownWeeks } from '../../plan/review/workload-summary.ts';
+import { owners } from '../../rank/inputs/refresh/extra-inputs.ts';
+import type { Extra } from '../../rank/inputs/refresh/extras.ts';
+import { askOperatorContainers } from '../../rank/inputs/workloads/role-inputs.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
 /** Its context is the list of pods. */

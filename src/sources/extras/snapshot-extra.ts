@@ -1,14 +1,15 @@
 /** Extras that add their results to a snapshot. The service and the commands run them in the same way. */
-import type { Cluster } from '../../cluster/cluster.ts';
-import { extraProblems } from '../../cluster/extra-problems.ts';
-import type { FindNode } from '../../cluster/nodes.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { createExtraRunner, type ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
-import type { Extra } from '../../inputs/refresh/extras.ts';
-import type { PodSpecs } from '../../kubernetes/pod-specs.ts';
-import type { Witness } from '../../prometheus/witness.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+
+import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
+import type { Witness } from '../../base/prometheus/witness.ts';
+import type { Cluster } from '../../rank/cluster/cluster.ts';
+import { extraProblems } from '../../rank/cluster/extra-problems.ts';
+import type { FindNode } from '../../rank/cluster/nodes.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { createExtraRunner, type ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
+import type { Extra } from '../../rank/inputs/refresh/extras.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import type { StartPhase } from '../ledger/start.ts';
 

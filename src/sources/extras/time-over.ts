@@ -1,5 +1,5 @@
-import { every } from '../../inputs/refresh/schedule.ts';
-import { isHistoryKnown } from '../../ranking/snapshot.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { isHistoryKnown } from '../../rank/ranking/snapshot.ts';
 import {
   createTimeOverReader,
   type TimeOverReader,

@@ -2,11 +2,11 @@
  * Restates the week of each pool with today's memory requests. Without the cuts, a review would keep nodes for a week after its
  * own patches had freed them. Without the raises, it would offer nodes that the next busy time needs.
  */
-import { finishInBackground } from '../../foundation/background.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import type { ChangedRequest } from '../../ledger/changed-requests.ts';
-import type { AddedRequests, PoolWeek } from '../../ledger/pool-week.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
+import type { AddedRequests, PoolWeek } from '../../rank/ledger/pool-week.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { type KnownPods, readEarlierPods } from '../nodes/earlier-pods.ts';
 import { commonBytes, sumByPool } from '../nodes/restated-sums.ts';
 import { poolWeek } from './pool-facts.ts';

@@ -1,11 +1,11 @@
 /** How the pod of a name ended. Names are `namespace/name`, or a name that is unique. */
-import { kubectl } from '../../advice/remedies/commands.ts';
-import type { PodName } from '../../cluster/pod-identity.ts';
-import { endingTitle } from '../../incidents/ending-wording.ts';
-import { lastEndOfPod } from '../../incidents/last-end.ts';
-import { isScrapedEviction, type PodEnd } from '../../incidents/pod-end.ts';
-import type { WantedPod } from '../../inputs/incidents/last-samples.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { kubectl } from '../../explain/advice/remedies/commands.ts';
+import { endingTitle } from '../../explain/incidents/ending-wording.ts';
+import { lastEndOfPod } from '../../explain/incidents/last-end.ts';
+import { isScrapedEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import type { PodName } from '../../rank/cluster/pod-identity.ts';
+import type { WantedPod } from '../../rank/inputs/incidents/last-samples.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
 import { findKills } from './kill-list.ts';

@@ -1,7 +1,7 @@
-import { recentMs } from '../../dangers/danger.ts';
-import type { EvictionHistory } from '../../incidents/evictions.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { createTimer, runTimed } from '../../inputs/refresh/schedule.ts';
+import { recentMs } from '../../explain/dangers/danger.ts';
+import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { createTimer, runTimed } from '../../rank/inputs/refresh/schedule.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 import { findEndHistory } from './series-ends.ts';
 

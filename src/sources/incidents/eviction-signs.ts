@@ -1,16 +1,16 @@
 /** The one query of each refresh that shows whether a pod may have been evicted. */
 
+import type { Sample } from '../../base/prometheus/client.ts';
+import { maxBy } from '../../base/prometheus/promql.ts';
 import {
   counterMetric,
   counterQuery,
   endedByKubelet,
   reasonMetric,
-} from '../../inputs/incidents/eviction-series.ts';
-import { askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { labelNames, series } from '../../inputs/queries/scope.ts';
-import { ofPod } from '../../inputs/queries/source.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { maxBy } from '../../prometheus/promql.ts';
+} from '../../rank/inputs/incidents/eviction-series.ts';
+import { askSamples, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { labelNames, series } from '../../rank/inputs/queries/scope.ts';
+import { ofPod } from '../../rank/inputs/queries/source.ts';
 
 /**
  * Resolves to the pods that a kubelet ended, which have the label `reason`, and to values that change with each counted eviction.

@@ -1,14 +1,14 @@
-import { generationKey, joinKey } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { hasSignal } from '../../incidents/evictions.ts';
-import { rankWithout } from '../../incidents/past-eviction.ts';
-import type { ScrapedEviction } from '../../incidents/pod-end.ts';
-import { mayBeSamePod } from '../../incidents/pod-end.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { evictedReason } from '../../kubelet/eviction-evidence.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import type { RankedNode, Snapshot } from '../../ranking/snapshot.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { evictedReason } from '../../base/kubelet/eviction-evidence.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { hasSignal } from '../../explain/incidents/evictions.ts';
+import { rankWithout } from '../../explain/incidents/past-eviction.ts';
+import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
+import { mayBeSamePod } from '../../explain/incidents/pod-end.ts';
+import { generationKey, joinKey } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
 import { createEvictionSearch, type EvictionSearch } from './eviction-search.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 

@@ -1,9 +1,9 @@
 /** OOM kills from each record that a source has. */
 
-import { podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
-import { sentences } from '../../foundation/words.ts';
-import { type Kill, mergeKills, type ScrapedKill } from '../../incidents/kills.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
+import { sentences } from '../../base/foundation/words.ts';
+import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
+import { podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import { createShortageReader } from '../outlook/shortages.ts';
 import type { PrometheusSource, SourceOfNow } from '../source.ts';

@@ -1,8 +1,8 @@
 /** The part of a search for OOM kills that the service's ledger answers without a query. */
 
-import { hourAt, hourMs } from '../../foundation/time.ts';
-import type { ScrapedKill } from '../../incidents/kills.ts';
-import type { SearchRange } from '../../inputs/incidents/last-samples.ts';
+import { hourAt, hourMs } from '../../base/foundation/time.ts';
+import type { ScrapedKill } from '../../explain/incidents/kills.ts';
+import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 
 export interface KnownKills {

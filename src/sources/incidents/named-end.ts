@@ -1,11 +1,11 @@
 /** The last eviction of a pod or workload, or else how it ended. */
 
-import { asPodName, podOrWorkloadMatcher } from '../../cluster/workload-name.ts';
-import { describeError, NotFoundError, UsageError } from '../../foundation/errors.ts';
-import { enumerate } from '../../foundation/words.ts';
-import { lastEvictionOrEnd, noEvictionError } from '../../incidents/last-end.ts';
-import { isEviction, isScrapedEviction, type PodEnd } from '../../incidents/pod-end.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
+import { describeError, NotFoundError, UsageError } from '../../base/foundation/errors.ts';
+import { enumerate } from '../../base/foundation/words.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { lastEvictionOrEnd, noEvictionError } from '../../explain/incidents/last-end.ts';
+import { isEviction, isScrapedEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
 import { withPrometheus } from '../backend.ts';
 import { refreshParts } from '../prometheus.ts';
 import { UnusableInputsError } from '../refresh.ts';

@@ -1,9 +1,9 @@
-import type { Kill } from '../../incidents/kills.ts';
-import { endsInObjects, killsInObjects } from '../../incidents/object-ends.ts';
-import type { PodEnd } from '../../incidents/pod-end.ts';
-import { readClusterFiles } from '../../kubernetes/cluster-objects.ts';
-import { type EndingScope, readLiveEndings } from '../../kubernetes/live-endings.ts';
-import type { KubernetesPod } from '../../kubernetes/objects.ts';
+import { readClusterFiles } from '../../base/kubernetes/cluster-objects.ts';
+import { type EndingScope, readLiveEndings } from '../../base/kubernetes/live-endings.ts';
+import type { KubernetesPod } from '../../base/kubernetes/objects.ts';
+import type { Kill } from '../../explain/incidents/kills.ts';
+import { endsInObjects, killsInObjects } from '../../explain/incidents/object-ends.ts';
+import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { describeFailures, withLiveApi } from '../kubernetes.ts';
 import { readingText, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
 

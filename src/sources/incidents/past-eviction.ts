@@ -1,25 +1,25 @@
-import { nameOf } from '../../advice/nodes/node-order.ts';
-import type { KillSizing } from '../../advice/remedies/kill-fix.ts';
-import { filesystemOf } from '../../cluster/disk-and-pids.ts';
-import { podSpecsRemedy } from '../../cluster/order-doubts.ts';
-import { NotFoundError } from '../../foundation/errors.ts';
-import { hasSignal, isForMemory } from '../../incidents/evictions.ts';
-import { assumedSignalCaveat, probableCaveat } from '../../incidents/history-wording.ts';
-import { hoursOf, incidentPeriod } from '../../incidents/incident.ts';
-import { explainEviction, unexplainedBy } from '../../incidents/past-eviction.ts';
+import { NotFoundError } from '../../base/foundation/errors.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { nameOf } from '../../explain/advice/nodes/node-order.ts';
+import type { KillSizing } from '../../explain/advice/remedies/kill-fix.ts';
+import { hasSignal, isForMemory } from '../../explain/incidents/evictions.ts';
+import { assumedSignalCaveat, probableCaveat } from '../../explain/incidents/history-wording.ts';
+import { hoursOf, incidentPeriod } from '../../explain/incidents/incident.ts';
+import { explainEviction, unexplainedBy } from '../../explain/incidents/past-eviction.ts';
 import {
   diskOrPidSignalOf,
   explainPastShortage,
   otherRemedies,
   type PastShortage,
-} from '../../incidents/past-shortage.ts';
-import type { PodEnd, ScrapedEviction } from '../../incidents/pod-end.ts';
-import { collectCloseSamples } from '../../inputs/incidents/close-samples.ts';
-import { collectDiskHour, collectNodeHour, type NodeHour } from '../../inputs/incidents/node-hour.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { inCluster } from '../../inputs/queries/scope.ts';
-import { forHistory } from '../../prometheus/history-client.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+} from '../../explain/incidents/past-shortage.ts';
+import type { PodEnd, ScrapedEviction } from '../../explain/incidents/pod-end.ts';
+import { filesystemOf } from '../../rank/cluster/disk-and-pids.ts';
+import { podSpecsRemedy } from '../../rank/cluster/order-doubts.ts';
+import { collectCloseSamples } from '../../rank/inputs/incidents/close-samples.ts';
+import { collectDiskHour, collectNodeHour, type NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { inCluster } from '../../rank/inputs/queries/scope.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { pastSnapshot } from '../past.ts';
 import type { RefreshParts } from '../refresh.ts';
 

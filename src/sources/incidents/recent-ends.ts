@@ -1,10 +1,11 @@
 /** The evictions and OOM kills that belong in the list of dangers. */
-import { joinKey } from '../../cluster/keys.ts';
-import { recentMs, type WatchedSnapshot } from '../../dangers/danger.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { isEviction, type PodEnd } from '../../incidents/pod-end.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { recentMs, type WatchedSnapshot } from '../../explain/dangers/danger.ts';
+import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import { createShortageReader } from '../outlook/shortages.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';

@@ -3,12 +3,12 @@
  * Pods and events have the kubelet's own message, and ends that were never scraped.
  */
 
-import { asPodName } from '../../cluster/workload-name.ts';
-import { describeError } from '../../foundation/errors.ts';
-import { count, sentences } from '../../foundation/words.ts';
-import type { PodEnd } from '../../incidents/pod-end.ts';
-import { KubernetesApiError } from '../../kubernetes/api.ts';
-import type { EndingScope } from '../../kubernetes/live-endings.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { count, sentences } from '../../base/foundation/words.ts';
+import { KubernetesApiError } from '../../base/kubernetes/api.ts';
+import type { EndingScope } from '../../base/kubernetes/live-endings.ts';
+import type { PodEnd } from '../../explain/incidents/pod-end.ts';
+import { asPodName } from '../../rank/cluster/workload-name.ts';
 import { DiscoveryError } from '../discovery/discover.ts';
 import { type PrometheusSource, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
 import { type HistoryContext, type ObjectEnds, readObjectEnds } from './object-ends.ts';

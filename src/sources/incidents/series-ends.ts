@@ -1,20 +1,21 @@
 /** How pods ended, according to Prometheus. */
-import { clusterOf } from '../../cluster/keys.ts';
-import { UsageError } from '../../foundation/errors.ts';
-import { joinEvictions } from '../../incidents/evictions.ts';
-import { endInLastSamples } from '../../incidents/last-samples.ts';
-import { type EndHistory, mergeEnds } from '../../incidents/merge-ends.ts';
-import type { PodEnd } from '../../incidents/pod-end.ts';
-import { collectEvictions, type EvictionQuestion } from '../../inputs/incidents/eviction-inputs.ts';
+
+import { UsageError } from '../../base/foundation/errors.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { joinEvictions } from '../../explain/incidents/evictions.ts';
+import { endInLastSamples } from '../../explain/incidents/last-samples.ts';
+import { type EndHistory, mergeEnds } from '../../explain/incidents/merge-ends.ts';
+import type { PodEnd } from '../../explain/incidents/pod-end.ts';
+import { clusterOf } from '../../rank/cluster/keys.ts';
+import { collectEvictions, type EvictionQuestion } from '../../rank/inputs/incidents/eviction-inputs.ts';
 import {
   collectLastSamples,
   collectPodLives,
   type PodLife,
   type SearchRange,
   type WantedPod,
-} from '../../inputs/incidents/last-samples.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { forHistory } from '../../prometheus/history-client.ts';
+} from '../../rank/inputs/incidents/last-samples.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 
 /**
  * The evictions of a period, those without a known pod, and what can be missed.

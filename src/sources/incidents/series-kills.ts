@@ -1,19 +1,19 @@
 /** OOM kills according to Prometheus. */
 
 import pLimit from 'p-limit';
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { workloadLookup } from '../../cluster/workload.ts';
-import { groupBy as groupItems } from '../../foundation/maps.ts';
-import { killsInSteps, type ScrapedKill } from '../../incidents/kills.ts';
-import { examinedAtOnce, examineKill } from '../../inputs/incidents/examine-kill.ts';
-import { createKillNodeFinder } from '../../inputs/incidents/kill-nodes.ts';
-import { findKills, type KillQuestion } from '../../inputs/incidents/kill-series.ts';
-import type { SearchRange } from '../../inputs/incidents/last-samples.ts';
-import { askByName, askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { labelNames, series } from '../../inputs/queries/scope.ts';
-import { ofPod } from '../../inputs/queries/source.ts';
-import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
-import { groupBy, oneOf, overRange } from '../../prometheus/promql.ts';
+import { groupBy as groupItems } from '../../base/foundation/maps.ts';
+import { groupBy, oneOf, overRange } from '../../base/prometheus/promql.ts';
+import { killsInSteps, type ScrapedKill } from '../../explain/incidents/kills.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { workloadLookup } from '../../rank/cluster/workload.ts';
+import { examinedAtOnce, examineKill } from '../../rank/inputs/incidents/examine-kill.ts';
+import { createKillNodeFinder } from '../../rank/inputs/incidents/kill-nodes.ts';
+import { findKills, type KillQuestion } from '../../rank/inputs/incidents/kill-series.ts';
+import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
+import { askByName, askSamples, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { labelNames, series } from '../../rank/inputs/queries/scope.ts';
+import { ofPod } from '../../rank/inputs/queries/source.ts';
+import { collectOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 
 interface KillSearch extends SearchRange {
   readonly namespace?: string | undefined;

@@ -1,11 +1,12 @@
 /** A search for how something ended reads the whole week. A mistyped name is ruled out first, with the store's index alone. */
-import { longestPrefix } from '../../cluster/generated-name.ts';
-import { readWorkloadName } from '../../cluster/workload-name.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { series } from '../../inputs/queries/scope.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import { forHistory } from '../../prometheus/history-client.ts';
-import { labelMatcher, overRange, quoteRegex } from '../../prometheus/promql.ts';
+
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { labelMatcher, overRange, quoteRegex } from '../../base/prometheus/promql.ts';
+import { longestPrefix } from '../../rank/cluster/generated-name.ts';
+import { readWorkloadName } from '../../rank/cluster/workload-name.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
 import { withPrometheus } from '../backend.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
 import { ifPrometheusIsFound } from './records.ts';

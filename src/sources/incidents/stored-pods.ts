@@ -1,9 +1,9 @@
-import { unsupportedNames } from '../../cluster/store-problems.ts';
-import { openTelemetryQuery } from '../../inputs/audit/audit-queries.ts';
-import { inputCatalogue } from '../../inputs/catalogue/catalogue.ts';
-import type { SearchRange } from '../../inputs/incidents/last-samples.ts';
-import { askSamples, type Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { series } from '../../inputs/queries/scope.ts';
+import { unsupportedNames } from '../../rank/cluster/store-problems.ts';
+import { openTelemetryQuery } from '../../rank/inputs/audit/audit-queries.ts';
+import { inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
+import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
+import { askSamples, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
 import { UnusableInputsError } from '../refresh.ts';
 
 /**

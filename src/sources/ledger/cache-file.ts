@@ -1,5 +1,5 @@
 /** The file of `--window.cache`: a window file whose header marks it as a cache. No other file is ever replaced. */
-import type { Ledger } from '../../ledger/ledger.ts';
+import type { Ledger } from '../../rank/ledger/ledger.ts';
 import { withWindowBytes, writeWindowFile } from './window-file.ts';
 import {
   beginsAsCache,

@@ -8,10 +8,10 @@
  * those that changed.
  */
 
-import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { askTotal, type HourlyTotal, type TotalName } from '../../inputs/incidents/hour-totals.ts';
-import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
-import { incompleteAnswer } from '../../prometheus/witness.ts';
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import { incompleteAnswer } from '../../base/prometheus/witness.ts';
+import { askTotal, type HourlyTotal, type TotalName } from '../../rank/inputs/incidents/hour-totals.ts';
+import { hoursIn, hoursWithMore, rangesOf } from '../../rank/ledger/hour-states.ts';
 import { completeHours, type LedgerReading, type ReadTarget, usageSourceOf } from './reading.ts';
 
 /** A total is a single row, so its query can cover this many times more pods than a query that reads each pod. */

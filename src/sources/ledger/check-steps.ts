@@ -1,7 +1,7 @@
 /** When the ledger is compared with the store, to find samples that came late. */
 
-import type { TaskName } from '../../inputs/refresh/schedule.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import type { TaskName } from '../../rank/inputs/refresh/schedule.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import { checkEmptyHours, checkHours, emptyTotals, takeTurn } from './check-hours.ts';
 import { checkClusterGaps } from './cluster-gaps.ts';
 import type { LedgerTask } from './lane.ts';

@@ -1,9 +1,9 @@
 /** The totals of an hour are sums over all clusters, so they don't show that one of them had no samples. */
 
-import { groupBy } from '../../foundation/maps.ts';
-import { inCluster } from '../../inputs/queries/scope.ts';
-import { peakAt } from '../../ledger/hour-rows.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { inCluster } from '../../rank/inputs/queries/scope.ts';
+import { peakAt } from '../../rank/ledger/hour-rows.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import { maxGaps, peakTotalOf, readTotal } from './check-hours.ts';
 import { completeHours, type LedgerReading, type ReadTarget } from './reading.ts';
 

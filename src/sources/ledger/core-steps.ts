@@ -1,8 +1,8 @@
 /** What the reader does for the core. These tasks have their own lane, so they never wait for those in steps.ts. */
-import { hourMs } from '../../foundation/time.ts';
-import { schedule, type TaskName } from '../../inputs/refresh/schedule.ts';
-import { forget } from '../../ledger/forget.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { schedule, type TaskName } from '../../rank/inputs/refresh/schedule.ts';
+import { forget } from '../../rank/ledger/forget.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { LedgerTask } from './lane.ts';
 import { readPeakHours, readRecentPeaks } from './read-pod-peaks.ts';
 import { completeHours, type LedgerReading, openHours, type ReadTarget, usageQuestion } from './reading.ts';

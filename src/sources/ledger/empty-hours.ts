@@ -1,8 +1,8 @@
-import { hourMs } from '../../foundation/time.ts';
-import type { HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
-import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { lastCompleteHour } from '../../ledger/ledger.ts';
-import { incompleteAnswer } from '../../prometheus/witness.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { incompleteAnswer } from '../../base/prometheus/witness.ts';
+import type { HourlyTotal } from '../../rank/inputs/incidents/hour-totals.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { lastCompleteHour } from '../../rank/ledger/ledger.ts';
 import type { UsageQuestion } from './read-usage.ts';
 
 /**

@@ -1,10 +1,10 @@
 /** Notes the pods whose new peak would change the size of their workload, for read-changed-pods.ts. */
 
-import { podKey } from '../../cluster/keys.ts';
-import type { Steps } from '../../foundation/steps.ts';
-import type { HourlySeries } from '../../inputs/queries/hours.ts';
-import { countHours, peakAt } from '../../ledger/hour-rows.ts';
-import { windowAt } from '../../ledger/ledger.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { podKey } from '../../rank/cluster/keys.ts';
+import type { HourlySeries } from '../../rank/inputs/queries/hours.ts';
+import { countHours, peakAt } from '../../rank/ledger/hour-rows.ts';
+import { windowAt } from '../../rank/ledger/ledger.ts';
 import type { HigherPeak, LedgerReading } from './reading.ts';
 
 /** A peak that rose by a smaller factor waits for the next read of all pods. Any margin covers such a rise. */

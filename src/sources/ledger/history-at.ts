@@ -1,19 +1,19 @@
 /** What the ledger says at one time, with how far it can be trusted. */
 
-import { type InputProblem, problem } from '../../cluster/problem.ts';
-import { isLagging, type StoreLag } from '../../cluster/store-lag.ts';
-import { workloadText } from '../../cluster/workload.ts';
-import { formatMoment, type HourRange, hourMs } from '../../foundation/time.ts';
-import { describeKills, type ScrapedKill } from '../../incidents/kills.ts';
-import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../inputs/refresh/extras.ts';
-import type { TaskName } from '../../inputs/refresh/schedule.ts';
-import { gapHours, hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import { type Cursor, type Ledger, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
-import type { Coverage, PodHistory } from '../../ledger/pod-history.ts';
-import { hoursOfPod, peakOfPod } from '../../ledger/pod-peaks.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import type { History } from '../../sizing/history.ts';
-import { readLedger } from '../../sizing/workload-history.ts';
+import { formatMoment, type HourRange, hourMs } from '../../base/foundation/time.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { describeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
+import type { History } from '../../explain/sizing/history.ts';
+import { readLedger } from '../../explain/sizing/workload-history.ts';
+import { type InputProblem, problem } from '../../rank/cluster/problem.ts';
+import { isLagging, type StoreLag } from '../../rank/cluster/store-lag.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
+import type { TaskName } from '../../rank/inputs/refresh/schedule.ts';
+import { gapHours, hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
+import { type Cursor, type Ledger, lastCompleteHour, windowAt } from '../../rank/ledger/ledger.ts';
+import type { Coverage, PodHistory } from '../../rank/ledger/pod-history.ts';
+import { hoursOfPod, peakOfPod } from '../../rank/ledger/pod-peaks.ts';
 import { coreTasks } from './core-steps.ts';
 import type { LaneState, TaskFailure } from './lane.ts';
 import type { LedgerReading } from './reading.ts';

@@ -1,11 +1,17 @@
 /** Runs some tasks of the ledger, one step at a time. The task that has waited longest is next, so a slow one starves no other. */
 
-import { describeError } from '../../foundation/errors.ts';
-import { asHeavyWork } from '../../foundation/heavy-work.ts';
-import type { Logger } from '../../foundation/logger.ts';
-import { valueAt } from '../../foundation/maps.ts';
-import { createTimer, runTimed, schedule, type TaskName, type Timer } from '../../inputs/refresh/schedule.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { asHeavyWork } from '../../base/foundation/heavy-work.ts';
+import type { Logger } from '../../base/foundation/logger.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import {
+  createTimer,
+  runTimed,
+  schedule,
+  type TaskName,
+  type Timer,
+} from '../../rank/inputs/refresh/schedule.ts';
 import type { LedgerReading, ReadTarget } from './reading.ts';
 
 export interface LedgerTask {

@@ -4,15 +4,15 @@
  * If more than 100 pods change at once, their peaks are read over several refreshes.
  */
 
-import { recentMs } from '../../dangers/danger.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { hourAt } from '../../foundation/time.ts';
-import { askResizedLimits } from '../../inputs/ledger/changed-pods.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import { killsOf } from '../../ledger/kills.ts';
-import { findLife, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import { withWitness } from '../../prometheus/witness.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import { withWitness } from '../../base/prometheus/witness.ts';
+import { recentMs } from '../../explain/dangers/danger.ts';
+import { askResizedLimits } from '../../rank/inputs/ledger/changed-pods.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { killsOf } from '../../rank/ledger/kills.ts';
+import { findLife, windowAt } from '../../rank/ledger/ledger.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import { isNotable } from './higher-peaks.ts';
 import { isOfUnreadPod } from './read-kills.ts';
 import { noteCreations, readUsage, type UsageQuestion } from './read-usage.ts';

@@ -1,10 +1,10 @@
 /** Reads some hours of all pods in question, and notes that they were read. */
 
-import { type HourRange, hourAt, hourMs } from '../../foundation/time.ts';
-import { forget } from '../../ledger/forget.ts';
-import { hoursIn, recordTotal } from '../../ledger/hour-states.ts';
-import { killKey, killsOf } from '../../ledger/kills.ts';
-import type { CursorName } from '../../ledger/ledger.ts';
+import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { forget } from '../../rank/ledger/forget.ts';
+import { hoursIn, recordTotal } from '../../rank/ledger/hour-states.ts';
+import { killKey, killsOf } from '../../rank/ledger/kills.ts';
+import type { CursorName } from '../../rank/ledger/ledger.ts';
 import { confirmIfEmpty } from './empty-hours.ts';
 import type { RunPart } from './lane.ts';
 import { createUsageTotals, noteCreations, readUsage } from './read-usage.ts';

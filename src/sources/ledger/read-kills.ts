@@ -1,14 +1,20 @@
 /** Reads OOM kills into the ledger, with the evidence of their cause. */
 
 import pLimit from 'p-limit';
-import { recentMs } from '../../dangers/danger.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { examinedAtOnce, examineKill } from '../../inputs/incidents/examine-kill.ts';
-import { createKillNodeFinder } from '../../inputs/incidents/kill-nodes.ts';
-import { type FoundKills, findKills, type KillStep, minuteOf } from '../../inputs/incidents/kill-series.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { recordTotal } from '../../ledger/hour-states.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import { incompleteAnswer, withWitness } from '../../base/prometheus/witness.ts';
+import { recentMs } from '../../explain/dangers/danger.ts';
+import { examinedAtOnce, examineKill } from '../../rank/inputs/incidents/examine-kill.ts';
+import { createKillNodeFinder } from '../../rank/inputs/incidents/kill-nodes.ts';
+import {
+  type FoundKills,
+  findKills,
+  type KillStep,
+  minuteOf,
+} from '../../rank/inputs/incidents/kill-series.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { recordTotal } from '../../rank/ledger/hour-states.ts';
 import {
   killKey,
   killStepsOf,
@@ -16,10 +22,9 @@ import {
   lastKills,
   nodeOfKill,
   recordKills,
-} from '../../ledger/kills.ts';
-import { findLife, type Ledger, lateMs, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import { incompleteAnswer, withWitness } from '../../prometheus/witness.ts';
+} from '../../rank/ledger/kills.ts';
+import { findLife, type Ledger, lateMs, windowAt } from '../../rank/ledger/ledger.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import { readTotal } from './check-hours.ts';
 import type { LedgerAccess } from './read-usage.ts';
 import { completeHours, type LedgerReading, overlapMs, type ReadTarget } from './reading.ts';

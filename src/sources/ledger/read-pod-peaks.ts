@@ -1,21 +1,21 @@
 /** Reads all that the core needs of the past: the hourly peaks of pods, and the requests of those that were resized. */
 
-import { finishInBackground } from '../../foundation/background.ts';
-import { type HourRange, hourAt } from '../../foundation/time.ts';
-import { addUp, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
-import { askRecentPeaks, askResizedRequests } from '../../inputs/ledger/changed-pods.ts';
-import { askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
-import { partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
-import type { HourlySeries } from '../../inputs/queries/hours.ts';
-import { narrow } from '../../inputs/queries/scope.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import { hoursIn, rangesOf, recordTotal } from '../../ledger/hour-states.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import type { LifeSlice } from '../../ledger/record-peaks.ts';
-import { recordPodPeaks } from '../../ledger/record-pod-peaks.ts';
-import { recordSpecs } from '../../ledger/record-specs.ts';
-import type { PrometheusClient } from '../../prometheus/client.ts';
-import { withWitness } from '../../prometheus/witness.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { type HourRange, hourAt } from '../../base/foundation/time.ts';
+import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import { withWitness } from '../../base/prometheus/witness.ts';
+import { addUp, type HourlyTotal } from '../../rank/inputs/incidents/hour-totals.ts';
+import { askRecentPeaks, askResizedRequests } from '../../rank/inputs/ledger/changed-pods.ts';
+import { askPodPeaks, askSlicePeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
+import { partsOfAll } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { HourlySeries } from '../../rank/inputs/queries/hours.ts';
+import { narrow } from '../../rank/inputs/queries/scope.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { hoursIn, rangesOf, recordTotal } from '../../rank/ledger/hour-states.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
+import type { LifeSlice } from '../../rank/ledger/record-peaks.ts';
+import { recordPodPeaks } from '../../rank/ledger/record-pod-peaks.ts';
+import { recordSpecs } from '../../rank/ledger/record-specs.ts';
 import { confirmIfEmpty } from './empty-hours.ts';
 import { noteHigherPeaks } from './higher-peaks.ts';
 import { markRead } from './read-hours.ts';

@@ -1,11 +1,11 @@
 /** Reads what sizing needs in addition to the hours of the window. */
 
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { existenceLookup } from '../../cluster/lasting-owners.ts';
-import { askAreKillsExported, askMemoryAutoscalers } from '../../inputs/ledger/sizing-inputs.ts';
-import { collectLastingOwners } from '../../inputs/workloads/owner-inputs.ts';
-import { forget } from '../../ledger/forget.ts';
-import { earlierHours, windowAt } from '../../ledger/ledger.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { existenceLookup } from '../../rank/cluster/lasting-owners.ts';
+import { askAreKillsExported, askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
+import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { forget } from '../../rank/ledger/forget.ts';
+import { earlierHours, windowAt } from '../../rank/ledger/ledger.ts';
 import type { RunPart } from './lane.ts';
 import { readEarlierSpecs } from './read-usage.ts';
 import { type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';

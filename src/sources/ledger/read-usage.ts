@@ -1,21 +1,23 @@
 /** Reads the specs and peaks of some hours into the ledger. */
 
-import { podKey } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import type { Steps } from '../../foundation/steps.ts';
-import { formatDuration, hourAt, hourMs } from '../../foundation/time.ts';
-import { addUp, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
-import { type LedgerColumn, ledgerColumns } from '../../inputs/ledger/ledger-columns.ts';
-import { askOwners, type OwnedKind, ownedLabels } from '../../inputs/ledger/past-owners.ts';
-import { askContainerPeaks, askPodPeaks, askSlicePeaks } from '../../inputs/ledger/peak-inputs.ts';
-import { askLoweredSpecs, askSomeSpecs, askSpecs } from '../../inputs/ledger/spec-inputs.ts';
-import { askByName } from '../../inputs/queries/ask-in-parts.ts';
-import { askHours, type HourlySeries, type HoursQuestion } from '../../inputs/queries/hours.ts';
-import { narrow, type QueryScope } from '../../inputs/queries/scope.ts';
-import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
-import { askCreationTimes } from '../../inputs/workloads/owner-inputs.ts';
-import { findLife, type Ledger, lifeOf, podsNamed } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { formatDuration, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
+import { oneOf } from '../../base/prometheus/promql.ts';
+import { podKey } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { addUp, type HourlyTotal } from '../../rank/inputs/incidents/hour-totals.ts';
+import { type LedgerColumn, ledgerColumns } from '../../rank/inputs/ledger/ledger-columns.ts';
+import { askOwners, type OwnedKind, ownedLabels } from '../../rank/inputs/ledger/past-owners.ts';
+import { askContainerPeaks, askPodPeaks, askSlicePeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
+import { askLoweredSpecs, askSomeSpecs, askSpecs } from '../../rank/inputs/ledger/spec-inputs.ts';
+import { askByName } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askHours, type HourlySeries, type HoursQuestion } from '../../rank/inputs/queries/hours.ts';
+import { narrow, type QueryScope } from '../../rank/inputs/queries/scope.ts';
+import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
+import { askCreationTimes } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { findLife, type Ledger, lifeOf, podsNamed } from '../../rank/ledger/ledger.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import {
   namesWithoutCreation,
   type PeakAnswers,
@@ -23,12 +25,10 @@ import {
   recordPeaks,
   shortRuns,
   slicesOf,
-} from '../../ledger/record-peaks.ts';
-import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../ledger/record-specs.ts';
-import type { RunningKeys } from '../../ledger/running-keys.ts';
-import { ownerOfTemplate } from '../../ledger/workloads.ts';
-import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
-import { oneOf } from '../../prometheus/promql.ts';
+} from '../../rank/ledger/record-peaks.ts';
+import { recordOwners, recordSpecs, type SpecAnswers, withoutOwner } from '../../rank/ledger/record-specs.ts';
+import type { RunningKeys } from '../../rank/ledger/running-keys.ts';
+import { ownerOfTemplate } from '../../rank/ledger/workloads.ts';
 import { type Part, scopeOfPart } from './selection.ts';
 
 export interface LedgerAccess {

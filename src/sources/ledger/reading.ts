@@ -1,15 +1,16 @@
 /** What the steps of the ledger's reader share. */
-import type { ExistenceLookup } from '../../cluster/lasting-owners.ts';
-import type { PastNodesLookup } from '../../cluster/node-supply.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import type { StoreLag } from '../../cluster/store-lag.ts';
-import type { HourRange } from '../../foundation/time.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { podUsageSources, type UsageSource } from '../../inputs/queries/usage-sources.ts';
-import { hoursIn } from '../../ledger/hour-states.ts';
-import { type CursorName, lastCompleteHour, windowAt } from '../../ledger/ledger.ts';
-import { type RunningKeys, runningKeys } from '../../ledger/running-keys.ts';
-import type { LeakTrend } from '../../sizing/leaks.ts';
+
+import type { HourRange } from '../../base/foundation/time.ts';
+import type { LeakTrend } from '../../explain/sizing/leaks.ts';
+import type { ExistenceLookup } from '../../rank/cluster/lasting-owners.ts';
+import type { PastNodesLookup } from '../../rank/cluster/node-supply.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { StoreLag } from '../../rank/cluster/store-lag.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { podUsageSources, type UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
+import { hoursIn } from '../../rank/ledger/hour-states.ts';
+import { type CursorName, lastCompleteHour, windowAt } from '../../rank/ledger/ledger.ts';
+import { type RunningKeys, runningKeys } from '../../rank/ledger/running-keys.ts';
 import type { LedgerAccess, UsageQuestion } from './read-usage.ts';
 import type { PodSelection, Selection } from './selection.ts';
 

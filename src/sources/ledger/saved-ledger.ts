@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import { type InputProblem, problem } from '../../cluster/problem.ts';
-import type { Config } from '../../config/options.ts';
-import { tenantOf } from '../../config/tenant.ts';
-import { describeError } from '../../foundation/errors.ts';
-import type { Logger } from '../../foundation/logger.ts';
-import { hourMs } from '../../foundation/time.ts';
-import { queryScope } from '../../inputs/queries/scope.ts';
-import type { Ledger } from '../../ledger/ledger.ts';
+import type { Config } from '../../base/config/options.ts';
+import { tenantOf } from '../../base/config/tenant.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import type { Logger } from '../../base/foundation/logger.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { type InputProblem, problem } from '../../rank/cluster/problem.ts';
+import { queryScope } from '../../rank/inputs/queries/scope.ts';
+import type { Ledger } from '../../rank/ledger/ledger.ts';
 import { readWindowFile, setWindowFileAside, writeWindowFile } from './window-file.ts';
 import type { WindowOrigin } from './window-format.ts';
 

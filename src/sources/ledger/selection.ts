@@ -1,13 +1,13 @@
 /** Which pods a question is about, in parts that are small enough for one answer. */
 
-import { longestPrefix } from '../../cluster/generated-name.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { namePrefixOf } from '../../cluster/run-family.ts';
-import { ownerText } from '../../cluster/workload.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { chunksOf, fewNamesBytes, partsOfAll } from '../../inputs/queries/ask-in-parts.ts';
-import { type Exporter, narrow, type QueryScope } from '../../inputs/queries/scope.ts';
-import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
+import { longestPrefix } from '../../rank/cluster/generated-name.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { namePrefixOf } from '../../rank/cluster/run-family.ts';
+import { ownerText } from '../../rank/cluster/workload.ts';
+import { chunksOf, fewNamesBytes, partsOfAll } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { type Exporter, narrow, type QueryScope } from '../../rank/inputs/queries/scope.ts';
 
 /**
  * `all`: every pod of the window. `running`: only the pods of the refresh, as for one node. A function: the workloads of the

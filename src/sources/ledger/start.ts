@@ -1,5 +1,5 @@
 /** The phases of the service's start, which follow the first read of the ledger. */
-import { type Deadline, minWaitMs } from '../../inputs/refresh/extra-runner.ts';
+import { type Deadline, minWaitMs } from '../../rank/inputs/refresh/extra-runner.ts';
 import type { LedgerReader } from './reader.ts';
 
 /**

@@ -1,9 +1,9 @@
-/** What the reader has to do for the extras. The intervals are in inputs/refresh/schedule.ts. */
+/** What the reader has to do for the extras. The intervals are in rank/inputs/refresh/schedule.ts. */
 
-import { type HourRange, hourAt } from '../../foundation/time.ts';
-import type { TaskName, Timer } from '../../inputs/refresh/schedule.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import { windowAt } from '../../ledger/ledger.ts';
+import { type HourRange, hourAt } from '../../base/foundation/time.ts';
+import type { TaskName, Timer } from '../../rank/inputs/refresh/schedule.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
+import { windowAt } from '../../rank/ledger/ledger.ts';
 import { readPastNodes } from '../nodes/lives.ts';
 import { checkTasks } from './check-steps.ts';
 import type { LedgerTask, Step } from './lane.ts';

@@ -1,9 +1,9 @@
 /** An hour in which a few pods have no samples may be a gap in the store, or only a time before those pods started. */
 
-import type { HourRange } from '../../foundation/time.ts';
-import { addUp, askTotal, type HourlyTotal } from '../../inputs/incidents/hour-totals.ts';
-import { askHours, type HourlyQuery } from '../../inputs/queries/hours.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import type { HourRange } from '../../base/foundation/time.ts';
+import { addUp, askTotal, type HourlyTotal } from '../../rank/inputs/incidents/hour-totals.ts';
+import { askHours, type HourlyQuery } from '../../rank/inputs/queries/hours.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { UsageQuestion } from './read-usage.ts';
 
 /**

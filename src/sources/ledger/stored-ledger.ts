@@ -1,11 +1,17 @@
 /** The facts of a ledger in a window file of format 2 or 3. Rows are stored next to them, in the order in which they are named here. */
 import { z } from 'zod';
-import { joinKey } from '../../cluster/keys.ts';
-import { hourMs } from '../../foundation/time.ts';
-import type { HourRow } from '../../ledger/hour-rows.ts';
-import { killStepsOf, recordKills } from '../../ledger/kills.ts';
-import { type Ledger, type Life, noteTemplate, podsNamed, type TemplateSpec } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { HourRow } from '../../rank/ledger/hour-rows.ts';
+import { killStepsOf, recordKills } from '../../rank/ledger/kills.ts';
+import {
+  type Ledger,
+  type Life,
+  noteTemplate,
+  podsNamed,
+  type TemplateSpec,
+} from '../../rank/ledger/ledger.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 
 const text = z.string();
 const hour = z.int();

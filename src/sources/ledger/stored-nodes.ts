@@ -1,6 +1,6 @@
 /** The week of nodes in a window file of format 3. Its arrays follow the rows, in the order in which they are named here. */
 import { z } from 'zod';
-import { type NodeWeek, nodeParts, recordHour } from '../../ledger/node-week.ts';
+import { type NodeWeek, nodeParts, recordHour } from '../../rank/ledger/node-week.ts';
 
 const text = z.string();
 const count = z.int().nonnegative();

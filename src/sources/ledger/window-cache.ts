@@ -11,17 +11,17 @@
  */
 import { createHash } from 'node:crypto';
 import packageFile from '../../../package.json' with { type: 'json' };
-import { describeError } from '../../foundation/errors.ts';
-import { hourMs } from '../../foundation/time.ts';
-import { askDigests, emptyDigest } from '../../inputs/incidents/hour-digests.ts';
-import { askTotal, type TotalQuestion } from '../../inputs/incidents/hour-totals.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { discardAfter, forget } from '../../ledger/forget.ts';
-import { hoursIn, hoursWithMore, rangesOf } from '../../ledger/hour-states.ts';
-import { killKey, killsOf } from '../../ledger/kills.ts';
-import { createLedger, type Ledger, lastCompleteHour, lateMs, windowAt } from '../../ledger/ledger.ts';
-import { runningKeys } from '../../ledger/running-keys.ts';
-import { forHistory } from '../../prometheus/history-client.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { askDigests, emptyDigest } from '../../rank/inputs/incidents/hour-digests.ts';
+import { askTotal, type TotalQuestion } from '../../rank/inputs/incidents/hour-totals.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { discardAfter, forget } from '../../rank/ledger/forget.ts';
+import { hoursIn, hoursWithMore, rangesOf } from '../../rank/ledger/hour-states.ts';
+import { killKey, killsOf } from '../../rank/ledger/kills.ts';
+import { createLedger, type Ledger, lastCompleteHour, lateMs, windowAt } from '../../rank/ledger/ledger.ts';
+import { runningKeys } from '../../rank/ledger/running-keys.ts';
 import { type ClusterSize, momentSteps } from '../nodes/moments.ts';
 import { type CachedWindow, readCacheFile, requireCacheOrNothing, writeCacheFile } from './cache-file.ts';
 import { recentHours } from './check-steps.ts';

@@ -12,7 +12,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Ledger } from '../../ledger/ledger.ts';
+import type { Ledger } from '../../rank/ledger/ledger.ts';
 import {
   type ByteSource,
   decodeWindow,

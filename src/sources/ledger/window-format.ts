@@ -1,9 +1,9 @@
 import { endianness } from 'node:os';
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
-import { EvictrankError } from '../../foundation/errors.ts';
-import { type HourRow, peakAt, raise } from '../../ledger/hour-rows.ts';
-import { createLedger, type Ledger } from '../../ledger/ledger.ts';
+import { EvictrankError } from '../../base/foundation/errors.ts';
+import { type HourRow, peakAt, raise } from '../../rank/ledger/hour-rows.ts';
+import { createLedger, type Ledger } from '../../rank/ledger/ledger.ts';
 import { factsSchema, namesSchema, restoreFormat1, restoreLedger, storeLedger } from './stored-ledger.ts';
 import { nodesSchema, restoreNodes, storeNodes } from './stored-nodes.ts';
 

@@ -1,7 +1,7 @@
-import { sampledUntilMs, witnessPods } from '../../cluster/store-lag.ts';
-import { series } from '../../inputs/queries/scope.ts';
-import { oneOf } from '../../prometheus/promql.ts';
-import type { Witness } from '../../prometheus/witness.ts';
+import { oneOf } from '../../base/prometheus/promql.ts';
+import type { Witness } from '../../base/prometheus/witness.ts';
+import { sampledUntilMs, witnessPods } from '../../rank/cluster/store-lag.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
 import type { LedgerReading, LedgerRefresh } from './reading.ts';
 
 /**

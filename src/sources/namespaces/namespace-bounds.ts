@@ -2,13 +2,13 @@
 
 import pLimit from 'p-limit';
 import type { z } from 'zod';
-import { type BoundsLookup, noBounds } from '../../cluster/namespace-bounds.ts';
-import { EvictrankError } from '../../foundation/errors.ts';
-import type { ResourceList } from '../../kubelet/pod-spec.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { joinPolicies, type Policies, policyKinds } from '../../kubernetes/namespace-policies.ts';
-import type { ObjectKind } from '../../kubernetes/objects.ts';
-import { memoryOf } from '../../sizing/memory-amount.ts';
+import { EvictrankError } from '../../base/foundation/errors.ts';
+import type { ResourceList } from '../../base/kubelet/pod-spec.ts';
+import type { KubernetesApi } from '../../base/kubernetes/api.ts';
+import { joinPolicies, type Policies, policyKinds } from '../../base/kubernetes/namespace-policies.ts';
+import type { ObjectKind } from '../../base/kubernetes/objects.ts';
+import { memoryOf } from '../../explain/sizing/memory-amount.ts';
+import { type BoundsLookup, noBounds } from '../../rank/cluster/namespace-bounds.ts';
 import { withLiveApi } from '../kubernetes.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';
 import { listInNamespace } from './namespace-objects.ts';

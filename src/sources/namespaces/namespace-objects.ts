@@ -1,11 +1,15 @@
 import pLimit from 'p-limit';
 import type { z } from 'zod';
-import { describeError, EvictrankError } from '../../foundation/errors.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { type DocumentProblem, parseList } from '../../kubernetes/documents.ts';
-import { pagesOf } from '../../kubernetes/live-cluster.ts';
-import { joinPolicies, type NamespaceObjects, policyKinds } from '../../kubernetes/namespace-policies.ts';
-import { kinds, type ObjectKind } from '../../kubernetes/objects.ts';
+import { describeError, EvictrankError } from '../../base/foundation/errors.ts';
+import type { KubernetesApi } from '../../base/kubernetes/api.ts';
+import { type DocumentProblem, parseList } from '../../base/kubernetes/documents.ts';
+import { pagesOf } from '../../base/kubernetes/live-cluster.ts';
+import {
+  joinPolicies,
+  type NamespaceObjects,
+  policyKinds,
+} from '../../base/kubernetes/namespace-policies.ts';
+import { kinds, type ObjectKind } from '../../base/kubernetes/objects.ts';
 import { describeFailures, withLiveApi } from '../kubernetes.ts';
 import type { SourceContext } from '../source.ts';
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { series } from '../../inputs/queries/scope.ts';
-import { type KubernetesApi, KubernetesApiError } from '../../kubernetes/api.ts';
-import { pagesOf } from '../../kubernetes/live-cluster.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import { groupBy } from '../../prometheus/promql.ts';
+import { type KubernetesApi, KubernetesApiError } from '../../base/kubernetes/api.ts';
+import { pagesOf } from '../../base/kubernetes/live-cluster.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { groupBy } from '../../base/prometheus/promql.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
 import { withPrometheus } from '../backend.ts';
 import { withLiveApi } from '../kubernetes.ts';
 import type { PrometheusSource, Source, SourceContext } from '../source.ts';

@@ -2,20 +2,21 @@
  * Reads when and where pods ran with a request that has changed since. It samples the same moments as the week of nodes, with the
  * same expression, so each amount is a part of its node's sum. An hour is read again whenever that sum was.
  */
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { controllerOf, topController } from '../../cluster/owner.ts';
-import { nameStem } from '../../cluster/role.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { podRequestsQuery } from '../../inputs/pools/pool-queries.ts';
-import { askHistoryInParts, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import type { LabelKeys } from '../../inputs/queries/scope.ts';
-import { addedLabels } from '../../inputs/workloads/role-inputs.ts';
-import { type ChangedRequest, creatorKey } from '../../ledger/changed-requests.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import type { WeekSampling } from '../../ledger/pool-week.ts';
-import type { Series } from '../../prometheus/client.ts';
-import { oneOf } from '../../prometheus/promql.ts';
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import type { Series } from '../../base/prometheus/client.ts';
+import { oneOf } from '../../base/prometheus/promql.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { controllerOf, topController } from '../../rank/cluster/owner.ts';
+import { nameStem } from '../../rank/cluster/role.ts';
+import { podRequestsQuery } from '../../rank/inputs/pools/pool-queries.ts';
+import { askHistoryInParts, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { LabelKeys } from '../../rank/inputs/queries/scope.ts';
+import { addedLabels } from '../../rank/inputs/workloads/role-inputs.ts';
+import { type ChangedRequest, creatorKey } from '../../rank/ledger/changed-requests.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
+import type { WeekSampling } from '../../rank/ledger/pool-week.ts';
 import { askSteps } from './moments.ts';
 
 /** One pod held this request in every sample from the first to the last. */

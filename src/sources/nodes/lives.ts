@@ -1,12 +1,13 @@
 /** Asks which nodes existed in which hours, and what names their pools. */
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { type NodeLife, type PastNodesLookup, pastNodesLookup } from '../../cluster/node-supply.ts';
-import { poolLabelsOf, traitsOf } from '../../cluster/node-traits.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { type HourRange, hourMs } from '../../foundation/time.ts';
-import { allocatableQuery, traitsQuery } from '../../inputs/pools/pool-queries.ts';
-import { askHours, type HourlyQuery, type HourlySeries } from '../../inputs/queries/hours.ts';
-import { livesOf, type NodeSeries, recordLife } from '../../ledger/node-week.ts';
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { type NodeLife, type PastNodesLookup, pastNodesLookup } from '../../rank/cluster/node-supply.ts';
+import { poolLabelsOf, traitsOf } from '../../rank/cluster/node-traits.ts';
+import { allocatableQuery, traitsQuery } from '../../rank/inputs/pools/pool-queries.ts';
+import { askHours, type HourlyQuery, type HourlySeries } from '../../rank/inputs/queries/hours.ts';
+import { livesOf, type NodeSeries, recordLife } from '../../rank/ledger/node-week.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 
 /** @param nodes about how many the cluster has. @throws PrometheusError */

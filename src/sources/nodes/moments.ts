@@ -6,25 +6,25 @@
  */
 
 import pLimit from 'p-limit';
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { nodeFinder } from '../../cluster/nodes.ts';
-import type { NodeTraits } from '../../cluster/pools.ts';
-import { amountOf } from '../../cluster/scheduling.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { type HourRange, hourMs, minuteMs } from '../../foundation/time.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { type HourRange, hourMs, minuteMs } from '../../base/foundation/time.ts';
+import type { Labels, Series } from '../../base/prometheus/client.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { nodeFinder } from '../../rank/cluster/nodes.ts';
+import type { NodeTraits } from '../../rank/cluster/pools.ts';
+import { amountOf } from '../../rank/cluster/scheduling.ts';
 import {
   allocatableQuery,
   hostsQuery,
   nodeRequestSources,
   nodeUsageSources,
-} from '../../inputs/pools/pool-queries.ts';
-import { askHistoryInParts, askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { narrow } from '../../inputs/queries/scope.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import type { NodeSeries } from '../../ledger/node-week.ts';
-import { momentColumns, type PoolWeek, poolWeekOf } from '../../ledger/pool-week.ts';
-import type { Labels, Series } from '../../prometheus/client.ts';
+} from '../../rank/inputs/pools/pool-queries.ts';
+import { askHistoryInParts, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { narrow } from '../../rank/inputs/queries/scope.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
+import type { NodeSeries } from '../../rank/ledger/node-week.ts';
+import { momentColumns, type PoolWeek, poolWeekOf } from '../../rank/ledger/pool-week.ts';
 import { readNodeLives } from './lives.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 

@@ -1,14 +1,15 @@
 /** Asks for the highest usage of nodes in each hour. */
-import { joinKey } from '../../cluster/keys.ts';
-import type { FindNode } from '../../cluster/nodes.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { type HourRange, hourMs, parseDurationMs } from '../../foundation/time.ts';
-import { nodeUsageQueries, onFewNodes } from '../../inputs/catalogue/node-peaks.ts';
-import { askHours, type HourlyQuery } from '../../inputs/queries/hours.ts';
-import { narrow } from '../../inputs/queries/scope.ts';
-import type { NodeSeries } from '../../ledger/node-week.ts';
-import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../ranking/node-days.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { type HourRange, hourMs, parseDurationMs } from '../../base/foundation/time.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { FindNode } from '../../rank/cluster/nodes.ts';
+import { nodeUsageQueries, onFewNodes } from '../../rank/inputs/catalogue/node-peaks.ts';
+import { askHours, type HourlyQuery } from '../../rank/inputs/queries/hours.ts';
+import { narrow } from '../../rank/inputs/queries/scope.ts';
+import type { NodeSeries } from '../../rank/ledger/node-week.ts';
+import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../rank/ranking/node-days.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { hourlySeries } from './lives.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 

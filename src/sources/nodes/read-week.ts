@@ -1,9 +1,9 @@
 /** The only code that advances the week of nodes. */
-import { finishInBackground } from '../../foundation/background.ts';
-import type { Steps } from '../../foundation/steps.ts';
-import { type HourRange, hourAt, hourMs } from '../../foundation/time.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import {
   forgetNodesBefore,
   type HourValues,
@@ -13,7 +13,7 @@ import {
   type NodeWeek,
   packHour,
   recordHour,
-} from '../../ledger/node-week.ts';
+} from '../../rank/ledger/node-week.ts';
 
 export interface WeekQuestion extends Question {
   readonly week: NodeWeek;

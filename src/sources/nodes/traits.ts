@@ -1,13 +1,13 @@
 /** Reads the labels, roles, taints and sizes that name the pools of nodes. */
 
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { poolLabelsOf, traitsOf, zoneOf } from '../../cluster/node-traits.ts';
-import { zoneLabel } from '../../cluster/pools.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { traitsQuery } from '../../inputs/pools/pool-queries.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { exportedName } from '../../inputs/workloads/pod-labels.ts';
-import type { KnownTraits } from '../../placement/node-pools.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import type { KnownTraits } from '../../plan/placement/node-pools.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { poolLabelsOf, traitsOf, zoneOf } from '../../rank/cluster/node-traits.ts';
+import { zoneLabel } from '../../rank/cluster/pools.ts';
+import { traitsQuery } from '../../rank/inputs/pools/pool-queries.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
 
 /** Long enough that a restart of kube-state-metrics renames no pool. */
 const range = '15m';

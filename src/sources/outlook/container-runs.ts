@@ -1,12 +1,17 @@
 /** The history of containers that may be growing into their limit. */
 
-import { groupBy, valueAt } from '../../foundation/maps.ts';
-import { minuteMs } from '../../foundation/time.ts';
-import { containerRunsQuery } from '../../inputs/containers/limit-queries.ts';
-import { askByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import type { Series } from '../../prometheus/client.ts';
-import { rangeUntil } from '../../prometheus/range-until.ts';
-import { earliestSeconds, type Growth, secondsUntilLimit, timeScales } from '../../ranking/limit-growth.ts';
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { minuteMs } from '../../base/foundation/time.ts';
+import type { Series } from '../../base/prometheus/client.ts';
+import { rangeUntil } from '../../base/prometheus/range-until.ts';
+import { containerRunsQuery } from '../../rank/inputs/containers/limit-queries.ts';
+import { askByName, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import {
+  earliestSeconds,
+  type Growth,
+  secondsUntilLimit,
+  timeScales,
+} from '../../rank/ranking/limit-growth.ts';
 import { containerKey } from './node-growth.ts';
 
 /** The held memory of a container from one start to its end, oldest first. */

@@ -1,12 +1,13 @@
 /** Reads at which levels the disks of nodes stopped filling in the last week. */
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { hourAt } from '../../foundation/time.ts';
-import { leastAvailableQuery } from '../../inputs/catalogue/disk-inputs.ts';
-import { askHours, type HourlySeries } from '../../inputs/queries/hours.ts';
-import { type QueryScope, series } from '../../inputs/queries/scope.ts';
-import { createTimer, runTimed } from '../../inputs/refresh/schedule.ts';
-import { maxBy } from '../../prometheus/promql.ts';
-import type { DiskHour } from '../../ranking/disk-cycles.ts';
+
+import { hourAt } from '../../base/foundation/time.ts';
+import { maxBy } from '../../base/prometheus/promql.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { leastAvailableQuery } from '../../rank/inputs/catalogue/disk-inputs.ts';
+import { askHours, type HourlySeries } from '../../rank/inputs/queries/hours.ts';
+import { type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
+import { createTimer, runTimed } from '../../rank/inputs/refresh/schedule.ts';
+import type { DiskHour } from '../../rank/ranking/disk-cycles.ts';
 import type { NodesQuestion } from './node-usage.ts';
 
 interface WantedDisk {

@@ -1,17 +1,17 @@
 /** Reads how fast the disks of nodes fill up. */
 
-import { mountOf } from '../../cluster/disk-and-pids.ts';
-import { joinKey } from '../../cluster/keys.ts';
-import { configurableDiskSignals } from '../../config/disk-settings.ts';
-import { availableField, availableOnMountsQuery } from '../../inputs/catalogue/disk-inputs.ts';
-import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { subtract } from '../../kubelet/headroom.ts';
-import type { DiskOrPidSignal } from '../../kubelet/threshold.ts';
-import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
-import { turningPoints, withPrecedents } from '../../ranking/disk-cycles.ts';
-import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../../ranking/near-eviction.ts';
-import { type ByDiskOrPidSignal, type Growth, rowOf } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { configurableDiskSignals } from '../../base/config/disk-settings.ts';
+import { subtract } from '../../base/kubelet/headroom.ts';
+import type { DiskOrPidSignal } from '../../base/kubelet/threshold.ts';
+import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
+import { mountOf } from '../../rank/cluster/disk-and-pids.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { availableField, availableOnMountsQuery } from '../../rank/inputs/catalogue/disk-inputs.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { turningPoints, withPrecedents } from '../../rank/ranking/disk-cycles.ts';
+import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../../rank/ranking/near-eviction.ts';
+import { type ByDiskOrPidSignal, type Growth, rowOf } from '../../rank/ranking/signal-row.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';

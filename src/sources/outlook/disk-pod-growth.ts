@@ -1,14 +1,15 @@
 /** Reads which pod fills the disk of a node. Only the few nodes that are short of disk space are queried. */
-import type { FastestPod } from '../../cluster/disk-and-pids.ts';
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { podDiskUsageQuery } from '../../inputs/catalogue/disk-inputs.ts';
-import { askByName, askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { subtract } from '../../kubelet/headroom.ts';
-import { oneOf } from '../../prometheus/promql.ts';
-import { notableDiskGrowthBytes, projectGrowth } from '../../ranking/near-eviction.ts';
-import { rowOf } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
-import { isDanger, nearestOfResource, verdictOf } from '../../ranking/worst-signal.ts';
+
+import { subtract } from '../../base/kubelet/headroom.ts';
+import { oneOf } from '../../base/prometheus/promql.ts';
+import type { FastestPod } from '../../rank/cluster/disk-and-pids.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { podDiskUsageQuery } from '../../rank/inputs/catalogue/disk-inputs.ts';
+import { askByName, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { notableDiskGrowthBytes, projectGrowth } from '../../rank/ranking/near-eviction.ts';
+import { rowOf } from '../../rank/ranking/signal-row.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import { isDanger, nearestOfResource, verdictOf } from '../../rank/ranking/worst-signal.ts';
 import { atSpanStarts } from './node-growth.ts';
 import type { NodesQuestion } from './node-usage.ts';
 

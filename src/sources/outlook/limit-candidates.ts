@@ -1,15 +1,15 @@
 /** Finds containers that may be growing into their limit. That is costly for all containers, so a cheaper query names suspects. */
 
+import type { Sample } from '../../base/prometheus/client.ts';
 import {
   limitRatioQuery,
   mayReachLimitQuery,
   projectedRatioQuery,
-} from '../../inputs/containers/limit-queries.ts';
-import { askByName, askSamples, partsOfAll, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import type { QueryScope } from '../../inputs/queries/scope.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { timeScales, watchedRatio } from '../../ranking/limit-growth.ts';
+} from '../../rank/inputs/containers/limit-queries.ts';
+import { askByName, askSamples, partsOfAll, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { timeScales, watchedRatio } from '../../rank/ranking/limit-growth.ts';
 
 /** The history of this many containers is read, the fullest first. */
 const maxGrowingContainers = 200;

@@ -2,15 +2,20 @@
  * Chooses the containers whose limits are watched. This compares all containers, so the service doesn't do it at every refresh.
  */
 
-import { sortBy } from '../../foundation/sort.ts';
-import { hourAt } from '../../foundation/time.ts';
-import { limitRatioQuery, podRunsQuery } from '../../inputs/containers/limit-queries.ts';
-import { askByName, askSamples, maxObjectsByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { createTimer } from '../../inputs/refresh/schedule.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import type { Sample } from '../../prometheus/client.ts';
-import { mayReachLimit } from '../../ranking/limit-growth.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import type { Sample } from '../../base/prometheus/client.ts';
+import { limitRatioQuery, podRunsQuery } from '../../rank/inputs/containers/limit-queries.ts';
+import {
+  askByName,
+  askSamples,
+  maxObjectsByName,
+  type Question,
+} from '../../rank/inputs/queries/ask-in-parts.ts';
+import { createTimer } from '../../rank/inputs/refresh/schedule.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { mayReachLimit } from '../../rank/ranking/limit-growth.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { type Runs, readRuns } from './container-runs.ts';
 import { askComingCandidates, scannedRatio } from './limit-candidates.ts';
 import { containerKey } from './node-growth.ts';

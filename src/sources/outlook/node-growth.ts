@@ -5,16 +5,22 @@
  * container grow only up to its own limit. It makes these corrections for up to 1,000 pods, beginning with the fullest of
  * the growing nodes.
  */
-import { joinKey, podKey } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { valueAt } from '../../foundation/maps.ts';
-import { containerLimitQuery, containerUsageQuery } from '../../inputs/containers/container-limits.ts';
-import { askByName, askSamples, maxObjectsByName, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import type { LabelKeys } from '../../inputs/queries/scope.ts';
-import { valuesOf } from '../../inputs/workloads/owner-inputs.ts';
-import { add, nearestThreshold, subtract } from '../../kubelet/headroom.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import type { Sample } from '../../prometheus/client.ts';
+
+import { valueAt } from '../../base/foundation/maps.ts';
+import { add, nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
+import type { Sample } from '../../base/prometheus/client.ts';
+import { joinKey, podKey } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { containerLimitQuery, containerUsageQuery } from '../../rank/inputs/containers/container-limits.ts';
+import {
+  askByName,
+  askSamples,
+  maxObjectsByName,
+  type Question,
+} from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { LabelKeys } from '../../rank/inputs/queries/scope.ts';
+import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import {
   dependsOnContainers,
   type GrowingContainer,
@@ -27,10 +33,10 @@ import {
   spanMinutes,
   trendOf,
   type UsageAgo,
-} from '../../ranking/near-eviction.ts';
-import { headroomWith, type NodeUsage } from '../../ranking/node-days.ts';
-import type { Growth } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+} from '../../rank/ranking/near-eviction.ts';
+import { headroomWith, type NodeUsage } from '../../rank/ranking/node-days.ts';
+import type { Growth } from '../../rank/ranking/signal-row.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
 /** Containers are grouped by `podKey`. */

@@ -1,11 +1,11 @@
-import { joinKey } from '../../cluster/keys.ts';
-import type { FindNode } from '../../cluster/nodes.ts';
-import { valueAt } from '../../foundation/maps.ts';
-import { nodeUsageQueries, onFewNodes } from '../../inputs/catalogue/node-peaks.ts';
-import { askHistoryInParts, askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { narrow } from '../../inputs/queries/scope.ts';
-import type { NodeUsage } from '../../ranking/node-days.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { FindNode } from '../../rank/cluster/nodes.ts';
+import { nodeUsageQueries, onFewNodes } from '../../rank/inputs/catalogue/node-peaks.ts';
+import { askHistoryInParts, askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { narrow } from '../../rank/inputs/queries/scope.ts';
+import type { NodeUsage } from '../../rank/ranking/node-days.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 
 export interface NodesQuestion extends Question {
   readonly nodes: readonly RankedNode[];

@@ -3,22 +3,22 @@
  * each warning has been pending, so that it warns at the same time as one that kept running.
  */
 
-import { mountOf } from '../../cluster/disk-and-pids.ts';
-import { joinKey } from '../../cluster/keys.ts';
-import { configurableDiskSignals } from '../../config/disk-settings.ts';
-import { valueAt } from '../../foundation/maps.ts';
-import { extend } from '../../foundation/objects.ts';
-import { minuteMs } from '../../foundation/time.ts';
-import { availableField } from '../../inputs/catalogue/disk-inputs.ts';
-import { subtract } from '../../kubelet/headroom.ts';
-import type { Answer, PrometheusClient, Series } from '../../prometheus/client.ts';
-import { incompleteAnswer } from '../../prometheus/witness.ts';
-import { isNearEviction, projectGrowth, spanMinutes, trendOf } from '../../ranking/near-eviction.ts';
-import type { RowSignal } from '../../ranking/signal-row.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
-import type { PastTrends, TimedTrend } from '../../ranking/trend.ts';
-import { holdMinutes, waitMinutes } from '../../ranking/warning-wait.ts';
-import { isDanger } from '../../ranking/worst-signal.ts';
+import { configurableDiskSignals } from '../../base/config/disk-settings.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
+import { extend } from '../../base/foundation/objects.ts';
+import { minuteMs } from '../../base/foundation/time.ts';
+import { subtract } from '../../base/kubelet/headroom.ts';
+import type { Answer, PrometheusClient, Series } from '../../base/prometheus/client.ts';
+import { incompleteAnswer } from '../../base/prometheus/witness.ts';
+import { mountOf } from '../../rank/cluster/disk-and-pids.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { availableField } from '../../rank/inputs/catalogue/disk-inputs.ts';
+import { isNearEviction, projectGrowth, spanMinutes, trendOf } from '../../rank/ranking/near-eviction.ts';
+import type { RowSignal } from '../../rank/ranking/signal-row.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { PastTrends, TimedTrend } from '../../rank/ranking/trend.ts';
+import { holdMinutes, waitMinutes } from '../../rank/ranking/warning-wait.ts';
+import { isDanger } from '../../rank/ranking/worst-signal.ts';
 import { readAvailable } from './disk-growth.ts';
 import { fallSince } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';

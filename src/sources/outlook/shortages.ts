@@ -7,20 +7,20 @@
  * silent nodes have the state unknown.
  */
 
-import { causeOfShortage } from '../../advice/causes/node-memory.ts';
-import type { LastShortage, Node, ShortageCause } from '../../cluster/cluster.ts';
-import { joinKey } from '../../cluster/keys.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { hourMs, minuteMs } from '../../foundation/time.ts';
-import { momentOf, newestFirst, type PodEnd } from '../../incidents/pod-end.ts';
-import { collectNodeHour, nodeQueries } from '../../inputs/incidents/node-hour.ts';
-import type { Backend, Question } from '../../inputs/queries/ask-in-parts.ts';
-import { killCause } from '../../kubelet/kill-cause.ts';
-import type { Series } from '../../prometheus/client.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import { rangeUntil } from '../../prometheus/range-until.ts';
-import { tightAmount } from '../../ranking/signal-state.ts';
-import type { RankedNode } from '../../ranking/snapshot.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { hourMs, minuteMs } from '../../base/foundation/time.ts';
+import { killCause } from '../../base/kubelet/kill-cause.ts';
+import type { Series } from '../../base/prometheus/client.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { rangeUntil } from '../../base/prometheus/range-until.ts';
+import { causeOfShortage } from '../../explain/advice/causes/node-memory.ts';
+import { momentOf, newestFirst, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import type { LastShortage, Node, ShortageCause } from '../../rank/cluster/cluster.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { collectNodeHour, nodeQueries } from '../../rank/inputs/incidents/node-hour.ts';
+import type { Backend, Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { tightAmount } from '../../rank/ranking/signal-state.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { keyOfNode } from './node-usage.ts';
 
 /** How far back the last samples of a silent node are looked for. */

@@ -1,11 +1,12 @@
 /** Where the growth of a container ended in earlier pods of its workload. */
-import type { OwnedPod } from '../../cluster/pod.ts';
-import { ownerNameOf } from '../../cluster/role.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { heldQuery } from '../../inputs/queries/memory-kinds.ts';
-import { inCluster, type LabelKeys, series } from '../../inputs/queries/scope.ts';
-import { oomKilledReason } from '../../kubelet/ending-cause.ts';
-import { labelMatcher, oneOf, quoteRegex } from '../../prometheus/promql.ts';
+
+import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
+import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
+import type { OwnedPod } from '../../rank/cluster/pod.ts';
+import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { heldQuery } from '../../rank/inputs/queries/memory-kinds.ts';
+import { inCluster, type LabelKeys, series } from '../../rank/inputs/queries/scope.ts';
 
 interface StartedContainer {
   readonly pod: OwnedPod;

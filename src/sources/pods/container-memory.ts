@@ -1,8 +1,10 @@
-import type { MemoryByContainer } from '../../cluster/container-memory.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { scopeOfName } from '../../inputs/queries/lifetimes.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { maxBy, minBy, overRange, withLabel } from '../../base/prometheus/promql.ts';
+import type { MemoryByContainer } from '../../rank/cluster/container-memory.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { scopeOfName } from '../../rank/inputs/queries/lifetimes.ts';
 import {
   anonymousMetric,
   cgroupLimitMetric,
@@ -11,10 +13,8 @@ import {
   kindQueries,
   withoutCacheQuery,
   workingSetMetric,
-} from '../../inputs/queries/memory-kinds.ts';
-import { containerSeries, sampledSince } from '../../inputs/queries/usage-sources.ts';
-import { PrometheusError } from '../../prometheus/failures.ts';
-import { maxBy, minBy, overRange, withLabel } from '../../prometheus/promql.ts';
+} from '../../rank/inputs/queries/memory-kinds.ts';
+import { containerSeries, sampledSince } from '../../rank/inputs/queries/usage-sources.ts';
 
 /** The memory of one pod's containers, in one query. Undefined if it fails. */
 export async function readContainerMemory(

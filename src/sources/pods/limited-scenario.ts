@@ -1,7 +1,11 @@
-import type { PodChange, Scenario } from '../../advice/simulation/scenario.ts';
-import { growingPods, type LimitedScenario, withinLimits } from '../../advice/simulation/scenario-limits.ts';
-import type { PodSpec } from '../../kubelet/pod-spec.ts';
-import type { FoundPod, RankedNode } from '../../ranking/snapshot.ts';
+import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
+import type { PodChange, Scenario } from '../../explain/advice/simulation/scenario.ts';
+import {
+  growingPods,
+  type LimitedScenario,
+  withinLimits,
+} from '../../explain/advice/simulation/scenario-limits.ts';
+import type { FoundPod, RankedNode } from '../../rank/ranking/snapshot.ts';
 import type { PodDetailOutcome } from './pod-detail.ts';
 
 /** Reads the limits of the pods that grow in a scenario, one pod at a time, and applies them. */

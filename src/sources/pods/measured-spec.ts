@@ -1,5 +1,5 @@
-import type { PodResources } from '../../cluster/kubernetes-cluster.ts';
-import type { MeasuredSpec } from '../../sizing/request-change.ts';
+import type { MeasuredSpec } from '../../explain/sizing/request-change.ts';
+import type { PodResources } from '../../rank/cluster/kubernetes-cluster.ts';
 
 /** The spec of a pod with the usage of each container, from the kubelet's summary. */
 export function measuredSpec({ object, stats }: PodResources): MeasuredSpec {

@@ -1,6 +1,6 @@
-import type { Pod } from '../../cluster/pod.ts';
-import { keptScheduling } from '../../ranking/kept-scheduling.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Loaded } from '../source.ts';
 
 export type PodLabels = Readonly<Record<string, string>>;

@@ -1,8 +1,9 @@
 /** The requests and limits of containers other than memory, which a new `resources` block must repeat. */
-import type { Pod } from '../../cluster/pod.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { highest, ofContainer } from '../../inputs/queries/source.ts';
-import { oneOf } from '../../prometheus/promql.ts';
+
+import { oneOf } from '../../base/prometheus/promql.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { highest, ofContainer } from '../../rank/inputs/queries/source.ts';
 
 export interface OtherResource {
   readonly namespace: string;

@@ -1,9 +1,9 @@
-import { type WaitingPod, waitingPodsOf } from '../../cluster/workload-facts.ts';
-import type { WorkloadName } from '../../cluster/workload-name.ts';
-import { containerRequests } from '../../inputs/catalogue/pod-inputs.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { narrow, series } from '../../inputs/queries/scope.ts';
-import { labelList, labelMatcher, quoteRegex } from '../../prometheus/promql.ts';
+import { labelList, labelMatcher, quoteRegex } from '../../base/prometheus/promql.ts';
+import { type WaitingPod, waitingPodsOf } from '../../rank/cluster/workload-facts.ts';
+import type { WorkloadName } from '../../rank/cluster/workload-name.ts';
+import { containerRequests } from '../../rank/inputs/catalogue/pod-inputs.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { narrow, series } from '../../rank/inputs/queries/scope.ts';
 
 /** What a controller appends to its name: an ordinal, or a revision and five random characters. */
 const podEnd = '-([0-9]+|([a-z0-9]{6,10}-)?[a-z0-9]{5})';

@@ -1,15 +1,15 @@
 /** The extras that compute the capacity of pools from their facts and the plan. */
 
-import { failureText } from '../../cluster/extra-problems.ts';
-import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { details } from '../../inputs/refresh/extra-inputs.ts';
-import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
-import { capacityInSteps, type NodeEvictions } from '../../placement/capacity.ts';
-import { isCordoned } from '../../placement/node-pools.ts';
-import { type Removals, removalsInSteps, withRemovals } from '../../placement/removable-nodes.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { capacityInSteps, type NodeEvictions } from '../../plan/placement/capacity.ts';
+import { isCordoned } from '../../plan/placement/node-pools.ts';
+import { type Removals, removalsInSteps, withRemovals } from '../../plan/placement/removable-nodes.ts';
+import { failureText } from '../../rank/cluster/extra-problems.ts';
+import type { ClusterCapacity } from '../../rank/cluster/pool-figures.ts';
+import { details } from '../../rank/inputs/refresh/extra-inputs.ts';
+import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
 import { nodeDays } from '../extras/node-outlook.ts';
 import { plan } from '../extras/plan.ts';

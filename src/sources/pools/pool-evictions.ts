@@ -1,8 +1,8 @@
 /** The evictions for memory on each node in the window. */
-import { type EvictionHistory, isForMemory } from '../../incidents/evictions.ts';
-import { momentOf } from '../../incidents/pod-end.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import type { NodeEvictions } from '../../placement/capacity.ts';
+import { type EvictionHistory, isForMemory } from '../../explain/incidents/evictions.ts';
+import { momentOf } from '../../explain/incidents/pod-end.ts';
+import type { NodeEvictions } from '../../plan/placement/capacity.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { findEndHistory } from '../incidents/series-ends.ts';
 import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
 

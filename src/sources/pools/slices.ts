@@ -1,5 +1,5 @@
-import { hourMs } from '../../foundation/time.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 /** After `sinceMs`, up to and including `untilMs`. */
 interface Slice {

@@ -1,8 +1,8 @@
 /** Adds the pods that have waited for a node for some time. */
-import { type WaitingPod, waitingPodsOf } from '../../cluster/workload-facts.ts';
-import { waitingQuery } from '../../inputs/pools/pool-queries.ts';
-import { askSamples } from '../../inputs/queries/ask-in-parts.ts';
-import { every } from '../../inputs/refresh/schedule.ts';
+import { type WaitingPod, waitingPodsOf } from '../../rank/cluster/workload-facts.ts';
+import { waitingQuery } from '../../rank/inputs/pools/pool-queries.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { every } from '../../rank/inputs/refresh/schedule.ts';
 import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
 
 export const waitingPods: SnapshotExtra<readonly WaitingPod[], object> = {

@@ -1,7 +1,7 @@
-import { problem } from '../../cluster/problem.ts';
-import { describeError } from '../../foundation/errors.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
-import { noSizes, withSizes } from '../../review/sized-snapshot.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { noSizes, withSizes } from '../../plan/review/sized-snapshot.ts';
+import { problem } from '../../rank/cluster/problem.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 /** What is left to publish if putting the results of the extras together fails, which no single extra can catch. */
 export function coreAlone(snapshot: Snapshot, error: unknown): Snapshot {

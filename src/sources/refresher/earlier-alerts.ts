@@ -1,12 +1,12 @@
 /** Restores the alert state after a restart, from the series that Prometheus scraped from the previous process. */
 
-import type { AlertState } from '../../dangers/alert-state.ts';
-import { type EndKind, type EndProgress, progressKeptMs } from '../../dangers/end-progress.ts';
-import { minuteMs } from '../../foundation/time.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { series } from '../../inputs/queries/scope.ts';
-import type { Series } from '../../prometheus/client.ts';
-import { rangeUntil } from '../../prometheus/range-until.ts';
+import { minuteMs } from '../../base/foundation/time.ts';
+import type { Series } from '../../base/prometheus/client.ts';
+import { rangeUntil } from '../../base/prometheus/range-until.ts';
+import type { AlertState } from '../../explain/dangers/alert-state.ts';
+import { type EndKind, type EndProgress, progressKeptMs } from '../../explain/dangers/end-progress.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
 import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
 import type { AlertFacts } from './recent-ends.ts';
 

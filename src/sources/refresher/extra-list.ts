@@ -1,8 +1,8 @@
 /** All extras. The service runs them all, and a command those that it needs. The reference prints this list. */
 
-import { details, owners } from '../../inputs/refresh/extra-inputs.ts';
-import type { ExtraInfo } from '../../inputs/refresh/extras.ts';
-import { orphans } from '../../inputs/refresh/pod-list.ts';
+import { details, owners } from '../../rank/inputs/refresh/extra-inputs.ts';
+import type { ExtraInfo } from '../../rank/inputs/refresh/extras.ts';
+import { orphans } from '../../rank/inputs/refresh/pod-list.ts';
 import { cpu } from '../extras/cpu.ts';
 import { optOuts, teams } from '../extras/labels.ts';
 import { nodeDays, waits } from '../extras/node-outlook.ts';

@@ -1,11 +1,12 @@
 /** The evictions and kills of the last hour, for the alerts of the service. */
-import type { RecentEnds } from '../../dangers/alert-state.ts';
-import type { EvictionHistory } from '../../incidents/evictions.ts';
-import { mayBeSamePod, momentOf, type PodEnd } from '../../incidents/pod-end.ts';
-import type { QueryScope } from '../../inputs/queries/scope.ts';
-import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
-import type { Series } from '../../prometheus/client.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+
+import type { Series } from '../../base/prometheus/client.ts';
+import type { RecentEnds } from '../../explain/dangers/alert-state.ts';
+import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
+import { mayBeSamePod, momentOf, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
+import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { SnapshotExtra } from '../extras/snapshot-extra.ts';
 import { createEvictionSearch, type EvictionSearch } from '../incidents/eviction-search.ts';
 import { createEvictionSigns } from '../incidents/eviction-signs.ts';

@@ -1,19 +1,23 @@
-import { extraProblems } from '../../cluster/extra-problems.ts';
-import type { WorkloadKey } from '../../cluster/pod.ts';
-import { workloadText } from '../../cluster/workload.ts';
-import type { Config } from '../../config/options.ts';
-import { describeError } from '../../foundation/errors.ts';
-import type { Logger } from '../../foundation/logger.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { withEvidence } from '../../inputs/audit/evidence.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { createExtraRunner, type Deadline, type ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
-import { createInputCollector } from '../../inputs/refresh/refresh-inputs.ts';
-import { serviceAccountConnection } from '../../kubernetes/api.ts';
-import { createPodSpecWatch } from '../../kubernetes/pod-spec-watch.ts';
-import type { PrometheusClient } from '../../prometheus/client.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
-import { groupPods } from '../../ranking/workload-pods.ts';
+import type { Config } from '../../base/config/options.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import type { Logger } from '../../base/foundation/logger.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { serviceAccountConnection } from '../../base/kubernetes/api.ts';
+import { createPodSpecWatch } from '../../base/kubernetes/pod-spec-watch.ts';
+import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import { extraProblems } from '../../rank/cluster/extra-problems.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import {
+  createExtraRunner,
+  type Deadline,
+  type ExtraRunner,
+} from '../../rank/inputs/refresh/extra-runner.ts';
+import { createInputCollector } from '../../rank/inputs/refresh/refresh-inputs.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { roles } from '../extras/sizing.ts';
 import { applyExtras } from '../extras/snapshot-extra.ts';
 import { createLedgerReader, type LedgerReader } from '../ledger/reader.ts';

@@ -1,10 +1,10 @@
 /** Reads what ties pods to nodes, for a command. The service has only the series. */
 
-import { unknownConstraints } from '../../cluster/constraints.ts';
-import type { SchedulingFacts } from '../../cluster/scheduling.ts';
-import { listConstraintObjects, listVolumes, podRulesOf } from '../../kubernetes/constraint-objects.ts';
-import { withConstraintObjects, withConstraints } from '../../placement/volumes.ts';
-import { clustersIn, type Snapshot } from '../../ranking/snapshot.ts';
+import { listConstraintObjects, listVolumes, podRulesOf } from '../../base/kubernetes/constraint-objects.ts';
+import { withConstraintObjects, withConstraints } from '../../plan/placement/volumes.ts';
+import { unknownConstraints } from '../../rank/cluster/constraints.ts';
+import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
 import { poolNames, volumes } from '../extras/pool-facts.ts';
 import { applyExtrasOnce } from '../extras/snapshot-extra.ts';

@@ -1,9 +1,10 @@
 /** The most that cgroups have held since they started. A review needs it to lower a limit, or to advise that. */
-import { clusterOf, joinKey } from '../../cluster/keys.ts';
-import { askSamples, type Question } from '../../inputs/queries/ask-in-parts.ts';
-import { containerSeries, podCgroupSeries, usageKeys } from '../../inputs/queries/usage-sources.ts';
-import { maxBy } from '../../prometheus/promql.ts';
-import type { CorrectionFacts } from '../../review/corrections.ts';
+
+import { maxBy } from '../../base/prometheus/promql.ts';
+import type { CorrectionFacts } from '../../plan/review/corrections.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { containerSeries, podCgroupSeries, usageKeys } from '../../rank/inputs/queries/usage-sources.ts';
 
 /** @throws PrometheusError */
 export async function readHighWaterMarks(question: Question): Promise<CorrectionFacts['markOf']> {

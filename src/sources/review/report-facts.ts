@@ -1,9 +1,9 @@
-import { allowListRemedy } from '../../cluster/allow-list.ts';
-import { extraProblems } from '../../cluster/extra-problems.ts';
-import type { ClusterCapacity } from '../../cluster/pool-figures.ts';
-import type { EvictionHistory } from '../../incidents/evictions.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
+import { allowListRemedy } from '../../rank/cluster/allow-list.ts';
+import { extraProblems } from '../../rank/cluster/extra-problems.ts';
+import type { ClusterCapacity } from '../../rank/cluster/pool-figures.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { poolNames } from '../extras/pool-facts.ts';
 import { applyExtras } from '../extras/snapshot-extra.ts';
 import { type KnownEvictions, pools, removableNodes } from '../pools/capacity-extras.ts';

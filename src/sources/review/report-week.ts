@@ -1,11 +1,11 @@
 /** The history that a report needs in addition to that of pods. It doesn't depend on theirs, so both can be read side by side. */
 
-import { describeError } from '../../foundation/errors.ts';
-import type { EvictionHistory } from '../../incidents/evictions.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import type { ExtraRunner } from '../../inputs/refresh/extra-runner.ts';
-import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
+import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';

@@ -1,9 +1,9 @@
-import { objectScheduling, type SchedulingFacts } from '../../cluster/scheduling.ts';
-import { schedulingWithCpu } from '../../cluster/scheduling-series.ts';
-import { collectCpu } from '../../inputs/catalogue/scheduling-inputs.ts';
-import { createNodeWeek } from '../../ledger/node-week.ts';
-import { keptScheduling } from '../../ranking/kept-scheduling.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
+import { objectScheduling, type SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import { schedulingWithCpu } from '../../rank/cluster/scheduling-series.ts';
+import { collectCpu } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
+import { createNodeWeek } from '../../rank/ledger/node-week.ts';
+import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
 import { readPastNodes } from '../nodes/lives.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';

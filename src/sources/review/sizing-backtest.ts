@@ -1,14 +1,14 @@
 /** Sizes workloads as `review` would have at an earlier time, and reads what they used afterwards. */
 
-import type { WorkloadKey } from '../../cluster/pod.ts';
-import { workloadText } from '../../cluster/workload.ts';
-import { describeError } from '../../foundation/errors.ts';
-import { dayMs, formatMoment, hourMs } from '../../foundation/time.ts';
-import { series } from '../../inputs/queries/scope.ts';
-import { isCanceled, PrometheusError } from '../../prometheus/failures.ts';
-import type { Snapshot } from '../../ranking/snapshot.ts';
-import { groupPods } from '../../ranking/workload-pods.ts';
-import { type LaterUsage, type SizingTrial, trySizing } from '../../review/sizing-trial.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { dayMs, formatMoment, hourMs } from '../../base/foundation/time.ts';
+import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
+import { type LaterUsage, type SizingTrial, trySizing } from '../../plan/review/sizing-trial.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { SourceBackend } from '../backend.ts';
 import { type PrometheusReading, readPrometheus } from '../prometheus.ts';
 import { UnusableInputsError } from '../refresh.ts';

@@ -3,21 +3,21 @@
  * because its distances ignored the memory limit of all pods. What the format never held is unknown.
  */
 import { z } from 'zod';
-import type { Node } from '../../cluster/cluster.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { problemKinds } from '../../cluster/problem.ts';
-import { quantityOfBytes } from '../../foundation/quantity.ts';
-import type { PodPeak } from '../../ledger/pod-peaks.ts';
-import { countPods, rankNode } from '../../ranking/rank-node.ts';
-import { withSignalRows } from '../../ranking/signal-rows.ts';
+import { quantityOfBytes } from '../../base/foundation/quantity.ts';
+import { recommendRequest } from '../../explain/sizing/recommendation.ts';
+import type { Node } from '../../rank/cluster/cluster.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { problemKinds } from '../../rank/cluster/problem.ts';
+import type { PodPeak } from '../../rank/ledger/pod-peaks.ts';
+import { countPods, rankNode } from '../../rank/ranking/rank-node.ts';
+import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
 import {
   isHistoryKnown,
   type RankedNode,
   type RankedPod,
   type Snapshot,
   type WorkloadSummary,
-} from '../../ranking/snapshot.ts';
-import { recommendRequest } from '../../sizing/recommendation.ts';
+} from '../../rank/ranking/snapshot.ts';
 import { readHourlyPeaks } from './from-stored.ts';
 
 function known<Value>(schema: z.ZodType<Value>): z.ZodType<Value | undefined> {

@@ -1,9 +1,16 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
-import type { Pod } from '../../cluster/pod.ts';
-import { extend } from '../../foundation/objects.ts';
-import { withSignalRows } from '../../ranking/signal-rows.ts';
-import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
-import type { HourlyPeaks } from '../../sizing/hourly-peaks.ts';
+
+import { extend } from '../../base/foundation/objects.ts';
+import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
+import type {
+  PodOnBasis,
+  RankedNode,
+  RankedPod,
+  Snapshot,
+  WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredHourlyPeaks,

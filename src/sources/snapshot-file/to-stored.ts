@@ -1,8 +1,15 @@
 /** Converts a snapshot to format 4. */
-import type { Pod } from '../../cluster/pod.ts';
-import { nullForUnknown } from '../../foundation/json.ts';
-import { extend } from '../../foundation/objects.ts';
-import type { PodOnBasis, RankedNode, RankedPod, Snapshot, WorkloadSummary } from '../../ranking/snapshot.ts';
+
+import { nullForUnknown } from '../../base/foundation/json.ts';
+import { extend } from '../../base/foundation/objects.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type {
+  PodOnBasis,
+  RankedNode,
+  RankedPod,
+  Snapshot,
+  WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredNode,

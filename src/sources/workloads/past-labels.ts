@@ -1,17 +1,17 @@
 /** A workload without pods has the labels of its last pods. */
 
-import { clusterOf, podKey } from '../../cluster/keys.ts';
-import type { WorkloadKey } from '../../cluster/pod.ts';
-import { prefixOf, prefixOfFamily } from '../../cluster/pod-prefixes.ts';
-import { possibleFamilyOf } from '../../cluster/run-family.ts';
-import { commonestValue } from '../../cluster/teams.ts';
-import { workloadLookup, workloadText } from '../../cluster/workload.ts';
-import { groupBy } from '../../foundation/maps.ts';
-import { sortBy } from '../../foundation/sort.ts';
-import { hourMs } from '../../foundation/time.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { collectOwners } from '../../inputs/workloads/owner-inputs.ts';
-import { askPastLabels, exportedName } from '../../inputs/workloads/pod-labels.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { clusterOf, podKey } from '../../rank/cluster/keys.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { prefixOf, prefixOfFamily } from '../../rank/cluster/pod-prefixes.ts';
+import { possibleFamilyOf } from '../../rank/cluster/run-family.ts';
+import { commonestValue } from '../../rank/cluster/teams.ts';
+import { workloadLookup, workloadText } from '../../rank/cluster/workload.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { collectOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { askPastLabels, exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
 
 export interface PastWorkload {
   readonly workload: WorkloadKey;

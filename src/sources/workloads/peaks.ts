@@ -2,24 +2,25 @@
  * Reads the peaks of workloads for a table, without the whole ledger. The peaks of pods give an estimate. Only if replaced
  * pods were clearly higher than the running ones is the history read, which leaves out a rollback or a fixed leak.
  */
-import { clusterOf } from '../../cluster/keys.ts';
-import type { Pod } from '../../cluster/pod.ts';
-import { ownerText, workloadText } from '../../cluster/workload.ts';
-import { groupBy, valueAt } from '../../foundation/maps.ts';
-import { finishAtOnce } from '../../foundation/steps.ts';
-import type { HourRange } from '../../foundation/time.ts';
-import { askPodPeaks } from '../../inputs/ledger/peak-inputs.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { estimateLookup, type NamedHours } from '../../ledger/estimate.ts';
-import { highest, listHours } from '../../ledger/hour-rows.ts';
-import { hoursIn, rangesOf } from '../../ledger/hour-states.ts';
-import { createLedger, windowAt } from '../../ledger/ledger.ts';
-import { keyOfPod } from '../../ledger/pod-peaks.ts';
-import { forHistory } from '../../prometheus/history-client.ts';
-import { allWorkloads, type Snapshot } from '../../ranking/snapshot.ts';
-import { isClearlyHigher, type WorkloadPeak } from '../../ranking/workload-standings.ts';
-import { sizesOf } from '../../review/sized-snapshot.ts';
-import { summarizeHourlyPeaks } from '../../sizing/hourly-peaks.ts';
+
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { finishAtOnce } from '../../base/foundation/steps.ts';
+import type { HourRange } from '../../base/foundation/time.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
+import { sizesOf } from '../../plan/review/sized-snapshot.ts';
+import { clusterOf } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
+import { askPodPeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { estimateLookup, type NamedHours } from '../../rank/ledger/estimate.ts';
+import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
+import { createLedger, windowAt } from '../../rank/ledger/ledger.ts';
+import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
+import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isClearlyHigher, type WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
 import { createLedgerReader } from '../ledger/reader.ts';
 import { type LedgerRefresh, usageSourceOf } from '../ledger/reading.ts';
 import { scopeOfPart, select } from '../ledger/selection.ts';

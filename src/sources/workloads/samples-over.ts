@@ -1,14 +1,15 @@
 /** Counts the samples over a request in each hour, for many workloads in few queries. */
-import { joinKey } from '../../cluster/keys.ts';
-import { isPodOf, type PodPrefixes } from '../../cluster/pod-prefixes.ts';
-import { groupBy, valueAt } from '../../foundation/maps.ts';
-import { hourAt } from '../../foundation/time.ts';
-import type { Backend } from '../../inputs/queries/ask-in-parts.ts';
-import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
-import type { StepsQuestion } from '../../inputs/workloads/usage-steps.ts';
-import { askUsageSteps, usageStepMs } from '../../inputs/workloads/usage-steps.ts';
-import type { Series } from '../../prometheus/client.ts';
-import type { WorkloadSummary } from '../../ranking/snapshot.ts';
+
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import type { Series } from '../../base/prometheus/client.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { isPodOf, type PodPrefixes } from '../../rank/cluster/pod-prefixes.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { StepsQuestion } from '../../rank/inputs/workloads/usage-steps.ts';
+import { askUsageSteps, usageStepMs } from '../../rank/inputs/workloads/usage-steps.ts';
+import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
 
 /** One entry for each hour of the window. */
 export interface Counts {

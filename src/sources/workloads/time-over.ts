@@ -1,26 +1,10 @@
 /** Measures the time that workloads spend over their requests. An hour is read only if its peak was over. */
 
-import { joinKey } from '../../cluster/keys.ts';
-import { prefixLookup } from '../../cluster/pod-prefixes.ts';
-import { workloadText } from '../../cluster/workload.ts';
-import { finishInBackground } from '../../foundation/background.ts';
-import { extend } from '../../foundation/objects.ts';
-import type { Steps } from '../../foundation/steps.ts';
-import { hourAt } from '../../foundation/time.ts';
-import type { Question } from '../../inputs/queries/ask-in-parts.ts';
-import { fewNamesBytes } from '../../inputs/queries/ask-in-parts.ts';
-import type { UsageSource } from '../../inputs/queries/usage-sources.ts';
-import { stepsIn } from '../../inputs/workloads/usage-steps.ts';
-import { lastCompleteHour } from '../../ledger/ledger.ts';
-import {
-  allWorkloads,
-  isRunOfFamily,
-  mapWorkloads,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../ranking/snapshot.ts';
-import { groupPods } from '../../ranking/workload-pods.ts';
-import type { History } from '../../sizing/history.ts';
+import { finishInBackground } from '../../base/foundation/background.ts';
+import { extend } from '../../base/foundation/objects.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import type { History } from '../../explain/sizing/history.ts';
 import {
   comesInRuns,
   exceededRequests,
@@ -28,7 +12,23 @@ import {
   largeHours,
   type TimeOver,
   timeOverOf,
-} from '../../sizing/time-over.ts';
+} from '../../explain/sizing/time-over.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { prefixLookup } from '../../rank/cluster/pod-prefixes.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
+import { stepsIn } from '../../rank/inputs/workloads/usage-steps.ts';
+import { lastCompleteHour } from '../../rank/ledger/ledger.ts';
+import {
+  allWorkloads,
+  isRunOfFamily,
+  mapWorkloads,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
 import { batchesOf, type Counts, movedTo, prefixesOf, readBatch, type Subject } from './samples-over.ts';

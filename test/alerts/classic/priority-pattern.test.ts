@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { integersFrom, protectedPriorities } from '../../../src/alerts/classic/priority-pattern.ts';
+import { integersFrom, protectedPriorities } from '../../../src/show/alerts/classic/priority-pattern.ts';
 
 const priority = fc.oneof(
   fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),

@@ -6,8 +6,8 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../../demo/tools.ts';
 import { buildRuleFiles } from '../../../scripts/alerts/classic/rule-files.ts';
-import { parameterTable, readParameters } from '../../../src/alerts/classic/parameters.ts';
-import { groupBy } from '../../../src/foundation/maps.ts';
+import { groupBy } from '../../../src/base/foundation/maps.ts';
+import { parameterTable, readParameters } from '../../../src/show/alerts/classic/parameters.ts';
 
 const run = (command: string, ...args: string[]) => spawnSync(command, args, { encoding: 'utf8' });
 const built = buildRuleFiles(readParameters([]));

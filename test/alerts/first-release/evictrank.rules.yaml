@@ -1,4 +1,4 @@
-# Written by `npm run build:alerts` from src/alerts; change it there, or with --set.
+# Written by `npm run build:alerts` from src/show/alerts; change it there, or with --set.
 groups:
   - name: evictrank-pods
     rules:

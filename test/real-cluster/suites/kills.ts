@@ -1,7 +1,7 @@
 /** OOM kills: evictrank must name the kernel's victim beforehand, and state no wrong cause afterwards. The argument is a seed. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { mebibyte } from '../../../src/foundation/byte-units.ts';
+import { mebibyte } from '../../../src/base/foundation/byte-units.ts';
 import { queryInstant } from '../../support/prometheus.ts';
 import { startControlPlane } from '../control-plane.ts';
 import { querySeries } from '../full-recording.ts';

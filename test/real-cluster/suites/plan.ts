@@ -1,12 +1,12 @@
 /** Shows that a real API server admits the pods of every patch, under generated LimitRanges and quotas. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as fc from 'fast-check';
-import { noBounds } from '../../../src/cluster/namespace-bounds.ts';
-import { parseQuantity, quantityOfBytes, quantityToNumber } from '../../../src/foundation/quantity.ts';
-import { policyKinds } from '../../../src/kubernetes/namespace-policies.ts';
-import { planPatchSet } from '../../../src/review/patch-set.ts';
-import { reviewCapacity } from '../../../src/review/review.ts';
-import { noFacts } from '../../../src/review/workload-sizing.ts';
+import { parseQuantity, quantityOfBytes, quantityToNumber } from '../../../src/base/foundation/quantity.ts';
+import { policyKinds } from '../../../src/base/kubernetes/namespace-policies.ts';
+import { planPatchSet } from '../../../src/plan/review/patch-set.ts';
+import { reviewCapacity } from '../../../src/plan/review/review.ts';
+import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
+import { noBounds } from '../../../src/rank/cluster/namespace-bounds.ts';
 import { boundsFromObjects } from '../../../src/sources/namespaces/namespace-bounds.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { startControlPlane } from '../control-plane.ts';

@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { groupBy } from '../../../src/foundation/maps.ts';
-import { compareText } from '../../../src/foundation/text.ts';
-import type { Admission } from '../../../src/placement/admission.ts';
+import { groupBy } from '../../../src/base/foundation/maps.ts';
+import { compareText } from '../../../src/base/foundation/text.ts';
+import type { Admission } from '../../../src/plan/placement/admission.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
 import { writeProofSection } from '../proof-sections.ts';

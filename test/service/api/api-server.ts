@@ -1,15 +1,15 @@
 import { compare } from 'bcryptjs';
 import { onTestFinished } from 'vitest';
-import { type Logger, silentLogger } from '../../../src/foundation/logger.ts';
-import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import type { WebConfig } from '../../../src/service/access/web-config.ts';
-import { answerApi } from '../../../src/service/api.ts';
-import { type ListenSettings, listen } from '../../../src/service/listen.ts';
-import type { PackedText } from '../../../src/service/metrics/packed-text.ts';
-import { createServiceMetrics } from '../../../src/service/metrics/service-metrics.ts';
-import { createWebApp } from '../../../src/service/server.ts';
-import { HttpProblem } from '../../../src/service/shared/problem-details.ts';
-import type { RefreshState } from '../../../src/service/shared/refresh-state.ts';
+import { type Logger, silentLogger } from '../../../src/base/foundation/logger.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { WebConfig } from '../../../src/show/service/access/web-config.ts';
+import { answerApi } from '../../../src/show/service/api.ts';
+import { type ListenSettings, listen } from '../../../src/show/service/listen.ts';
+import type { PackedText } from '../../../src/show/service/metrics/packed-text.ts';
+import { createServiceMetrics } from '../../../src/show/service/metrics/service-metrics.ts';
+import { createWebApp } from '../../../src/show/service/server.ts';
+import { HttpProblem } from '../../../src/show/service/shared/problem-details.ts';
+import type { RefreshState } from '../../../src/show/service/shared/refresh-state.ts';
 import type { PastReader } from '../../../src/sources/past.ts';
 import type { PodDetailReader } from '../../../src/sources/pods/pod-detail.ts';
 

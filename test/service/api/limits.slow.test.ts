@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { clientLimits } from '../../../src/service/listen.ts';
+import { clientLimits } from '../../../src/show/service/listen.ts';
 import { startApi } from './api-server.ts';
 import { answerTo, open, schemes, tlsFor, within } from './raw-client.ts';
 import { sampleSnapshot } from './sample-data.ts';

@@ -1,8 +1,8 @@
 import Ajv from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
-import { openApiDocument } from '../../../src/service/openapi.ts';
-import { operations } from '../../../src/service/operations.ts';
-import type { Operation } from '../../../src/service/routes/operation.ts';
+import { openApiDocument } from '../../../src/show/service/openapi.ts';
+import { operations } from '../../../src/show/service/operations.ts';
+import type { Operation } from '../../../src/show/service/routes/operation.ts';
 import { type Reply, startApi } from './api-server.ts';
 import { sampleDetail, samplePast, sampleSnapshot } from './sample-data.ts';
 

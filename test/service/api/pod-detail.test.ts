@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
-import type { QueryScope } from '../../../src/inputs/queries/scope.ts';
+import type { QueryScope } from '../../../src/rank/inputs/queries/scope.ts';
 import { createPodDetailReader } from '../../../src/sources/pods/pod-detail.ts';
 import { clientFor } from '../../prometheus/settings.ts';
 import { startWireServer } from '../../prometheus/wire-server.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { answerApi, prepareNodeList } from '../../../src/service/api.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import { answerApi, prepareNodeList } from '../../../src/show/service/api.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 async function listNodes(snapshot: Snapshot) {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { planProtection } from '../../../src/advice/planner/protection.ts';
-import { written } from '../../../src/answers/schema.ts';
-import { podFilter } from '../../../src/cluster/pod.ts';
-import type { ApiDeps } from '../../../src/service/routes/operation.ts';
-import { getProtection } from '../../../src/service/routes/protection.ts';
+import { planProtection } from '../../../src/explain/advice/planner/protection.ts';
+import { podFilter } from '../../../src/rank/cluster/pod.ts';
+import { written } from '../../../src/show/answers/schema.ts';
+import type { ApiDeps } from '../../../src/show/service/routes/operation.ts';
+import { getProtection } from '../../../src/show/service/routes/protection.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 

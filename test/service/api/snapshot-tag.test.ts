@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Snapshot } from '../../../src/ranking/snapshot.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { startApi } from './api-server.ts';
 import { sampleSnapshot } from './sample-data.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nodeListOf } from '../../../src/answers/nodes.ts';
-import { disabledMetricWarnings } from '../../../src/service/metrics/disabled.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import { nodeListOf } from '../../../src/show/answers/nodes.ts';
+import { disabledMetricWarnings } from '../../../src/show/service/metrics/disabled.ts';
+import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 describe('--metrics.disable', () => {

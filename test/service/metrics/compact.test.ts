@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Pod } from '../../../src/cluster/pod.ts';
-import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { createPodChooser, holdMs, maxHeldPods } from '../../../src/service/metrics/pods-at-risk.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import { createPodChooser, holdMs, maxHeldPods } from '../../../src/show/service/metrics/pods-at-risk.ts';
+import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 const minuteMs = 60_000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { PodEnd } from '../../../src/incidents/pod-end.ts';
-import { maxEnds } from '../../../src/service/metrics/overview-gauges.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
+import { maxEnds } from '../../../src/show/service/metrics/overview-gauges.ts';
+import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 const snapshot = {

@@ -1,10 +1,10 @@
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { shortened } from '../../../src/service/metrics/gauge.ts';
-import { gzipWithTail } from '../../../src/service/metrics/packed-text.ts';
-import { packSnapshot, renderSnapshot } from '../../../src/service/metrics/render.ts';
-import { TextWriter } from '../../../src/service/metrics/text-writer.ts';
+import { shortened } from '../../../src/show/service/metrics/gauge.ts';
+import { gzipWithTail } from '../../../src/show/service/metrics/packed-text.ts';
+import { packSnapshot, renderSnapshot } from '../../../src/show/service/metrics/render.ts';
+import { TextWriter } from '../../../src/show/service/metrics/text-writer.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 it('writes every number as String does', () => {

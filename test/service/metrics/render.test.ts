@@ -2,9 +2,9 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { Counter, Gauge, Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import type { Snapshot } from '../../../src/ranking/snapshot.ts';
-import { gzipWithTail, packText } from '../../../src/service/metrics/packed-text.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import { gzipWithTail, packText } from '../../../src/show/service/metrics/packed-text.ts';
+import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 function render(snapshot: Snapshot, maxRank?: number): string {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Node } from '../../../src/cluster/cluster.ts';
-import { renderSnapshot } from '../../../src/service/metrics/render.ts';
-import { maxPodsInDanger } from '../../../src/service/metrics/threat-gauges.ts';
+import type { Node } from '../../../src/rank/cluster/cluster.ts';
+import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
+import { maxPodsInDanger } from '../../../src/show/service/metrics/threat-gauges.ts';
 import { nodeOf, podOf, snapshotOf } from '../../ranking/sample-snapshot.ts';
 
 function dangerSeries(nodes: readonly Node[], maxRank = 0): string[] {

@@ -1,6 +1,6 @@
 {{/*
 Like evictrank.tunedGroup, with teams: the general rules, then a copy for each of the settings that teams have.
-src/alerts/teams.ts does the same. Returns JSON.
+src/show/alerts/teams.ts does the same. Returns JSON.
 */}}
 {{- define "evictrank.teamGroup" -}}
 {{- $group := include "evictrank.tunedGroup" . | fromJson }}

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
-import { listContainers, type PodSpec, type Resources } from '../../../../src/kubelet/pod-spec.ts';
-import { parseList, parseObject } from '../../../../src/kubernetes/documents.ts';
-import { parseManifests } from '../../../../src/kubernetes/manifests.ts';
-import { includedPolicies } from '../../../../src/kubernetes/namespace-policies.ts';
-import { kinds, resources } from '../../../../src/kubernetes/objects.ts';
-import { admitWorkloads } from '../../../../src/placement/admission.ts';
-import { wantedWorkloads } from '../../../../src/placement/wanted-workloads.ts';
+import { listContainers, type PodSpec, type Resources } from '../../../../src/base/kubelet/pod-spec.ts';
+import { parseList, parseObject } from '../../../../src/base/kubernetes/documents.ts';
+import { parseManifests } from '../../../../src/base/kubernetes/manifests.ts';
+import { includedPolicies } from '../../../../src/base/kubernetes/namespace-policies.ts';
+import { kinds, resources } from '../../../../src/base/kubernetes/objects.ts';
+import { admitWorkloads } from '../../../../src/plan/placement/admission.ts';
+import { wantedWorkloads } from '../../../../src/plan/placement/wanted-workloads.ts';
 import { nodeOf, snapshotOf } from '../../../ranking/sample-snapshot.ts';
 
 export const recordingFile = fileURLToPath(new URL('recorded.json.gz', import.meta.url));

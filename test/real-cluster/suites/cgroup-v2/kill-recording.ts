@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Series } from '../../../../src/prometheus/client.ts';
+import type { Series } from '../../../../src/base/prometheus/client.ts';
 
 /** From the guest's kernel log. */
 export interface LoggedKill {

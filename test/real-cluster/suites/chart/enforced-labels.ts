@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { compareText } from '../../../../src/foundation/text.ts';
+import { compareText } from '../../../../src/base/foundation/text.ts';
 import { type KubernetesObject, only } from '../../../deploy/helm.ts';
 import { type ObserverOptions, prometheusUrl } from '../../observers.ts';
 import { until } from '../../processes.ts';

@@ -1,7 +1,7 @@
 /** A node without a memory threshold, on which the test makes the kernel kill containers. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { groupBy } from '../../../../src/foundation/maps.ts';
+import { groupBy } from '../../../../src/base/foundation/maps.ts';
 import type { KubernetesApi } from '../../kubernetes-api.ts';
 import { nodeAddress, startNode } from '../../node.ts';
 import { until } from '../../processes.ts';

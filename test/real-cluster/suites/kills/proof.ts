@@ -1,5 +1,5 @@
 /** The section of test/real-cluster/README.md. */
-import { groupBy } from '../../../../src/foundation/maps.ts';
+import { groupBy } from '../../../../src/base/foundation/maps.ts';
 import { podsMib, scrapeSeconds, testNodes } from './plan.ts';
 import type { KillRecording } from './recording.ts';
 import type { Explanation, Prediction, Score } from './score.ts';

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Series } from '../../../../src/prometheus/client.ts';
+import type { Series } from '../../../../src/base/prometheus/client.ts';
 import type { KernelKill } from './kernel-log.ts';
 import type { LimitKind, NodeKind } from './plan.ts';
 

@@ -8,8 +8,8 @@ import pLimit from 'p-limit';
 import { type ChildServer, startChildServer } from '../../../../demo/child-server.ts';
 import { findFreePort } from '../../../../demo/loopback.ts';
 import { obtainPrometheus } from '../../../../demo/prometheus-binary.ts';
-import type { EvictionList, EvictionRow, PastEviction } from '../../../../src/answers/past.ts';
-import { describeError } from '../../../../src/foundation/errors.ts';
+import { describeError } from '../../../../src/base/foundation/errors.ts';
+import type { EvictionList, EvictionRow, PastEviction } from '../../../../src/show/answers/past.ts';
 import { priorityFlag } from '../../observers.ts';
 import { seriesIn } from './recording.ts';
 

@@ -1,4 +1,4 @@
-import { mebibyte } from '../../../../src/foundation/byte-units.ts';
+import { mebibyte } from '../../../../src/base/foundation/byte-units.ts';
 
 /** One row of the verdict. */
 export interface Check {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { obtainTools } from '../../../../demo/tool-install.ts';
 import { findTool } from '../../../../demo/tools.ts';
-import { describeError } from '../../../../src/foundation/errors.ts';
+import { describeError } from '../../../../src/base/foundation/errors.ts';
 import { startControlPlane } from '../../control-plane.ts';
 import { nodeAddress } from '../../node.ts';
 import { installedVersions } from '../../parts/parts.ts';

@@ -1,7 +1,7 @@
 /** What happens on each node. All amounts are in MiB. */
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { mebibyte } from '../../../../src/foundation/byte-units.ts';
+import { mebibyte } from '../../../../src/base/foundation/byte-units.ts';
 import { type Growth, type Stage, sleep } from './stage.ts';
 import { type Outcome, systemService } from './truth.ts';
 import { podsOfJob, type Workload } from './workloads.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { mebibyte } from '../../../../src/foundation/byte-units.ts';
+import { mebibyte } from '../../../../src/base/foundation/byte-units.ts';
 import { createNamespace } from '../../control-plane.ts';
 import type { KubernetesApi } from '../../kubernetes-api.ts';
 import { type ClusterNode, startNode } from '../../node.ts';

@@ -1,14 +1,14 @@
 import { fileURLToPath } from 'node:url';
-import { buildKubernetesCluster } from '../../../../src/cluster/kubernetes-cluster.ts';
-import { objectScheduling } from '../../../../src/cluster/scheduling.ts';
-import { parseQuantity } from '../../../../src/foundation/quantity.ts';
-import { parseList } from '../../../../src/kubernetes/documents.ts';
-import { parseManifests } from '../../../../src/kubernetes/manifests.ts';
-import { kinds } from '../../../../src/kubernetes/objects.ts';
-import { parseStatsSummary } from '../../../../src/kubernetes/stats-summary.ts';
-import { type Admission, admitWorkloads } from '../../../../src/placement/admission.ts';
-import { wantedWorkloads } from '../../../../src/placement/wanted-workloads.ts';
-import { rankNode } from '../../../../src/ranking/rank-node.ts';
+import { parseQuantity } from '../../../../src/base/foundation/quantity.ts';
+import { parseList } from '../../../../src/base/kubernetes/documents.ts';
+import { parseManifests } from '../../../../src/base/kubernetes/manifests.ts';
+import { kinds } from '../../../../src/base/kubernetes/objects.ts';
+import { parseStatsSummary } from '../../../../src/base/kubernetes/stats-summary.ts';
+import { type Admission, admitWorkloads } from '../../../../src/plan/placement/admission.ts';
+import { wantedWorkloads } from '../../../../src/plan/placement/wanted-workloads.ts';
+import { buildKubernetesCluster } from '../../../../src/rank/cluster/kubernetes-cluster.ts';
+import { objectScheduling } from '../../../../src/rank/cluster/scheduling.ts';
+import { rankNode } from '../../../../src/rank/ranking/rank-node.ts';
 import type { Workload } from './generated.ts';
 
 export const recordingFile = fileURLToPath(new URL('recorded.json.gz', import.meta.url));

@@ -1,6 +1,6 @@
 import { hashSync } from 'bcryptjs';
 import { describe, expect, it } from 'vitest';
-import { openAccess, type WebConfig } from '../../../../src/service/access/web-config.ts';
+import { openAccess, type WebConfig } from '../../../../src/show/service/access/web-config.ts';
 import { startApi } from '../api-server.ts';
 import { sampleSnapshot } from '../sample-data.ts';
 

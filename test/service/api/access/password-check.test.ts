@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { createPasswordCheck } from '../../../../src/service/access/passwords.ts';
+import { createPasswordCheck } from '../../../../src/show/service/access/passwords.ts';
 
 /** A check that counts its comparisons. After `hold`, they wait for `release`. A hash is `#` and the password. */
 function counted() {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { silentLogger } from '../../../../src/foundation/logger.ts';
-import { watchWebConfig } from '../../../../src/service/access/web-config.ts';
+import { silentLogger } from '../../../../src/base/foundation/logger.ts';
+import { watchWebConfig } from '../../../../src/show/service/access/web-config.ts';
 import { startApi } from '../api-server.ts';
 import { folderWith } from './web-config-files.ts';
 

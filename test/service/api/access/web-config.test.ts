@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ConfigError } from '../../../../src/config/load.ts';
-import { readWebConfig } from '../../../../src/service/access/web-config.ts';
+import { ConfigError } from '../../../../src/base/config/load.ts';
+import { readWebConfig } from '../../../../src/show/service/access/web-config.ts';
 import { createAuthority, issueCertificate } from '../../../prometheus/certificates.ts';
 import { folderWith } from './web-config-files.ts';
 

@@ -1,0 +1,42 @@
+/**
+ * The memory used outside pods. No series has it, so it is the node's usage minus that of its pods. But these are sampled up to a
+ * minute apart, and a pod can start, grow and end in between. Its memory would then be blamed on system services.
+ */
+import { mebibyte } from '../../../base/foundation/byte-units.ts';
+
+export interface Difference {
+  readonly atMs: number;
+  /** The node's sample minus those of the pods. */
+  readonly restBytes: number;
+  /** By how much the usage of the pods changed around that time. */
+  readonly changeBytes: number;
+  /** True if a pod started or ended around that time, so that it may have used any amount. */
+  readonly hasTurnover: boolean;
+}
+
+/** How far back or ahead another time can confirm an amount. */
+const reachMs = 10 * 60_000;
+
+/** The error that an amount may have. */
+function toleranceOf(bytes: number): number {
+  return Math.max(4 * mebibyte, 0.1 * bytes);
+}
+
+function isSteady({ restBytes, changeBytes }: Difference): boolean {
+  return changeBytes <= toleranceOf(restBytes);
+}
+
+/** The rest counts if the pods were calm, or if it is about what it was when they were. @param all oldest first. */
+export function isOutsidePods(difference: Difference, all: readonly Difference[]): boolean {
+  const { atMs, restBytes } = difference;
+  const near = all.filter((other) => Math.abs(other.atMs - atMs) <= reachMs && isSteady(other));
+  const calm = near.filter(({ hasTurnover }) => !hasTurnover);
+  const agrees = (bytes: number | undefined): boolean =>
+    bytes !== undefined && Math.abs(restBytes - bytes) <= toleranceOf(bytes);
+  // On a node where pods come and go all the time, the lowest rest has the least of them.
+  if (calm.length === 0) return near.length > 1 && agrees(Math.min(...near.map((other) => other.restBytes)));
+  return (
+    agrees(calm.findLast((other) => other.atMs <= atMs)?.restBytes) ||
+    agrees(calm.find((other) => other.atMs > atMs)?.restBytes)
+  );
+}

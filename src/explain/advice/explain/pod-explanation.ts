@@ -1,0 +1,149 @@
+import { requestText, sentences } from '../../../base/foundation/words.ts';
+import { explainQosClass } from '../../../base/kubelet/qos.ts';
+import { orderWarning } from '../../../rank/cluster/order-doubts.ts';
+import type { PodDetail } from '../../../rank/cluster/pod-detail.ts';
+import {
+  arePeaksKnown,
+  type Basis,
+  type FoundPod,
+  historyProgress,
+  type RankedNode,
+  type RankedPod,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../../rank/ranking/snapshot.ts';
+import { exceptionText } from '../../sizing/exceptions.ts';
+import { limitToRaise } from '../../sizing/limit-to-raise.ts';
+import {
+  comparedValues,
+  evictableOf,
+  findNeighbors,
+  findPod,
+  isRanked,
+  type NodeOrder,
+  nameOf,
+  rankNodeAgain,
+} from '../nodes/node-order.ts';
+import { podActions, whyNoRequest } from '../planner/actions.ts';
+import { findCounterfactuals } from '../remedies/counterfactuals.ts';
+import { summaryOfPod } from '../remedies/covering-request.ts';
+import { uncertainRankText } from '../words/uncertain-rank.ts';
+import { explainDistance, pageCacheNote } from './distance.ts';
+import { explainResources, type MemoryQosChoice } from './resources.ts';
+import { summarize } from './summary.ts';
+
+export interface ExplanationExtras {
+  /** The containers of the pod, or why they are unknown. */
+  readonly detail?: PodDetail | { readonly unavailable: string } | undefined;
+  /** Settings of the kubelet's MemoryQoS feature, if known. */
+  readonly memoryQos?: MemoryQosChoice | undefined;
+}
+
+export type PodExplanation = ReturnType<typeof explainPod>;
+
+/** Why a pod has its rank, and what would change it. */
+export function explainPod(
+  snapshot: Snapshot,
+  { ranked, node }: FoundPod,
+  { detail: found, memoryQos }: ExplanationExtras = {},
+) {
+  const detail = hasHiddenResources(ranked, found) ? { unavailable: hiddenResources } : found;
+  const isKnown = detail !== undefined && !('unavailable' in detail);
+  const now = isRanked(node) ? rankNodeAgain(node, 'now') : undefined;
+  const hasPeaks = isRanked(node) && arePeaksKnown(snapshot);
+  const { isPast = false } = snapshot;
+  return {
+    summary: sentences(
+      summarize(ranked, node, now, { isPast }),
+      ranked.now.rank !== undefined && uncertainRankText([node], snapshot),
+    ).join(' '),
+    now: explainBasis(ranked, 'now', now, isPast),
+    peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
+    distance: explainDistance(ranked, node, now, isPast),
+    actions: isKnown
+      ? podActions({ ranked, node }, snapshot, detail.spec, detail.bounds)
+      : podActions({ ranked, node }, snapshot),
+    whyNoRequest: whyNoRequest({ ranked, node }, snapshot, isKnown ? detail.spec : undefined),
+    counterfactuals: findCounterfactuals(ranked, node, snapshot),
+    resources: isKnown ? explainResources({ ranked, node }, detail, memoryQos) : undefined,
+    // What may make this explanation wrong or incomplete.
+    cautions: [
+      ...cautionsFor(ranked, node, snapshot),
+      ...(isKnown || detail === undefined ? [] : [detail.unavailable]),
+    ],
+  };
+}
+
+const hiddenResources =
+  'It has pod-level resources (spec.resources), which kube-state-metrics does not export; see them with kubectl.';
+
+/** True if its containers don't explain the QoS class of the pod: then it has pod-level resources. */
+function hasHiddenResources({ pod }: RankedPod, detail: ExplanationExtras['detail']): boolean {
+  if (detail === undefined || 'unavailable' in detail || !detail.isQosClassReported) return false;
+  return (
+    pod.requestBytes === undefined &&
+    pod.qosClass !== undefined &&
+    pod.qosClass !== 'BestEffort' &&
+    explainQosClass(detail.spec).qosClass === 'BestEffort'
+  );
+}
+
+export type BasisExplanation = ReturnType<typeof explainBasis>;
+
+function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefined, isPast: boolean) {
+  const { group, rank, usageBytes } = ranked[basis];
+  const own = order && findPod(order, ranked);
+  const evictable = order && evictableOf(order);
+  const tied = rank === undefined ? [] : (evictable ?? []).filter(({ standing }) => standing.rank === rank);
+  return {
+    basis,
+    group,
+    rank,
+    rankedPods: evictable?.length,
+    usageBytes,
+    values: own && comparedValues(own.candidate),
+    neighbors: order && own ? findNeighbors(order, own, isPast) : [],
+    tiedWith: tied.filter((one) => one !== own).map(({ candidate }) => nameOf(candidate)),
+  };
+}
+
+function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): readonly string[] {
+  const { windowCoverageRatio, problems } = snapshot;
+  // An unknown class of any pod on the node affects the rank of this one.
+  const classes = node.pods.map(({ pod }) => pod.priorityClass);
+  const subjects = new Set([...classes, nameOf(ranked.pod), node.node.name]);
+  return sentences(
+    isRanked(node) &&
+      !node.complete &&
+      'Some pods of this node are missing from the data, so it may be evicted later than shown.',
+    ...workloadCautions(summaryOfPod(ranked, snapshot)),
+    orderWarning(node.node.orderDoubts),
+    pageCacheNote(node),
+    (snapshot.peakCoverageRatio ?? windowCoverageRatio) < 1 && describeCoverage(snapshot),
+    ...problems
+      .filter(({ subject }) => subjects.has(subject))
+      .map(({ message, remedy }) => `${message} (${remedy})`),
+  );
+}
+
+/** Cautions from the review of the pod's workload, which the advice for one pod would otherwise contradict. */
+function workloadCautions(summary: WorkloadSummary | undefined): readonly string[] {
+  if (summary === undefined) return [];
+  const { leak, recommendedRequestBytes = 0 } = summary;
+  const limitBytes = limitToRaise(summary);
+  return sentences(
+    leak !== undefined &&
+      'The memory use of its workload grows like a leak. Fix that first: a higher priority would only evict healthy pods.',
+    summary.exception !== undefined &&
+      `Its workload has an exception, which advice for one pod may exceed: ${exceptionText(summary)}`,
+    limitBytes !== undefined &&
+      `The review recommends a request of ${requestText(recommendedRequestBytes)}, which needs a higher limit than its ${requestText(limitBytes)}.`,
+  );
+}
+
+function describeCoverage(snapshot: Snapshot): string {
+  const ratio = snapshot.peakCoverageRatio ?? snapshot.windowCoverageRatio;
+  if (ratio === 0) return 'Peaks are unknown: they need the history in a Prometheus.';
+  if (!arePeaksKnown(snapshot)) return `Peaks are unknown: ${historyProgress(ratio)}.`;
+  return `The peaks cover only ${Math.floor(ratio * 100)}% of the window so far, so they may be too low.`;
+}

@@ -1,0 +1,122 @@
+/** The first sentence of an explanation. */
+
+import { count, enumerate, ordinalWord, sentences, size } from '../../../base/foundation/words.ts';
+import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import { evictableOf, findPod, type NodeOrder } from '../nodes/node-order.ts';
+import { type Verbs, verbsFor } from '../words/tense.ts';
+
+interface Moment {
+  readonly isPast?: boolean | undefined;
+  /** The pod was evicted afterwards. */
+  readonly isGone?: boolean;
+}
+
+/** @param order basis now; undefined if the node is not ranked. */
+export function summarize(
+  ranked: RankedPod,
+  node: RankedNode,
+  order: NodeOrder | undefined,
+  { isGone = false, isPast = isGone }: Moment = {},
+): string {
+  if (order === undefined) return `Not ranked: ${whyIncomplete(node)}.`;
+  const own = findPod(order, ranked);
+  if (own === undefined) return `No rank: ${whyUnplaced}.`;
+  const { rank, group } = own.standing;
+  if (rank === undefined) return `Never evicted: ${whyProtected(ranked)}.`;
+  const evictable = evictableOf(order);
+  const tied = evictable.filter(({ standing }) => standing.rank === rank).length - 1;
+  const place = rank === evictable.length ? 'Last' : ordinalWord(rank);
+  const shared = tied === 0 ? '' : ` (tied with ${count(tied, 'other')})`;
+  const head =
+    evictable.length === 1
+      ? `The only pod on ${node.node.name} that the kubelet could evict`
+      : `${place} of ${evictable.length} on ${node.node.name}${shared}`;
+  const verbs = verbsFor(isPast);
+  const why =
+    rank === 1
+      ? whyFirst(group, verbs)
+      : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(own, evictable)}`;
+  const caveat =
+    isEvictionOff(node) && !isGone
+      ? ` This order ${isPast ? 'did not apply' : 'does not apply now'}: ${exceptionReasons.threshold_off}.`
+      : '';
+  return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.${caveat}`;
+}
+
+export function whyIncomplete({ node, pods }: RankedNode): string {
+  if (node.platform !== undefined) return exceptionReasons[node.platform];
+  if (!node.hasUsageData) {
+    return `no pod on ${node.name} has a known memory usage, so its pods cannot be ranked`;
+  }
+  return `no memory request of the ${count(pods.length, 'pod')} on ${node.name} is known, so its pods cannot be ranked`;
+}
+
+/** Applies if only the QoS class of the pod is known, not its request. */
+export const whyUnplaced =
+  'its memory request is unknown, so it may be evicted before or after any other pod of the node';
+
+export function whyProtected({ pod }: RankedPod): string {
+  if (pod.isStatic) return 'it is a static pod, and the kubelet never evicts those';
+  const name = pod.priorityClass === undefined ? '' : ` (${pod.priorityClass})`;
+  return `its priority ${pod.priority}${name} is ${SYSTEM_CRITICAL_PRIORITY} or more, and the kubelet never evicts such pods`;
+}
+
+function groupClause({ pod, now }: RankedPod, group: ComparatorGroup, verbs: Verbs): string {
+  const { uses, requests, is, are, runs } = verbs;
+  const { usageBytes = 0, overRequestBytes = 0 } = now;
+  if (group === 'no_stats') {
+    const why = pod.isRunning ? `there ${are}` : `none of its containers ${runs}, so there ${are}`;
+    return `${why} no memory stats for it, and the kubelet evicts such pods first`;
+  }
+  if (group === 'within_request') {
+    return overRequestBytes === 0 ? `it ${uses} no more than its request` : `it ${is} under its request`;
+  }
+  return pod.requestBytes === 0
+    ? `it ${requests} no memory, so all of the ${size(usageBytes)} it ${uses} ${is} over its request`
+    : `it ${uses} ${size(overRequestBytes)} more than the ${size(pod.requestBytes ?? 0)} it ${requests}`;
+}
+
+/** What sets a pod of rank 1 apart from the others. */
+function whyFirst(group: ComparatorGroup, { is, has }: Verbs): string {
+  return {
+    no_stats: '',
+    exceeds_request: `, and no other pod over its request ${has} a lower priority`,
+    within_request: `, but no other pod ${is} over its request or ${has} a lower priority`,
+    protected: '',
+  }[group];
+}
+
+/** All pods that are evicted earlier, so that the numbers add up to its rank. */
+function whoIsBefore({ candidate, standing }: NodeOrder[number], evictable: NodeOrder): string {
+  const { group, rank = 0 } = standing;
+  const before = evictable.filter((other) => (other.standing.rank ?? 0) < rank);
+  const ofGroup = before.filter((other) => other.standing.group === group);
+  const lower = ofGroup.filter((other) => other.candidate.priority < candidate.priority).length;
+  const equal = ofGroup.length - lower;
+  const direction = group === 'exceeds_request' ? 'further over' : 'closer to';
+  const parts = sentences(
+    ...(['no_stats', 'exceeds_request'] as const).map((earlier) => {
+      const pods = before.filter((other) => other.standing.group === earlier).length;
+      return earlier !== group && pods > 0 && members(earlier, pods);
+    }),
+    lower > 0 && `${members(group, lower)} with a lower priority`,
+    equal > 0 &&
+      `${count(equal, 'pod')} of the same priority ${direction} ${equal === 1 ? 'its' : 'their'} request`,
+  );
+  return enumerate(parts);
+}
+
+/** `2 pods over their request`. */
+function members(group: ComparatorGroup, number: number): string {
+  const whose = number === 1 ? 'its' : 'their';
+  const traits: Readonly<Record<ComparatorGroup, string>> = {
+    no_stats: 'without memory stats',
+    exceeds_request: `over ${whose} request`,
+    within_request: `within ${whose} request`,
+    protected: 'that are never evicted',
+  };
+  return `${count(number, 'pod')} ${traits[group]}`;
+}

@@ -1,0 +1,59 @@
+/** What a user means by a name alone. */
+
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { enumerate } from '../../../base/foundation/words.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import type { Pod } from '../../../rank/cluster/pod.ts';
+import { hasRole, ownerNameOf } from '../../../rank/cluster/role.ts';
+import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { closestName } from './nearest-name.ts';
+
+type NamedSubject =
+  | { readonly type: 'node'; readonly name: string }
+  /** `namespace/name` of a pod, or `namespace/Kind/name` of a workload. */
+  | { readonly type: 'pod'; readonly path: string }
+  /** Nothing of this name is running. */
+  | { readonly type: 'none'; readonly remedy: string };
+
+const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
+
+/** Completes the host name `ip-10-0-1-5` to `ip-10-0-1-5.ec2.internal`, if only one node has it. */
+export function wholeNodeName(nodes: Snapshot['nodes'], name: string): string {
+  const names = nodes.map(({ node }) => node.name);
+  const [only, ...others] = new Set(names.filter((one) => `${one}.`.startsWith(`${name}.`)));
+  return only !== undefined && others.length === 0 ? only : name;
+}
+
+/** A pod with the name of its own workload is one match. @throws UsageError with the matches, if there are several. */
+export function findNamed({ nodes }: Snapshot, name: string, namespace: string | undefined): NamedSubject {
+  const pods = nodes
+    .flatMap((node) => node.pods.map(({ pod }) => pod))
+    .filter((pod) => pod.namespace === (namespace ?? pod.namespace));
+  if (pods.some((pod) => podPath(pod) === name)) return { type: 'pod', path: name };
+  const isInWorkload = workloadMatcher(name);
+  const paths = pods.flatMap((pod) => {
+    if (isInWorkload(pod) && !['Pod', 'Node'].includes(pod.workload.kind))
+      return `${pod.namespace}/${pod.workload.kind}/${hasRole(name) ? pod.workload.name : ownerNameOf(pod.workload.name)}`;
+    return name === pod.name ? podPath(pod) : [];
+  });
+  const node =
+    namespace === undefined
+      ? nodes.find((one) => [one.node.name, fullName(one.node)].includes(name))?.node
+      : undefined;
+  const [first, ...others] = [...(node ? [`node/${name}`] : []), ...new Set(paths)];
+  if (first !== undefined && others.length > 0)
+    throw new UsageError(`several things are named ${name}: ${enumerate([first, ...others], 10)}`, {
+      remedy: 'use one of these names',
+    });
+  if (first !== undefined) return node ? { type: 'node', name: node.name } : { type: 'pod', path: first };
+  const wholeName = namespace === undefined ? wholeNodeName(nodes, name) : name;
+  if (wholeName !== name) return { type: 'node', name: wholeName };
+  if (pods.some((pod) => pod.namespace === name)) return { type: 'none', remedy: `did you mean -n ${name}?` };
+  const names = new Set([
+    ...nodes.map((one) => one.node.name),
+    ...pods.map((pod) => `${pod.namespace}/${pod.workload.name}`),
+  ]);
+  const near = [...names].find((one) => one.includes(name)) ?? closestName(name, [...names]);
+  return { type: 'none', remedy: near === undefined ? 'there are no nodes' : `did you mean ${near}?` };
+}

@@ -1,0 +1,67 @@
+/** The pods that a user means by the name of a workload. */
+import { closest } from 'fastest-levenshtein';
+import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { enumerate } from '../../../base/foundation/words.ts';
+import type { Pod } from '../../../rank/cluster/pod.ts';
+import { readWorkloadName, workloadMatcher } from '../../../rank/cluster/workload-name.ts';
+import type { RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { judgePod } from '../threats/judge-pod.ts';
+import { nearestFirst } from '../threats/threat.ts';
+
+function workloadPath({ namespace, workload }: Pod): string {
+  return `${namespace}/${workload.kind}/${workload.name}`;
+}
+
+/** The pods of a workload. @throws NotFoundError if there are none. */
+export function requireWorkload(
+  { nodes }: Snapshot,
+  wanted: string,
+  namespace?: string,
+): readonly RankedPod[] {
+  const all = nodes.flatMap(({ pods }) => pods);
+  const isWanted = workloadMatcher(wanted);
+  const found = all.filter(({ pod }) => isWanted(pod) && pod.namespace === (namespace ?? pod.namespace));
+  if (found.length > 0) return found;
+  const paths = new Map(all.map(({ pod }) => [pod.workload.name, workloadPath(pod)]));
+  const place = namespace === undefined ? 'on any node' : `in namespace ${namespace}`;
+  throw new NotFoundError(`no pod of ${wanted} found ${place}`, {
+    remedy:
+      paths.size === 0
+        ? 'there are no pods'
+        : `did you mean ${paths.get(closest(readWorkloadName(wanted).name, [...paths.keys()]))}?`,
+  });
+}
+
+/** Whether `jobs/report` means a Job, and not a pod in a namespace called jobs. */
+export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
+  const { namespace, kind, name } = readWorkloadName(wanted);
+  if (kind === undefined || namespace !== undefined) return kind !== undefined;
+  const pods = nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
+  const inNamespace = pods.filter((pod) => pod.namespace === kind);
+  if (inNamespace.length === 0) return true;
+  return !inNamespace.some((pod) => pod.name === name) && pods.some(workloadMatcher(wanted));
+}
+
+/**
+ * `namespace/name` of the pod of a workload that has the nearest threat, or else closest to an eviction for memory.
+ * @throws NotFoundError if there is none, UsageError if several workloads have the name.
+ */
+export function closestPodOf(snapshot: Snapshot, wanted: string): string {
+  const pods = requireWorkload(snapshot, wanted);
+  const paths = [...new Set(pods.map(({ pod }) => workloadPath(pod)))];
+  if (paths.length > 1) {
+    throw new UsageError(`several workloads are named ${wanted}: ${enumerate(paths)}`, {
+      remedy: 'add -n NAMESPACE',
+    });
+  }
+  const distanceOf = (ranked: RankedPod): number | undefined =>
+    ranked.distanceBytes ?? ranked.distanceAtMostBytes;
+  const own = new Set(pods);
+  const [nearest] = snapshot.nodes
+    .flatMap((node) => node.pods.filter((ranked) => own.has(ranked)).map((ranked) => ({ node, ranked })))
+    .flatMap((found) => judgePod(found).map((threat) => ({ ...found, threat })))
+    .sort((a, b) => nearestFirst(a.threat, b.threat));
+  const first = nearest?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
+  return `${first.pod.namespace}/${first.pod.name}`;
+}

@@ -1,0 +1,27 @@
+/** Whom the kernel kills when a node runs out of memory, in words. */
+import { firstKilled, kernelOrder, otherVictim } from '../../../rank/ranking/kernel-order.ts';
+import { isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
+import type { FoundPod, RankedNode } from '../../../rank/ranking/snapshot.ts';
+import { nameOf } from './node-order.ts';
+
+const estimate = 'an estimate if containers have several processes';
+
+export function describeKernelVictim(ranked: RankedNode, isPast = false): string | undefined {
+  const pod = firstKilled(ranked);
+  if (pod === undefined) return undefined;
+  const other = otherVictim(ranked, pod);
+  const whom = other
+    ? `${nameOf(pod)} or ${nameOf(other)} first, depending on their shared memory`
+    : `${nameOf(pod)} first (${estimate})`;
+  const kills = `${isPast ? 'would have killed' : 'kills'} ${whom}.`;
+  return isEvictionOff(ranked) ? `The kernel ${kills}` : `In a sudden spike, the kernel ${kills}`;
+}
+
+export function describeKernelPlace({ ranked, node }: FoundPod): string {
+  const order = kernelOrder(node);
+  const own = order.find(({ pod }) => pod === ranked.pod);
+  if (own === undefined) return "Its place in the kernel's order is unknown.";
+  const [first = own] = order;
+  const ahead = own.rank === 1 ? '' : `, and ${nameOf(first.pod)} is first`;
+  return `If the node runs out of memory, it is number ${own.rank} of ${order.length} in the kernel's order${ahead} (${estimate}).`;
+}

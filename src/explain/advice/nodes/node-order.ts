@@ -1,0 +1,154 @@
+/** Ranks one node of a snapshot again, as it is or with one pod changed, and explains the order. */
+
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import {
+  type DecidedBy,
+  decidingCriterion,
+  type EvictionCandidate,
+  memoryPolicy,
+  type RankedCandidate,
+  rankCandidates,
+  type Standing,
+} from '../../../base/kubelet/rank.ts';
+import {
+  memoryCandidates,
+  type PodCandidate,
+  type PodFigures,
+} from '../../../rank/cluster/memory-candidates.ts';
+import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import { type Verbs, verbsFor } from '../words/tense.ts';
+
+/** The pods of a node in eviction order, without those whose rank is unknown. */
+export type NodeOrder = readonly RankedCandidate<PodCandidate>[];
+
+/** Also true for an incomplete node, if only some pods are missing from the data. */
+export function isRanked({ pods }: RankedNode): boolean {
+  return pods.length === 0 || pods.some(({ now }) => now.group !== undefined);
+}
+
+/** @param node must be ranked. */
+export function rankNodeAgain(
+  node: RankedNode,
+  basis: Basis,
+  changed?: { readonly pod: RankedPod; readonly change: PodFigures },
+): NodeOrder {
+  const { placed } = memoryCandidates(
+    node.pods.map(({ pod }) => pod),
+    (index) => ({
+      usageBytes: node.pods[index]?.[basis].usageBytes,
+      ...(changed?.pod === node.pods[index] ? changed?.change : {}),
+    }),
+  );
+  return rankCandidates(placed, memoryPolicy);
+}
+
+/** Without pods that are never evicted. */
+export function evictableOf(order: NodeOrder): NodeOrder {
+  return order.filter(({ standing }) => standing.rank !== undefined);
+}
+
+/** Undefined if its rank is unknown. */
+export function findPod(order: NodeOrder, { pod }: RankedPod): NodeOrder[number] | undefined {
+  return order.find(({ candidate }) => candidate.name === pod.name && candidate.namespace === pod.namespace);
+}
+
+export function nameOf({ namespace, name }: Pick<EvictionCandidate, 'namespace' | 'name'>): string {
+  return `${namespace}/${name}`;
+}
+
+export interface RankOnNode extends Pick<Standing, 'group' | 'rank' | 'tied'> {
+  /** Evictable pods on the node. */
+  readonly rankedPods: number;
+}
+
+type ComparedValues = ReturnType<typeof comparedValues>;
+
+/** What the kubelet compares, in this order; undefined = no stats, or an unknown request that is not exceeded. */
+export function comparedValues({ usage, request, priority }: EvictionCandidate) {
+  return {
+    exceedsRequest: usage === undefined ? undefined : usage > request,
+    priority,
+    overRequestBytes: usage === undefined || !Number.isFinite(request) ? undefined : usage - request,
+  };
+}
+
+/** Finds the pods evicted just before and just after this one, and explains the order. */
+export function findNeighbors(order: NodeOrder, own: NodeOrder[number], isPast = false) {
+  const { rank } = own.standing;
+  if (rank === undefined) return [];
+  const evictable = evictableOf(order);
+  return [
+    { other: 'before' as const, found: evictable.findLast((one) => (one.standing.rank ?? 0) < rank) },
+    { other: 'after' as const, found: evictable.find((one) => (one.standing.rank ?? 0) > rank) },
+  ].flatMap(({ other, found }) => {
+    if (found === undefined) return [];
+    const { candidate, standing } = found;
+    const [first, second] = other === 'after' ? [own.candidate, candidate] : [candidate, own.candidate];
+    return [
+      {
+        other,
+        namespace: candidate.namespace,
+        pod: candidate.name,
+        rank: standing.rank,
+        ...explainOrder(first, second, isPast),
+        own: comparedValues(own.candidate),
+        others: comparedValues(candidate),
+      },
+    ];
+  });
+}
+
+export type Decider = Exclude<DecidedBy, 'tie'>;
+
+/** Why `first` is evicted before `second`. @throws RangeError for a tie */
+export function explainOrder(first: EvictionCandidate, second: EvictionCandidate, isPast = false) {
+  const decidedBy = decidingCriterion(first, second, memoryPolicy);
+  if (decidedBy === 'tie') throw new RangeError('two pods of different rank compare as equal');
+  const [a, b] = [nameOf(first), nameOf(second)];
+  const verbs = verbsFor(isPast);
+  const why = reasons[decidedBy](
+    { a, b, first: comparedValues(first), second: comparedValues(second) },
+    verbs,
+  );
+  return { decidedBy, sentence: `${a} ${verbs.isEvicted} before ${b}: ${why}.` };
+}
+
+type Reason = (
+  pair: {
+    readonly a: string;
+    readonly b: string;
+    readonly first: ComparedValues;
+    readonly second: ComparedValues;
+  },
+  verbs: Verbs,
+) => string;
+
+/** Why `a` is evicted before `b`. */
+const reasons: Readonly<Record<Decider, Reason>> = {
+  no_stats: ({ a, b }, { has }) =>
+    `the kubelet ${has} no memory stats for ${a}; it evicts such pods first, and ${has} stats for ${b}`,
+  exceeds_request: ({ a, b }, { uses, requests, does }) =>
+    `${a} ${uses} more memory than it ${requests}, ${b} ${does} not`,
+  priority: ({ a, first, second }, verbs) =>
+    `${alike(first, verbs)}, so priority ${verbs.decides}: ${a} ${verbs.has} the lower one (${first.priority} against ${second.priority})`,
+  over_request: ({ a, b, first, second }, verbs) =>
+    `${alike(first, verbs)} and both ${verbs.have} priority ${first.priority}, so usage minus request ${verbs.decides}: ${differences(a, first, b, second)}`,
+};
+
+function alike({ exceedsRequest }: ComparedValues, { has, use, uses, request, requests }: Verbs): string {
+  if (exceedsRequest === undefined) return `the kubelet ${has} no memory stats for either`;
+  return exceedsRequest
+    ? `both ${use} more than they ${request}`
+    : `neither ${uses} more than it ${requests}`;
+}
+
+function differences(a: string, first: ComparedValues, b: string, second: ComparedValues): string {
+  const { overRequestBytes: own = 0 } = first;
+  const { overRequestBytes: other } = second;
+  const [ownText, otherText] = [own, other].map((bytes) =>
+    bytes === undefined ? 'unknown' : readableBytes(bytes),
+  );
+  return other !== undefined && ownText === otherText
+    ? `${ownText} for both, but ${readableBytes(own - other)} more for ${a}`
+    : `${ownText} for ${a}, ${otherText} for ${b}`;
+}

@@ -1,0 +1,40 @@
+/** Sentences about where a node is heading, and how its last days went. */
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import { count } from '../../../base/foundation/words.ts';
+import { isNearEviction, isRunningOut, trendOf } from '../../../rank/ranking/near-eviction.ts';
+import type { SignalRow } from '../../../rank/ranking/signal-row.ts';
+import type { NodeDays } from '../../../rank/ranking/snapshot.ts';
+import { amountText } from '../words/signal-wording.ts';
+import { verbsFor } from '../words/tense.ts';
+
+/** Undefined unless growth is known, and the node is near an eviction or would be without the limits of its pods. */
+export function describeGrowth(row: SignalRow, isPast = false): string | undefined {
+  const trend = trendOf(row);
+  if (trend?.growth === undefined || trend.headroom < 0) return undefined;
+  const { hourly } = trend.growth;
+  const subject = row.signal === 'memory.available' ? 'Memory use' : 'Usage';
+  const grows = `${subject} ${verbsFor(isPast).is} growing by ${amountText(hourly, row.signal)} an hour`;
+  if (isPast) return isRunningOut(trend) ? `${grows}.` : undefined;
+  if (isRunningOut(trend)) return `${grows}, which uses up the headroom within an hour.`;
+  if (isNearEviction(trend)) {
+    return trend.isCollected
+      ? `${grows}.`
+      : 'Even without steady growth, a small spike can use up the headroom.';
+  }
+  const unlimited = { ...trend, growth: { hourly, expected: hourly, ending: 0 } };
+  return isNearEviction(unlimited)
+    ? `${grows}, but the pods that grow reach their own memory limits first.`
+    : undefined;
+}
+
+/** `2 of 7 days`, or `2 of 5 days (2 unknown)`. */
+export function daysText({ days, daysWithData, daysAtThreshold }: NodeDays): string {
+  const unknown = days === daysWithData ? '' : ` (${days - daysWithData} unknown)`;
+  return `${daysAtThreshold} of ${count(daysWithData, 'day')}${unknown}`;
+}
+
+export function describeDays(days: NodeDays): string {
+  const { lowestHeadroomBytes: bytes, isUpperBound } = days;
+  const lowest = `${readableBytes(bytes)}${isUpperBound ? ' or less' : ''}`;
+  return `Reached its memory threshold on ${daysText(days)}. Lowest measured headroom: ${lowest}.`;
+}

@@ -1,0 +1,125 @@
+/** Chooses changes for many workloads at once, and keeps only those that save pods in the simulator. */
+
+import { groupBy } from '../../../base/foundation/maps.ts';
+import type { Steps } from '../../../base/foundation/steps.ts';
+import { leastFreed } from '../../../base/kubelet/headroom.ts';
+import { compareByPolicy, memoryPolicy } from '../../../base/kubelet/rank.ts';
+import type { PodCandidate } from '../../../rank/cluster/memory-candidates.ts';
+import { ownerText } from '../../../rank/cluster/workload.ts';
+import type { RankedPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../../rank/ranking/workload-pods.ts';
+import { roundUp } from '../../sizing/memory-amount.ts';
+import { coveringRequest } from '../remedies/covering-request.ts';
+import { type Change, proposeChanges } from '../remedies/proposals.ts';
+import { type ShortNode, shortageOf } from './short-node.ts';
+import { evictedBy, type PodChanges } from './trial.ts';
+
+export interface ChosenPod {
+  readonly ranked: RankedPod;
+  readonly candidate: PodCandidate;
+  readonly on: ShortNode;
+}
+
+export interface PlannedChange {
+  readonly own: readonly ChosenPod[];
+  readonly summary: WorkloadSummary;
+  readonly change: Change;
+}
+
+/**
+ * For each workload, the cheapest change that makes the most of its pods safe. A pod is safe if pods that are not chosen
+ * free enough before its turn. That doesn't depend on other changes, so if all pods can be safe, no plan is cheaper.
+ */
+export function* chooseChanges(
+  chosen: readonly ChosenPod[],
+  snapshot: Snapshot,
+  summaries: ReadonlyMap<string, WorkloadSummary>,
+): Steps<readonly PlannedChange[]> {
+  const podsOf = groupPods(snapshot.nodes);
+  const planned: PlannedChange[] = [];
+  for (const [key, own] of groupBy(chosen, ({ ranked }) => ownerText(ranked.pod))) {
+    const summary = summaries.get(key);
+    if (summary === undefined) continue;
+    const isCovered = own.every(({ candidate: { usage = 0, request } }) => usage <= request);
+    const peakBytes = own.reduce((most, { candidate }) => Math.max(most, candidate.usage ?? 0), 0);
+    const requestBytes = isCovered
+      ? undefined
+      : coveringRequest(peakBytes, { summary, replicas: podsOf.get(key) ?? [] }, snapshot.requestMargin);
+    // During a rollout, priorities may differ, and none may be lowered.
+    const { ranked } = own.reduce((a, b) => (b.candidate.priority > a.candidate.priority ? b : a));
+    const change = mostHelpful(own, proposeChanges(ranked, { summary, requestBytes }, snapshot));
+    if (change !== undefined) planned.push({ own, summary, change });
+    yield;
+  }
+  return yield* withoutUseless(planned);
+}
+
+function mostHelpful(own: readonly ChosenPod[], proposed: readonly Change[]): Change | undefined {
+  const unsafeWith = (change: Change): number => own.filter((pod) => missingAtTurn(pod, change) > 0).length;
+  let best: Change | undefined;
+  let fewest = unsafeWith({});
+  for (const change of proposed) {
+    if (fewest === 0) break;
+    const unsafe = unsafeWith(change);
+    if (unsafe < fewest) [best, fewest] = [change, unsafe];
+  }
+  if (best !== undefined) return best;
+  // No change makes a pod safe alone, but fewer may be evicted if others go first. The simulator decides.
+  return proposed.find((change) =>
+    own.some((pod) => Math.max(0, missingAtTurn(pod, change)) < missingAtTurn(pod)),
+  );
+}
+
+/** If some chosen pods are evicted anyway, a change may only swap one for another. */
+function* withoutUseless(planned: readonly PlannedChange[]): Steps<readonly PlannedChange[]> {
+  const kept = new Set(planned);
+  const changes = changesByPod(planned);
+  let sizeBefore: number;
+  do {
+    sizeBefore = kept.size;
+    for (const one of kept) {
+      const withIt = yield* countEvicted(one.own, changes);
+      // Its nodes keep all chosen pods, which is not certain without it.
+      if (withIt === 0) continue;
+      for (const { ranked } of one.own) changes.delete(ranked);
+      if ((yield* countEvicted(one.own, changes)) <= withIt) kept.delete(one);
+      else for (const { ranked } of one.own) changes.set(ranked, one.change);
+    }
+  } while (kept.size < sizeBefore);
+  const changed = [...kept].flatMap(({ own }) => own);
+  const after = yield* countEvicted(changed, changes);
+  return after === 0 || after < (yield* countEvicted(changed, new Map())) ? [...kept] : [];
+}
+
+/** Counts all chosen pods that are evicted from the nodes of these. */
+function* countEvicted(pods: readonly ChosenPod[], changes: PodChanges): Steps<number> {
+  let evicted = 0;
+  for (const on of new Set(pods.map((pod) => pod.on))) {
+    evicted += chosenEvicted(on, changes).length;
+    yield;
+  }
+  return evicted;
+}
+
+export function changesByPod(planned: readonly PlannedChange[]): Map<RankedPod, Change> {
+  return new Map(planned.flatMap(({ own, change }) => own.map(({ ranked }) => [ranked, change])));
+}
+
+/** What other pods must free by leaving a node, so that its chosen pods are safe. */
+export function memoryToMove(own: readonly ChosenPod[], changes: ReadonlyMap<RankedPod, Change>): number {
+  return roundUp(Math.max(0, ...own.map((pod) => missingAtTurn(pod, changes.get(pod.ranked)))));
+}
+
+/** Memory that may still be missing when the kubelet reaches a chosen pod. */
+function missingAtTurn({ candidate, on }: ChosenPod, change: Change = {}): number {
+  const { requestBytes: request = candidate.request, priority = candidate.priority } = change;
+  const changed = { ...candidate, request, priority };
+  return on.others.reduce(
+    (bytes, other) => (compareByPolicy(other, changed, memoryPolicy) < 0 ? bytes - leastFreed(other) : bytes),
+    on.missingBytes,
+  );
+}
+
+export function chosenEvicted(on: ShortNode, changes: PodChanges): readonly RankedPod[] {
+  return [...evictedBy(on.node, [shortageOf(on)], changes)].filter((ranked) => on.own.has(ranked));
+}

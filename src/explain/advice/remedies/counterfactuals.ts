@@ -1,0 +1,96 @@
+/** What would change a pod's rank. Each change is tried by ranking its node again. */
+
+import { ordinal, requestText } from '../../../base/foundation/words.ts';
+import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
+import type { Basis, RankedNode, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';
+import { peakName } from '../words/peak-name.ts';
+import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';
+import { type ClassPriority, otherPriorities, proposeChanges } from './proposals.ts';
+
+/** Empty if the pod is not ranked. For a protected pod, only priorities that would make it evictable. */
+export function findCounterfactuals(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
+  if (!isRanked(node) || ranked.now.group === undefined) return [];
+  return [
+    ...coverUsage(ranked, node, snapshot),
+    ...otherPriorities(ranked, snapshot).map((priority) => withPriority(ranked, node, priority)),
+  ];
+}
+
+/** A request that covers the usage; if that is not enough, together with the lowest class that helps. */
+function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
+  const basis: Basis = ranked.peak.group === undefined ? 'now' : 'peak';
+  if (ranked[basis].group !== 'exceeds_request') return [];
+  const requestBytes = coveringRequestOfPod(ranked, snapshot);
+  const need = { summary: summaryOfPod(ranked, snapshot), requestBytes };
+  const changes = proposeChanges(ranked, need, snapshot).map(({ priorityClass, ...change }) => ({
+    ...placesAfter(ranked, node, change),
+    priorityClass,
+  }));
+  const places = changes.find((one) => one[basis]?.rank !== ranked[basis].rank);
+  if (places === undefined) return [];
+  const { priorityClass } = places;
+  const then = priorityClass === undefined ? ': it' : `. With priority class ${priorityClass} as well, it`;
+  const fitsOnNode = fits(ranked, node, requestBytes);
+  const usage =
+    basis === 'now' ? 'what it uses now' : `its ${peakName(snapshot.windowSeconds, [need.summary])}`;
+  const isSame = placeText(places.peak) === placeText(places.now);
+  const atPeak =
+    places.peak && `, ${isSame ? 'also' : `and ${placeText(places.peak)}`} with every pod at its peak`;
+  const room =
+    fitsOnNode === false ? ' The node cannot reserve that much more, so the pod may not fit there.' : '';
+  return [
+    {
+      kind: 'request' as const,
+      ...places,
+      fitsOnNode,
+      sentence: `A memory request of ${requestText(requestBytes)} would cover ${usage}${then} would be ${placeText(places.now)}${atPeak ?? ''}.${room}`,
+    },
+  ];
+}
+
+function withPriority(ranked: RankedPod, node: RankedNode, { priority, priorityClass }: ClassPriority) {
+  const places = placesAfter(ranked, node, { priority });
+  const named =
+    priorityClass === undefined ? `priority ${priority}` : `priority class ${priorityClass} (${priority})`;
+  return {
+    kind: 'priority' as const,
+    ...places,
+    /** Undefined if pods have that priority without a class. */
+    priorityClass,
+    sentence: `With ${named} it would ${places.now.rank === undefined ? 'never be evicted' : `be ${placeText(places.now)}`}.`,
+  };
+}
+
+export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigures) {
+  const placeOn = (basis: Basis): RankOnNode => {
+    const order = rankNodeAgain(node, basis, { pod: ranked, change });
+    const standing = findPod(order, ranked)?.standing;
+    if (standing === undefined) throw new RangeError('a ranked pod lost its rank');
+    const { group, rank, tied } = standing;
+    return { group, rank, tied, rankedPods: evictableOf(order).length };
+  };
+  return {
+    change,
+    now: placeOn('now'),
+    /** Undefined until the history has been read. */
+    peak: ranked.peak.group === undefined ? undefined : placeOn('peak'),
+    priorityClass: undefined,
+    fitsOnNode: undefined,
+  };
+}
+
+/** `5th of 23`, `never evicted`, `unknown`. */
+export function placeText(place: RankOnNode | undefined): string {
+  if (place === undefined) return 'unknown';
+  const { rank, rankedPods, tied } = place;
+  if (rank === undefined) return 'never evicted';
+  return `${ordinal(rank)} of ${rankedPods}${tied ? ' (shared)' : ''}`;
+}
+
+/** Whether the node has room for that request; undefined = unknown. */
+export function fits({ pod }: RankedPod, { requestsBytes, node }: RankedNode, requestBytes: number) {
+  const { allocatableBytes } = node;
+  if (requestsBytes === undefined || allocatableBytes === undefined) return undefined;
+  return requestsBytes - (pod.requestBytes ?? 0) + requestBytes <= allocatableBytes;
+}

@@ -1,0 +1,60 @@
+/** The request that keeps pods within their request. Every command gets it from here. */
+
+import type { OwnedPod } from '../../../rank/cluster/pod.ts';
+import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
+import type { RankedPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import { workloadsNamedLike } from '../../../rank/ranking/workload-index.ts';
+import type { Margin } from '../../sizing/margin.ts';
+import { withMargin } from '../../sizing/margin.ts';
+
+export interface KnownWorkload {
+  readonly summary: WorkloadSummary | undefined;
+  readonly replicas: readonly RankedPod[];
+}
+
+/** The request that covers a usage plus the margin. If the limit covers the usage, the request is capped at that limit. */
+export function coveringRequest(usageBytes: number, workload: KnownWorkload, margin: Margin): number {
+  const wantedBytes = wantedRequest(usageBytes, workload, margin);
+  const { limitBytes = Number.POSITIVE_INFINITY, requestBytes = 0 } = workload.summary ?? {};
+  return limitBytes >= Math.max(usageBytes, requestBytes) ? Math.min(wantedBytes, limitBytes) : wantedBytes;
+}
+
+/**
+ * The request recommended for the workload, if it covers the usage. Otherwise the highest usage of any replica plus the
+ * margin, because replicas share one request. During a rollout, it is never below the request of another replica.
+ */
+function wantedRequest(usageBytes: number, { summary, replicas }: KnownWorkload, margin: Margin): number {
+  const { recommendedRequestBytes: recommended, requestBytes = 0, peakBytes = 0 } = summary ?? {};
+  if (recommended !== undefined && recommended >= usageBytes) return Math.max(recommended, requestBytes);
+  const mostBytes = replicas.reduce((most, one) => Math.max(most, highestUsage(one)), usageBytes);
+  return Math.max(withMargin(Math.max(mostBytes, peakBytes), margin, summary?.hourly), requestBytes);
+}
+
+export function coveringRequestOfPod(ranked: RankedPod, snapshot: Snapshot): number {
+  return coveringRequest(highestUsage(ranked), workloadOfPod(ranked, snapshot), snapshot.requestMargin);
+}
+
+export function workloadOfPod(ranked: RankedPod, snapshot: Snapshot): KnownWorkload {
+  const key = ownerText(ranked.pod);
+  // Names are compared first, which is much faster on a large cluster.
+  const isReplica = ({ pod }: RankedPod): boolean =>
+    pod.workload.name === ranked.pod.workload.name && ownerText(pod) === key;
+  return {
+    summary: summaryOfPod(ranked, snapshot),
+    replicas: snapshot.nodes.flatMap(({ pods }) => pods.filter(isReplica)),
+  };
+}
+
+export function summaryOfPod(
+  { pod }: { readonly pod: OwnedPod },
+  { workloads }: Snapshot,
+): WorkloadSummary | undefined {
+  const key = ownerText(pod);
+  return workloadsNamedLike(pod.workload.name, { workloads }).find(
+    ({ workload }) => workloadText(workload) === key,
+  );
+}
+
+export function highestUsage({ now, peak }: RankedPod): number {
+  return Math.max(now.usageBytes ?? 0, peak.usageBytes ?? 0);
+}

@@ -1,0 +1,68 @@
+/** Writes the commands for a disk that fills up. */
+
+import type { Pod } from '../../../rank/cluster/pod.ts';
+import {
+  type Action,
+  cautions,
+  ifValid,
+  kubectl,
+  type NodeName,
+  rollingKinds,
+  runOnNode,
+  type Target,
+} from './commands.ts';
+
+/** `kubectl debug` mounts the node's files at /host. */
+export function runAsRoot(
+  node: NodeName,
+  program: string,
+  effect: string,
+  target: Target,
+): readonly Action[] {
+  return runOnNode(
+    node,
+    { inContainer: `chroot /host ${program}`, onHost: `sudo ${program}`, effect },
+    target,
+  );
+}
+
+export function askKubelet(node: string, effect: string, target: Target): readonly Action[] {
+  return ifValid([node], {
+    command: kubectl(['evictrank', 'node', node, '--signal', 'disk'], target),
+    effect,
+  });
+}
+
+/** The options of kubectl must come before `--`. */
+export function openShell(
+  { namespace, name }: Pick<Pod, 'namespace' | 'name'>,
+  target: Target,
+): readonly Action[] {
+  const effect = `opens a shell in it: find its large files with du. ${cautions.files}`;
+  const command = `${kubectl(['exec', '-it', '-n', namespace, name], target)} -- sh`;
+  return ifValid([namespace, name], { command, effect, caution: cautions.files });
+}
+
+/** Limits what each pod of the workload stores: the emptyDir that holds most, or else the whole pod. */
+export function limitStorage(pod: Pod, limit: string, effect: string, target: Target): readonly Action[] {
+  const { namespace, workload, diskAndPids } = pod;
+  if (!rollingKinds.has(workload.kind)) return [];
+  const store = diskAndPids?.largestStore;
+  const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
+  const names = [namespace, workload.name, ...(store === undefined ? [] : [store.name])];
+  if (store?.kind === 'emptyDir') {
+    const volumes = [{ name: store.name, emptyDir: { sizeLimit: limit } }];
+    const patch = JSON.stringify({ spec: { template: { spec: { volumes } } } });
+    return ifValid(names, { command: kubectl(['patch', ...object, '--patch', patch], target), effect });
+  }
+  const words = [
+    ...['set', 'resources', ...object],
+    ...(store === undefined ? [] : ['-c', store.name]),
+    `--limits=ephemeral-storage=${limit}`,
+    // Without a request, the limit would also be requested, and the pod might fit on no node.
+    ...(diskAndPids?.diskRequestBytes ? [] : ['--requests=ephemeral-storage=0']),
+  ];
+  const split =
+    store === undefined ? '. If the pod has several containers, divide the amount among them' : '';
+  return ifValid(names, { command: kubectl(words, target), effect: `${effect}${split}` });
+}

@@ -1,0 +1,41 @@
+import type { Pod, WorkloadKey } from '../../../rank/cluster/pod.ts';
+import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
+import { type Action, canReview, kubectl, type Target } from './commands.ts';
+
+/** Roles and groups add a few characters to the names that Kubernetes allows. */
+const workloadName = /^[a-z\d][\w.:=+-]*$/i;
+
+/** Returns the command that has the review check a workload's change, and print it. */
+export function reviewStep(
+  { namespace, workload: { name } }: Pick<Pod, 'namespace' | 'workload'>,
+  entry: PlanEntry | undefined,
+  target: Target,
+): readonly Action[] {
+  if (![namespace, name].every((word) => workloadName.test(word))) return [];
+  if (!canReview(target)) return [];
+  const change = entry && advisedChange(entry);
+  const flag = entry?.killFix ? '--raise-limits' : (entry?.sizingFlag ?? entry?.furtherCut?.flag);
+  const flags = flag && (entry?.killFix || change?.patchJson === undefined) ? [flag] : [];
+  const isCut = change?.changeBytes ? change.changeBytes < 0 : entry?.furtherCut !== undefined;
+  const check = `checks that ${isCut ? 'a lower request is safe' : 'the pool has room'}`;
+  const words = ['evictrank', 'review', '-n', namespace, name, ...flags];
+  if (change?.patchJson === undefined && flags.length === 0)
+    return [{ command: kubectl(words, target), effect: check }];
+  const effect = `${check}, and prints the change. --write FOLDER edits your files`;
+  return [{ command: kubectl([...words, '--patch'], target), effect }];
+}
+
+/** Turns a note of the plan into a sentence. A short command in it would lose the target's options, so it then names only the flag. */
+export function noteFor(note: string, { kubectlFlags = [], ownFlags = [] }: Target): string {
+  if (kubectlFlags.length + ownFlags.length === 0) return noteSentence(note);
+  return noteSentence(note.replace(new RegExp(`^${flagNotePattern}$`), '$1: the review needs $2'));
+}
+
+/** Returns the command that explains the OOM kills of a workload whose request can stay. */
+export function killsStep({ namespace, name }: WorkloadKey, target: Target): readonly Action[] {
+  if (![namespace, name].every((word) => workloadName.test(word))) return [];
+  // A snapshot has no list of kills.
+  if (target.sourceKind === 'snapshot') return [];
+  const command = kubectl(['evictrank', 'evictions', '--kills', `${namespace}/${name}`], target);
+  return [{ command, effect: 'shows the cause of each OOM kill' }];
+}

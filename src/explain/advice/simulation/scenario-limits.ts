@@ -1,0 +1,85 @@
+/** A pod can't use more than its memory limit: the kernel kills a container first. */
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import type { PodSpec } from '../../../base/kubelet/pod-spec.ts';
+import { memoryLimit } from '../../../base/kubelet/request.ts';
+import type { FoundPod, RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { PodChange, Scenario } from './scenario.ts';
+import { type Simulation, simulateScenario } from './simulate.ts';
+
+interface SimulatedKill {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly limitBytes: number;
+}
+
+export interface LimitedScenario {
+  /** With no usage above a limit. */
+  readonly scenario: Scenario;
+  readonly atLimit: readonly SimulatedKill[];
+  readonly notes: readonly string[];
+}
+
+/** The pods whose usage the scenario raises. Only their limits matter. */
+export function growingPods({ pods = [] }: Scenario, nodes: readonly RankedNode[]): [PodChange, FoundPod][] {
+  return pods.flatMap((change) => {
+    const { namespace, pod: name, usageBytes = 0 } = change;
+    return nodes.flatMap((node) =>
+      node.pods
+        .filter(
+          ({ pod }) => pod.name === name && pod.namespace === namespace && usageBytes > (pod.usageBytes ?? 0),
+        )
+        .map((ranked): [PodChange, FoundPod] => [change, { node, ranked }]),
+    );
+  });
+}
+
+/** @param specs of the growing pods; undefined = unknown. */
+export function withinLimits(
+  scenario: Scenario,
+  specs: ReadonlyMap<PodChange, PodSpec | undefined>,
+): LimitedScenario {
+  const atLimit: SimulatedKill[] = [];
+  const notes: string[] = [];
+  function limited(change: PodChange): PodChange {
+    const { namespace, pod, usageBytes = 0, requestBytes = 0 } = change;
+    if (!specs.has(change)) return change;
+    const spec = specs.get(change);
+    if (spec === undefined) {
+      notes.push(`The memory limit of ${namespace}/${pod} is unknown, so it is assumed to have none.`);
+      return change;
+    }
+    const limitBytes = memoryLimit(spec);
+    if (!limitBytes || usageBytes <= limitBytes) return change;
+    if (requestBytes > limitBytes) {
+      notes.push(
+        `This request of ${namespace}/${pod} needs a higher limit than ${readableBytes(limitBytes)}, so its limit is ignored.`,
+      );
+      return change;
+    }
+    atLimit.push({ namespace, pod, limitBytes });
+    return { ...change, usageBytes: limitBytes };
+  }
+  const pods = scenario.pods?.map(limited);
+  return { scenario: { ...scenario, pods }, atLimit, notes };
+}
+
+interface LimitedSimulation extends Simulation {
+  readonly oomKills: SimulatedKill[];
+}
+
+/** A pod that is evicted on the way to its limit is not killed. @throws ScenarioError, UsageError */
+export function simulateWithinLimits(
+  node: RankedNode,
+  { scenario, atLimit, notes }: LimitedScenario,
+): LimitedSimulation {
+  const simulation = simulateScenario(node, scenario);
+  const oomKills = atLimit.filter(
+    ({ namespace, pod }) =>
+      !simulation.evictions.some((one) => one.pod === pod && one.namespace === namespace),
+  );
+  return { ...simulation, oomKills, notes: [...oomKills.map(describeKill), ...notes, ...simulation.notes] };
+}
+
+export function describeKill({ namespace, pod, limitBytes }: SimulatedKill): string {
+  return `${namespace}/${pod} is OOM-killed at its memory limit of ${readableBytes(limitBytes)}, so it is simulated with that much.`;
+}

@@ -1,0 +1,33 @@
+/** Whether a signal in danger calls for action now. */
+import { conditionOf } from '../../../base/kubelet/conditions.ts';
+import { isNearEviction, isStoppedByKill, trendOf } from '../../../rank/ranking/near-eviction.ts';
+import type { SignalRow } from '../../../rank/ranking/signal-row.ts';
+import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import { isDanger } from '../../../rank/ranking/worst-signal.ts';
+
+export function needsAction(ranked: RankedNode, row: SignalRow): boolean {
+  return isDanger(row.state) && !canWait(ranked, row);
+}
+
+/** A node that only a kill keeps from filling is not steady, although the pod needs the action. */
+export function isSteady(ranked: RankedNode, row: SignalRow): boolean {
+  return canWait(ranked, row) && !endsInKill(row);
+}
+
+export function endsInKill(row: SignalRow): boolean {
+  const trend = trendOf(row);
+  return trend !== undefined && isStoppedByKill(trend);
+}
+
+export function describeWait(ranked: RankedNode, row: SignalRow): string | false {
+  return isSteady(ranked, row) && 'At the current rate no eviction is near, so the node needs no action now.';
+}
+
+/** Little is left, but the measured growth shows that no eviction is near, and nothing contradicts it. */
+function canWait({ node }: RankedNode, row: SignalRow): boolean {
+  const trend = trendOf(row);
+  const condition = conditionOf(row.signal);
+  if (row.state !== 'tight' || row.isUpperBound || node.conditions?.includes(condition)) return false;
+  if (condition === 'DiskPressure' && node.diskAndPids?.fastestPod !== undefined) return false;
+  return trend?.growth !== undefined && trend.headroom >= 0 && !isNearEviction(trend);
+}

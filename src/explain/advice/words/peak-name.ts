@@ -1,0 +1,18 @@
+import { count, windowName } from '../../../base/foundation/words.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+
+/** With data for this share of the window, a peak is named after the window. */
+export const wholeRatio = 0.9;
+
+/** `7-day peak`, unless even the longest history of these workloads is much shorter. */
+export function peakName(
+  windowSeconds: number,
+  workloads: readonly (Pick<WorkloadSummary, 'hourly'> | undefined)[],
+): string {
+  const hours = workloads.reduce((most, one) => Math.max(most, one?.hourly?.spanHours ?? 0), 0);
+  if (hours * 3600 >= windowSeconds * wholeRatio) return `${windowName(windowSeconds)} peak`;
+  if (hours === 0) return 'known peak';
+  // An hour counts from its first sample, so this is an upper bound.
+  const span = hours > 48 ? count(Math.ceil(hours / 24), 'day') : count(hours, 'hour');
+  return `peak so far (at most ${span} of data)`;
+}

@@ -1,0 +1,146 @@
+/**
+ * The alert state, kept between snapshots: how long dangers have lasted, and which evictions and kills are still to be reported.
+ */
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { longestLookBackMs, toleratedLagMs } from '../../rank/cluster/store-lag.ts';
+import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { UnattributedEvictions } from '../incidents/evictions.ts';
+import { momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
+import { type Countdown, followCountdowns } from './countdowns.ts';
+import type { WatchedSnapshot } from './danger.ts';
+import {
+  advanceProgress,
+  type EndKind,
+  type EndProgress,
+  reportedMinutes,
+  reportedUntilMs,
+} from './end-progress.ts';
+import { countKills, type KillCounts, noKillCounts } from './kill-counts.ts';
+import { type WatchedNode, watchNodes } from './lasting.ts';
+
+/** How long to wait for the workload of a killed pod. The ledger queries it at once, but that may fail, or its series be late. */
+const ownerWaitMs = 7 * 60_000;
+
+/** The evictions and kills of the last hour. Undefined = unknown. */
+export interface RecentEnds {
+  readonly evictions?: readonly PodEnd[] | undefined;
+  readonly unattributed?: readonly UnattributedEvictions[] | undefined;
+  /** How long before the refresh the evictions were searched for. */
+  readonly evictionsAgeMs?: number;
+  readonly kills?: readonly PodEnd[] | undefined;
+  /** Later kills have not been searched for. Omitted = they are known as far as the store has samples. */
+  readonly killsKnownUntilMs?: number | undefined;
+}
+
+export interface NodeEvictions {
+  readonly cluster: string | undefined;
+  readonly node: string;
+  /** Includes those whose pod is unknown. */
+  readonly count: number;
+  /** Newest first. */
+  readonly ends: readonly PodEnd[];
+}
+
+export interface AlertState {
+  readonly nodes: readonly WatchedNode[];
+  readonly countdowns: readonly Countdown[];
+  readonly evictions: readonly NodeEvictions[];
+  readonly kills: readonly PodEnd[];
+  readonly known: Readonly<Record<EndKind, EndProgress>>;
+  readonly killCounts: KillCounts;
+}
+
+export const noAlertState: AlertState = {
+  nodes: [],
+  countdowns: [],
+  evictions: [],
+  kills: [],
+  known: { kills: new Map(), evictions: new Map() },
+  killCounts: noKillCounts,
+};
+
+export interface ServedSnapshot extends WatchedSnapshot {
+  readonly alertState?: AlertState | undefined;
+}
+
+/** @param before the alert state of the previous refresh. */
+export function withAlertState(
+  snapshot: Snapshot,
+  ends: RecentEnds,
+  before: AlertState = noAlertState,
+): ServedSnapshot {
+  const { evictions, kills } = ends;
+  const nowMs = snapshot.evaluatedAtMs;
+  const sinceMs = nowMs - reportedMinutes * 60_000;
+  const sampledUntilMs = nowMs - Math.min(longestLookBackMs, 1000 * (snapshot.storeLagSeconds ?? 0));
+  const { killsKnownUntilMs = sampledUntilMs } = ends;
+  const sampled = snapshot.hasClusterLabel ? clustersIn(snapshot.nodes) : [undefined];
+  const refresh = { nowMs, clusters: new Set(sampled.map((cluster) => cluster ?? '')) };
+  // A cluster can lag so far that only its nodes are left. The progress of the others says nothing about it.
+  for (const cluster of snapshot.clustersOfUnknownLag ?? []) refresh.clusters.delete(cluster);
+  // The reporting time starts when an end becomes known, so an outage, a lagging store or a restart doesn't shorten it.
+  const known = {
+    kills: advanceProgress(before.known.kills, refresh, kills && killsKnownUntilMs),
+    evictions: advanceProgress(
+      before.known.evictions,
+      refresh,
+      evictions && sampledUntilMs - (ends.evictionsAgeMs ?? 0),
+    ),
+  };
+  const killCounts = countKills(before.killCounts, kills ?? [], sampledUntilMs);
+  const alertState: AlertState = {
+    nodes: watchNodes(before.nodes, snapshot),
+    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? [], killCounts.counts),
+    evictions: evictionsSince((cluster) => reportedUntilMs(known.evictions, cluster) ?? sinceMs, ends),
+    kills: (kills ?? [])
+      // Skip a kill without earlier scrapes, because it may be of any age.
+      .filter(
+        (kill) =>
+          kill.afterMs !== undefined && isAfter(kill, reportedUntilMs(known.kills, kill.cluster) ?? 0),
+      )
+      // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
+      .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
+    known,
+    killCounts,
+  };
+  const recentEnds = (evictions ?? kills) && [...(evictions ?? []), ...(kills ?? [])];
+  const areEndsMissing = !evictions || !kills || sampledUntilMs - killsKnownUntilMs > toleratedLagMs;
+  return Object.freeze({ ...snapshot, recentEnds, ...(areEndsMissing && { areEndsMissing }), alertState });
+}
+
+/** What an instance serves while its refreshes fail. It can no longer say what has just been evicted, or is still under pressure. */
+export function afterFailure(snapshot: ServedSnapshot): ServedSnapshot {
+  const { alertState = noAlertState } = snapshot;
+  const nodes = alertState.nodes.map((one) => ({ ...one, pressure: undefined }));
+  return { ...snapshot, alertState: { ...alertState, nodes, evictions: [] } };
+}
+
+function isAfter(end: PodEnd, timeMs: number): boolean {
+  return (momentOf(end) ?? 0) > timeMs;
+}
+
+export function evictionsSince(
+  sinceMsOf: (cluster: string | undefined) => number,
+  { evictions = [], unattributed = [] }: RecentEnds,
+): NodeEvictions[] {
+  const keyOf = ({ cluster, node }: Pick<PodEnd, 'cluster' | 'node'>): string => joinKey(cluster, node);
+  const named = groupBy(
+    evictions.filter((end) => isAfter(end, sinceMsOf(end.cluster))).sort(newestFirst),
+    keyOf,
+  );
+  // The first sample of a counter may have old evictions, so it raises no alert alone.
+  const counted = groupBy(
+    unattributed.filter(
+      (one) => one.beforeMs > sinceMsOf(one.cluster) && (one.afterMs !== undefined || named.has(keyOf(one))),
+    ),
+    keyOf,
+  );
+  return [...new Set([...named.keys(), ...counted.keys()])].map((key) => {
+    const ends = named.get(key) ?? [];
+    const rises = counted.get(key) ?? [];
+    const { cluster, node = '' } = ends[0] ?? rises[0] ?? {};
+    return { cluster, node, ends, count: rises.reduce((sum, { count }) => sum + count, ends.length) };
+  });
+}

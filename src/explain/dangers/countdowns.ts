@@ -1,0 +1,96 @@
+/** Keeps the countdown of a container while its growth pauses. The hold of a rule can't do that, because it outlasts the kill. */
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { ownerNameOf } from '../../rank/cluster/role.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { PodEnd } from '../incidents/pod-end.ts';
+import type { KillCount } from './kill-counts.ts';
+
+/** The alert fires after this long, and continues through a pause of up to this long. */
+export const countdownMinutes = { wait: 2, pause: 10 } as const;
+
+/** The alert about a workload's kills continues for this long after the last one. */
+export const killAlertHours = 6;
+
+export interface Countdown {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  readonly pod: string;
+  readonly node: string;
+  readonly container: string;
+  /** The first and the last refresh at which it was growing into its limit. */
+  readonly sinceMs: number;
+  readonly grewAtMs: number;
+  /** Set only during a pause: until the kill, if the growth has gone on unseen. */
+  readonly pausedSecondsLeft?: number | undefined;
+  readonly killAtMs: number;
+  /** True if this container of its workload was OOM-killed within `killAlertHours`. */
+  readonly isRepeated?: boolean | undefined;
+}
+
+const keyOf = (one: Pick<Countdown, 'cluster' | 'namespace' | 'pod' | 'container'>): string =>
+  joinKey(one.cluster, one.namespace, one.pod, one.container);
+
+/** A countdown ends with a kill in its pod, with that pod, or with a long pause. */
+export function followCountdowns(
+  before: readonly Countdown[],
+  snapshot: Snapshot,
+  kills: readonly PodEnd[],
+  counts: readonly KillCount[],
+): readonly Countdown[] {
+  const nowMs = snapshot.evaluatedAtMs;
+  const earlier = new Map(before.filter((one) => !wasKilled(one, kills)).map((one) => [keyOf(one), one]));
+  const growing = growingIn(snapshot).map((one) => ({
+    ...one,
+    sinceMs: earlier.get(keyOf(one))?.sinceMs ?? nowMs,
+  }));
+  for (const one of growing) earlier.delete(keyOf(one));
+  const paused = [...earlier.values()]
+    .filter((one) => isPause(one, nowMs) && podOf(one, snapshot) !== undefined)
+    .map((one) => ({ ...one, pausedSecondsLeft: Math.max(0, Math.round((one.killAtMs - nowMs) / 1000)) }));
+  const reported = counts.filter(({ killedAtMs }) => killedAtMs > nowMs - killAlertHours * 3_600_000);
+  return [...growing, ...paused].map((one) => {
+    const pod = podOf(one, snapshot);
+    const isRepeated = reported.some((kills) => kills.container === one.container && isOwner(kills, pod));
+    return { ...one, isRepeated };
+  });
+}
+
+/** A kill names the owner of its pod, but not always the pod's role. */
+function isOwner({ workload }: KillCount, pod: Pod | undefined): boolean {
+  if (pod === undefined || pod.cluster !== workload.cluster || pod.namespace !== workload.namespace)
+    return false;
+  const { kind, name } = pod.workload;
+  return kind === workload.kind && [name, ownerNameOf(name)].includes(workload.name);
+}
+
+function growingIn({ nodes, evaluatedAtMs: nowMs }: Snapshot): Omit<Countdown, 'sinceMs'>[] {
+  return nodes.flatMap(({ node: { cluster, name: node, nearMemoryLimits = [] } }) =>
+    nearMemoryLimits.flatMap(({ namespace, pod, container, secondsLeft }) =>
+      secondsLeft === undefined
+        ? []
+        : { cluster, namespace, pod, node, container, grewAtMs: nowMs, killAtMs: nowMs + 1000 * secondsLeft },
+    ),
+  );
+}
+
+/** Growth that was too short for an alert is not continued, or its pause would raise one. */
+function isPause({ sinceMs, grewAtMs }: Countdown, nowMs: number): boolean {
+  const { wait, pause } = countdownMinutes;
+  return grewAtMs - sinceMs >= wait * 60_000 && nowMs - grewAtMs <= pause * 60_000;
+}
+
+function wasKilled({ cluster, namespace, pod, sinceMs }: Countdown, kills: readonly PodEnd[]): boolean {
+  return kills.some(
+    (kill) =>
+      kill.name === pod &&
+      kill.namespace === namespace &&
+      kill.cluster === cluster &&
+      (kill.beforeMs ?? 0) > sinceMs,
+  );
+}
+
+function podOf({ cluster, namespace, pod: name, node }: Countdown, { nodes }: Snapshot): Pod | undefined {
+  const own = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
+  return own?.pods.find(({ pod }) => pod.name === name && pod.namespace === namespace)?.pod;
+}

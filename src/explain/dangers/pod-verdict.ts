@@ -1,0 +1,126 @@
+/** The verdict about one pod, from its threats and the kills of its workload. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { count } from '../../base/foundation/words.ts';
+import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { limitsSubject } from '../../rank/cluster/problem.ts';
+import { hasResult } from '../../rank/inputs/refresh/extras.ts';
+import type { FoundPod, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';
+import { findSystemUse } from '../advice/causes/system-use.ts';
+import { judgePod } from '../advice/threats/judge-pod.ts';
+import type { PodThreat } from '../advice/threats/threat.ts';
+import type { Danger, WatchedSnapshot } from './danger.ts';
+import { recentKillsOf } from './end-dangers.ts';
+import { limitDanger } from './limit-dangers.ts';
+import { afterKill, memoryLeft } from './list.ts';
+import { nodeDanger } from './node-dangers.ts';
+import { spanText } from './wording.ts';
+
+export const verdictLevels = ['bad', 'watch', 'safe'] as const;
+
+const verdicts = {
+  evicted_next: { word: 'EVICTED NEXT', level: 'bad' },
+  oom_killed: { word: 'OOM-KILLED', level: 'bad' },
+  oom_kill_soon: { word: 'OOM KILL IN', level: 'watch' },
+  at_risk: { word: 'AT RISK', level: 'watch' },
+  unknown: { word: 'UNKNOWN', level: 'watch' },
+  steady: { word: 'STEADY', level: 'safe' },
+  safe_for_now: { word: 'SAFE FOR NOW', level: 'safe' },
+  safe: { word: 'SAFE', level: 'safe' },
+} as const satisfies Record<string, Pick<PodVerdict, 'word' | 'level'>>;
+
+type VerdictState = keyof typeof verdicts;
+export const verdictStates = Object.keys(verdicts) as VerdictState[];
+
+export interface PodVerdict {
+  /** What code should branch on. `word` and `reason` are only for display. */
+  readonly state: VerdictState;
+  /** In capitals: `SAFE`, `AT RISK`. */
+  readonly word: string;
+  readonly level: (typeof verdictLevels)[number];
+  /** Follows the word and a colon. */
+  readonly reason: string;
+  /** The danger behind the verdict: that of the pod's node, or that of its workload narrowed to this pod. */
+  readonly danger?: Danger;
+}
+
+function verdict(state: VerdictState, reason: string): PodVerdict {
+  return { state, ...verdicts[state], reason };
+}
+
+/** In this order: what is about to end the pod, kills of the last hour, a risk from its node, and older kills. */
+export function podVerdict(
+  found: FoundPod,
+  summary: WorkloadSummary | undefined,
+  snapshot: WatchedSnapshot,
+): PodVerdict {
+  const { pod } = found.ranked;
+  const kills = recentKillsOf(pod, snapshot);
+  const dangers = judgePod(found).map((threat) => dangerOf(found, threat, snapshot));
+  const joined = dangers.map((one) =>
+    one.kind === 'memory_limit' && kills.length > 0 ? afterKill(one, kills) : one,
+  );
+  const danger = joined.find(({ when }) => when !== 'steady');
+  const isDirect = danger?.workload !== undefined || (danger !== undefined && isEvictedNext(danger, pod));
+  if (danger !== undefined && (isDirect || kills.length === 0)) return { ...inDanger(danger, pod), danger };
+  if (summary?.oomKills && !summary.areKillsFixed) {
+    const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}${summary.leak ? ', and it leaks memory' : ''}.`;
+    return verdict('oom_killed', reason);
+  }
+  if (kills.length > 0)
+    return verdict('oom_killed', `${count(kills.length, 'kill')} of this workload in the last hour.`);
+  const doubt = doubtAbout(pod, snapshot);
+  if (doubt !== undefined) return verdict('unknown', doubt);
+  const [steady] = joined;
+  if (steady === undefined) return calm(found, snapshot);
+  return {
+    ...verdict('steady', `${subjectOf(steady)} ${steady.predicate}, but is not heading there.`),
+    danger: steady,
+  };
+}
+
+function dangerOf(found: FoundPod, threat: PodThreat, { nodes }: WatchedSnapshot): Danger {
+  return threat.ofNode === undefined
+    ? limitDanger(found, threat)
+    : nodeDanger(found.node, threat.ofNode, findSystemUse(nodes));
+}
+
+const subjectOf = ({ workload }: Danger): string => (workload === undefined ? 'its node' : 'it');
+const isEvictedNext = ({ when, hit }: Danger, pod: Pod): boolean => when === 'now' && hit.includes(pod);
+
+function inDanger(danger: Danger, pod: Pod): PodVerdict {
+  const { kind, secondsLeft, predicate } = danger;
+  if (kind !== 'memory_limit' || secondsLeft === undefined)
+    return verdict(
+      isEvictedNext(danger, pod) ? 'evicted_next' : 'at_risk',
+      `${subjectOf(danger)} ${predicate}.`,
+    );
+  const soon = verdict('oom_kill_soon', 'it is growing into its memory limit.');
+  return { ...soon, word: `${soon.word} ~${spanText(1000 * secondsLeft).toUpperCase()}` };
+}
+
+/** Why growth toward the pod's limit could go unnoticed; undefined if it would be seen. */
+function doubtAbout(pod: Pod, { problems, storeLagSeconds, extras }: WatchedSnapshot): string | undefined {
+  const own = problems.filter(({ cluster = pod.cluster }) => cluster === pod.cluster);
+  if (storeLagSeconds !== undefined && own.some(({ kind }) => kind === 'store_lags'))
+    return 'its newest samples are several minutes old. Run evictrank check.';
+  if (extras !== undefined && !(hasResult(extras, 'limits') && hasResult(extras, 'details')))
+    return 'its limits were not read.';
+  return own.some(({ kind, subject }) => kind === 'input_failed' && subject === limitsSubject)
+    ? 'the query for its limits failed.'
+    : undefined;
+}
+
+function calm({ ranked: { pod, now }, node }: FoundPod, snapshot: WatchedSnapshot): PodVerdict {
+  if (pod.cgroupLimit === 'unknown')
+    return verdict('unknown', 'it may have a pod-level limit, which no series shows.');
+  if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
+  const { state } = node.signals['memory.available'];
+  if (state !== 'fine') return verdict('unknown', 'its node has too little data. Run evictrank check.');
+  const left = `its node has ${readableBytes(memoryLeft(node) ?? 0)} of memory left`;
+  if (now.group === 'within_request') return verdict('safe', `${left}.`);
+  const is = unknownClassesOn(node, snapshot).length > 0 ? 'may be' : 'is';
+  return verdict('safe_for_now', `${left}${now.rank === 1 ? `, but this pod ${is} first in line` : ''}.`);
+}

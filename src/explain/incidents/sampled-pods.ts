@@ -1,0 +1,39 @@
+/** A pod that Prometheus has not sampled is not a pod without stats: the kubelet measures more often. */
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
+
+/** A pod that is pending at this age may be running seconds later. */
+const startingMs = 60_000;
+
+interface SampledPods {
+  /** With the other pods, ranked among themselves. */
+  readonly node: RankedNode;
+  /** Without a rank. */
+  readonly unsampled: readonly RankedPod[];
+}
+
+/** @param node before the eviction. */
+export function splitBySamples(eviction: ScrapedEviction, node: RankedNode): SampledPods {
+  const createdAtMs = (pod: Pod): number | undefined =>
+    pod.createdAtMs ?? (mayBeSamePod(pod, eviction) ? eviction.createdAtMs : undefined);
+  const mayHaveRun = (pod: Pod): boolean =>
+    pod.isRunning ||
+    ((pod.phase === 'Pending' || mayBeSamePod(pod, eviction)) &&
+      eviction.afterMs - (createdAtMs(pod) ?? 0) < startingMs);
+  const unsampled = node.pods.filter(({ pod, now }) => now.group === 'no_stats' && mayHaveRun(pod));
+  if (unsampled.length === 0) return { node, unsampled };
+  const pods = node.pods
+    .filter((ranked) => !unsampled.includes(ranked))
+    .map((ranked) => {
+      const { rank } = ranked.now;
+      if (rank === undefined) return ranked;
+      const ahead = unsampled.filter(({ now }) => (now.rank ?? rank) < rank).length;
+      return { ...ranked, now: { ...ranked.now, rank: rank - ahead } };
+    });
+  const unknown = { rank: undefined, group: undefined, decidedBy: undefined };
+  return {
+    node: { ...node, pods },
+    unsampled: unsampled.map((ranked) => ({ ...ranked, now: { ...ranked.now, ...unknown } })),
+  };
+}

@@ -1,0 +1,46 @@
+/** Whether samples show what a workload needs. Not every sample does: a container may die, or end, before it gets that far. */
+
+import type { HourRange } from '../../base/foundation/time.ts';
+import { type ColumnName, crashesPerHour } from '../../rank/inputs/ledger/ledger-columns.ts';
+import { listHours } from '../../rank/ledger/hour-rows.ts';
+import { isService, minAgeHours, type Template } from '../../rank/ledger/ledger.ts';
+import type { MissingEvidence } from './gate.ts';
+import type { CountedTemplate } from './todays-containers.ts';
+
+/** The last of three samples is from the last third of a run. */
+const minSamples = 3;
+/** One hour may be the odd one out, such as the first of a crash loop. */
+const minHoursAtWork = 3;
+
+/** @param neededHours those that count for the peak. Undefined if nothing is missing. */
+export function missingEvidence(
+  counted: readonly CountedTemplate[],
+  current: readonly Template[],
+  { neededHours, window }: { readonly neededHours: readonly number[]; readonly window: HourRange },
+): MissingEvidence | undefined {
+  const [atWork, crashing] = [new Set<number>(), new Set<number>()];
+  for (const { template } of counted) {
+    const column = (name: ColumnName): number[] => listHours(template.columns.get(name), window);
+    const [ages, samples, restarts] = [column('age'), column('samples'), column('restarts')];
+    for (let i = 0; i < neededHours.length && atWork.size < minHoursAtWork; i++) {
+      if (Number.isNaN(neededHours[i])) continue;
+      // Only the hours within the window count, because a new reader has not seen earlier ones.
+      const ageHours = Math.min(ages[i] ?? 0, i);
+      if ((restarts[i] ?? 0) >= crashesPerHour) crashing.add(i);
+      else if (ageHours >= minAgeHours || (samples[i] ?? 0) >= minSamples) atWork.add(i);
+    }
+  }
+  if (atWork.size >= minHoursAtWork)
+    return hasUnseenContainer(counted, current) ? 'container_unseen' : undefined;
+  if (crashing.size >= minHoursAtWork) return 'crashing';
+  return current.some(isService) ? 'short_lives' : 'few_samples';
+}
+
+/** A store without the usage of containers shows none, which says nothing. */
+function hasUnseenContainer(counted: readonly CountedTemplate[], current: readonly Template[]): boolean {
+  const seen = new Set(
+    counted.flatMap(({ template, changes }) => [...template.containerPeaks.keys()].map(changes.todaysName)),
+  );
+  const lasting = current.flatMap(({ spec }) => spec.containers).filter(({ kind }) => kind !== 'init');
+  return seen.size > 0 && lasting.some(({ name }) => !seen.has(name));
+}

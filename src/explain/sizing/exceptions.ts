@@ -1,0 +1,83 @@
+/** How the exceptions in the settings change a recommendation. The gate still applies. */
+
+import type { WorkloadException } from '../../base/config/exception-settings.ts';
+import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { readWorkloadName, workloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
+import { roundUp } from './memory-amount.ts';
+import type { Recommendation } from './recommendation.ts';
+
+type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
+
+/** The first entry that matches counts. */
+export function exceptionLookup(all: readonly WorkloadException[] = []): ExceptionLookup {
+  if (all.length === 0) return () => undefined;
+  const entries = all.map((exception, place) => ({
+    exception,
+    place,
+    matches: workloadMatcher(exception.workload),
+  }));
+  const byName = groupBy(entries, ({ exception }) => readWorkloadName(exception.workload.toLowerCase()).name);
+  return (workload) => {
+    const name = workload.name.toLowerCase();
+    return [name, ownerNameOf(name)]
+      .flatMap((key) => byName.get(key) ?? [])
+      .sort((a, b) => a.place - b.place)
+      .find(
+        ({ exception: { cluster = workload.cluster }, matches }) =>
+          cluster === workload.cluster && matches({ namespace: workload.namespace, workload }),
+      )?.exception;
+  };
+}
+
+/**
+ * @param recommend gets the room on the nodes, because a request that is too large for them may fit with its cap.
+ */
+export function recommendWithException(
+  facts: ExceptedFacts,
+  recommend: (nodeRoomBytes: number | undefined) => Recommendation,
+): Recommendation {
+  const { exception, nodeRoomBytes, initNeedBytes = 0 } = facts;
+  const none = { requestBytes: undefined, confidence: undefined };
+  if (exception?.isIgnored) return { ...none, abstention: 'ignored' };
+  const usual = recommend(nodeRoomBytes);
+  if (exception === undefined) return usual;
+  const wanted = usual.abstention === 'too_large_for_nodes' ? recommend(undefined) : usual;
+  if (wanted.abstention !== undefined) return wanted;
+  const { floorBytes = 0 } = exception;
+  const neededBytes = Math.min(Math.max(wanted.neededBytes, floorBytes), capOf(facts) ?? Infinity);
+  const isRaised = floorBytes > wanted.requestBytes;
+  // No patch changes init containers.
+  const requestBytes = Math.max(
+    Math.min(Math.max(wanted.requestBytes, floorBytes), capOf(facts) ?? Infinity),
+    roundUp(initNeedBytes),
+  );
+  if (!fitsNodes(facts, requestBytes)) return { ...none, abstention: 'too_large_for_nodes' };
+  if (requestBytes === wanted.requestBytes) return wanted;
+  const setBy = isRaised
+    ? 'floor'
+    : requestBytes > neededBytes && requestBytes === roundUp(initNeedBytes)
+      ? 'init_container'
+      : 'cap';
+  return { ...wanted, requestBytes, neededBytes, setBy };
+}
+
+/** Returns a text such as `floor of 2048Mi: needed at the end of the month`. */
+export function exceptionText(facts: ExceptedFacts): string | undefined {
+  if (facts.exception === undefined) return undefined;
+  const { isIgnored, floorBytes, capBytes, reason } = facts.exception;
+  const suspended = capOf(facts) === undefined ? ' (not applied after an OOM kill)' : '';
+  const parts = [
+    isIgnored && 'ignored',
+    floorBytes && `floor of ${formatMebibytes(floorBytes)}`,
+    capBytes && `cap of ${formatMebibytes(capBytes)}${suspended}`,
+  ];
+  return `${parts.filter(Boolean).join(', ')}: ${reason}`;
+}
+
+export function unusedExceptionText(name: string): string {
+  return `The exception for ${name} applies to no workload. Correct or remove it in review.exception.`;
+}

@@ -1,0 +1,90 @@
+import { extend } from '../../base/foundation/objects.ts';
+import type { HourlyPeaks } from '../../rank/cluster/workload-figures.ts';
+
+export type { HourlyPeaks };
+
+/** The highest peak / request among a workload's pods in each hour; NaN = today's request applies. */
+type RequestRatios = readonly number[];
+
+/**
+ * @param hours peak of each hour, oldest first; NaN = no data.
+ * @returns undefined if no hour has data.
+ */
+export function summarizeHourlyPeaks(
+  hours: readonly number[],
+  requestBytes: number | undefined,
+  ratios?: RequestRatios,
+): HourlyPeaks | undefined {
+  // Typed arrays sort NaN last.
+  const all = new Float64Array(hours).sort();
+  const sorted = all.subarray(0, all.findLastIndex((bytes) => !Number.isNaN(bytes)) + 1);
+  const peakBytes = sorted.at(-1);
+  if (peakBytes === undefined) return undefined;
+  const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
+  const last = hours.findLastIndex((bytes) => !Number.isNaN(bytes));
+  const days = sortedDailyPeaks(hours);
+  const summary = {
+    peakBytes,
+    medianBytes: nearestRank(sorted, 0.5),
+    p95Bytes: nearestRank(sorted, 0.95),
+    p99Bytes: nearestRank(sorted, 0.99),
+    typicalPeakBytes: nearestRank(days.length < minDays ? sorted : days, 0.5),
+    observedHours: sorted.length,
+    spanHours: last - first + 1,
+    timeOverRequestRatio:
+      requestBytes === undefined
+        ? undefined
+        : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
+  };
+  if (ratios === undefined || requestBytes === undefined) return summary;
+  return extend(summary, judgeHours(hours, requestBytes, ratios));
+}
+
+function judgeHours(
+  hours: readonly number[],
+  requestBytes: number,
+  ratios: readonly number[],
+): Pick<HourlyPeaks, 'timeOverRequestRatio' | 'uncoveredRatio' | 'peakRequestRatio'> {
+  let [observed, over, uncovered, highest] = [0, 0, 0, 0];
+  for (const [i, bytes] of hours.entries()) {
+    if (Number.isNaN(bytes)) continue;
+    const own = ratios[i] ?? Number.NaN;
+    const ratio = Number.isNaN(own) ? bytes / requestBytes : own;
+    observed++;
+    if (ratio > 1) over++;
+    if (ratio > 1 && bytes > requestBytes) uncovered++;
+    if (ratio > highest) highest = ratio;
+  }
+  return {
+    timeOverRequestRatio: over / observed,
+    uncoveredRatio: uncovered / observed,
+    peakRequestRatio: Number.isFinite(highest) ? highest : undefined,
+  };
+}
+
+/** Fewer days don't show what a typical day is. */
+const minDays = 3;
+
+/** Whole days, counted back from the last hour. Those without data are left out. */
+function sortedDailyPeaks(hours: readonly number[]): Float64Array {
+  const peaks: number[] = [];
+  for (let end = hours.length; end >= 24; end -= 24) {
+    let peakBytes = -1;
+    for (let hour = end - 24; hour < end; hour++) {
+      const bytes = hours[hour] ?? Number.NaN;
+      if (bytes > peakBytes) peakBytes = bytes;
+    }
+    if (peakBytes >= 0) peaks.push(peakBytes);
+  }
+  return Float64Array.from(peaks).sort();
+}
+
+/** The smallest value that at least this share of all values does not exceed. */
+function nearestRank(sorted: Float64Array, share: number): number {
+  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
+}
+
+/** Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. */
+export function coversDay(hourly: HourlyPeaks | undefined): boolean {
+  return hourly !== undefined && hourly.observedHours >= 24;
+}

@@ -1,0 +1,61 @@
+/**
+ * Finds raises that cost too much to be made without the workload's owner.
+ *
+ * Without a limit, a leak or a runaway ends only where its node or its pod's life does, so its peak says little about its
+ * need. No shape of a week tells those from a real, spiky need, so this rule looks only at what a mistake would cost.
+ */
+
+import { mebibyte } from '../../base/foundation/byte-units.ts';
+import type { KilledContainer } from '../../rank/cluster/workload-figures.ts';
+import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+
+const minFactor = 3;
+const minAddedBytes = 4096 * mebibyte;
+/** Usage is steady if the median hour reaches this share of the peak… */
+const steadyHourRatio = 2 / 3;
+/** …and each running pod this share. */
+const steadyPodRatio = 0.5;
+
+export interface LargeRaise {
+  /** The peak that the request would cover. It leaves out a rare peak. */
+  readonly peakBytes: number;
+  readonly hasRarePeak: boolean;
+  /** The recommended request, or undefined if no node has room for it. */
+  readonly requestBytes: number | undefined;
+  /** A smaller container that is still OOM-killed at its own limit, which no request helps. */
+  readonly killed: KilledContainer | undefined;
+}
+
+export type RaiseFacts = Partial<WorkloadSummary>;
+
+export function isSteady({ hourly, usualPeakBytes }: RaiseFacts, podPeaks: readonly number[]): boolean {
+  const peakBytes = usualPeakBytes ?? hourly?.peakBytes ?? 0;
+  if ((hourly?.medianBytes ?? 0) < peakBytes * steadyHourRatio) return false;
+  return podPeaks.every((bytes) => bytes >= peakBytes * steadyPodRatio);
+}
+
+/** Returns undefined unless the recommendation is a large raise that needs a decision. */
+export function largeRaiseOf(facts: RaiseFacts | undefined): LargeRaise | undefined {
+  if (!facts?.isUnbounded) return undefined;
+  const { requestBytes: fromBytes = 0, recommendedRequestBytes, usualPeakBytes, exception } = facts;
+  const peakBytes = usualPeakBytes ?? facts.hourly?.peakBytes ?? 0;
+  // With a floor that covers the peak, the owner has said that it is a need.
+  if (peakBytes <= (exception?.floorBytes ?? 0)) return undefined;
+  const toBytes = facts.abstention === 'too_large_for_nodes' ? peakBytes : (recommendedRequestBytes ?? 0);
+  if (toBytes < fromBytes * minFactor || toBytes - fromBytes < minAddedBytes) return undefined;
+  const killed = facts.killedContainers?.find((one) => one.limitBytes && !one.isLimitRaised);
+  return {
+    peakBytes,
+    hasRarePeak: usualPeakBytes !== undefined,
+    requestBytes: recommendedRequestBytes,
+    killed,
+  };
+}
+
+/** Returns the snapshot in which no large raise needs a decision, for `--include-large`. */
+export function withLargeRaises(snapshot: Snapshot): Snapshot {
+  const decided = <Summary extends WorkloadSummary>(summary: Summary): Summary =>
+    summary.isUnbounded ? { ...summary, isUnbounded: undefined } : summary;
+  const { workloads, scaledToZero = [] } = snapshot;
+  return { ...snapshot, workloads: workloads.map(decided), scaledToZero: scaledToZero.map(decided) };
+}

@@ -1,0 +1,156 @@
+/**
+ * A workload counts as leaking if its usage grows steadily from one restart to the next, doubles over at least two days, or
+ * grows by 60% within a week. Growth that levels off is no leak. If held memory is known, it must grow too. Usage alone
+ * can't tell a leak from data that grows as fast.
+ */
+import type { LeakTrend } from '../../rank/cluster/workload-figures.ts';
+
+export type { LeakTrend };
+
+/** If usage drops by this share of the peak within an hour, the pod has restarted. */
+const resetRatio = 0.33;
+/** Between two restarts, a leak grows by this share of the peak… */
+const riseRatio = 0.25;
+/** …and steadily: a daily curve or a cache that fills correlates less with time, and so do 49 of 50 random walks. */
+const minCorrelation = 0.93;
+/** Share of the hours in which it must grow. */
+const growingRatio = 0.8;
+const minHours = 24;
+/** Without a restart, growth must last longer than a day and double the usage, because databases grow, too. */
+const minHoursUnbroken = 48;
+const unbrokenRiseRatio = 0.5;
+/** A cache fills more and more slowly. In the last quarter, a leak still grows at this share of its average rate. */
+const lateGrowthRatio = 0.6;
+/** Growth from day to day is judged on five to seven days, so that a longer window doesn't make slow growth a leak. */
+const minDays = 5;
+const maxDays = 7;
+/** Usage must grow by this factor in those days. Below 2, because noise hides part of a leak that doubles it. */
+const minGrowthFactor = 1.6;
+/** Stricter than for hours, because a few days line up by chance more often. */
+const minDailyCorrelation = 0.96;
+
+/**
+ * Finds a leak in the hourly peaks of one pod.
+ * @param hours oldest first; NaN = no data.
+ * @returns undefined if there is none, or too little data.
+ */
+export function findLeak(hours: readonly number[]): LeakTrend | undefined {
+  // The flat days before a new leak would hide it, so the last two days are also judged by themselves.
+  return (
+    findHourlyGrowth(hours) ?? findDailyGrowth(hours) ?? findHourlyGrowth(hours.slice(-minHoursUnbroken))
+  );
+}
+
+/** A slow leak hides behind spikes and the daily curve, but shows in the median of each day. */
+function findDailyGrowth(hours: readonly number[]): LeakTrend | undefined {
+  if (!mayHaveGrown(hours)) return undefined;
+  const days = dailyMedians(hours);
+  if (days.length < minDays) return undefined;
+  const { mean, slope, correlation } = fitLine(days);
+  const halfRise = (slope * days.length) / 2;
+  const isLeak =
+    correlation >= minDailyCorrelation &&
+    mean + halfRise >= (mean - halfRise) * minGrowthFactor &&
+    fitLine(days.slice(-3)).slope >= slope * lateGrowthRatio;
+  return isLeak ? { growthBytesPerHour: slope / 24, resets: 0 } : undefined;
+}
+
+/** Rules out most pods without sorting: a leak's last day is above its lowest hour by well over half of the growth. */
+function mayHaveGrown(hours: readonly number[]): boolean {
+  let lowestBytes = Number.POSITIVE_INFINITY;
+  for (const bytes of hours) if (bytes < lowestBytes) lowestBytes = bytes;
+  const grownBytes = lowestBytes * Math.sqrt(minGrowthFactor);
+  const notGrown = hours.slice(-24).filter((bytes) => bytes < grownBytes);
+  return notGrown.length <= 12;
+}
+
+/** Reused, because allocating it takes longer than sorting it. */
+const day = new Float64Array(24);
+
+/** Of the last days in a row that have data in half of their hours, oldest first. */
+function dailyMedians(hours: readonly number[]): number[] {
+  const medians: number[] = [];
+  for (let end = hours.length; end > 0 && medians.length < maxDays; end -= 24) {
+    let known = 0;
+    for (let hour = 0; hour < 24; hour++) {
+      const bytes = hours[end - 1 - hour] ?? Number.NaN;
+      day[hour] = bytes;
+      if (!Number.isNaN(bytes)) known++;
+    }
+    if (known < 12) break;
+    // Typed arrays sort NaN last.
+    medians.unshift(day.sort()[known >> 1] ?? 0);
+  }
+  return medians;
+}
+
+/** A fast leak grows from hour to hour, and may restart the pod many times. */
+function findHourlyGrowth(hours: readonly number[]): LeakTrend | undefined {
+  const known = hours.filter((bytes) => !Number.isNaN(bytes));
+  if (known.length < minHours) return undefined;
+  const peakBytes = Math.max(...known);
+  const stretches = splitAtResets(known, peakBytes * resetRatio);
+  // The window cuts off the first and the last stretch, so they alone are not enough.
+  if (stretches.length < 3 && known.length < minHoursUnbroken) return undefined;
+  const leastRise = stretches.length === 1 ? unbrokenRiseRatio : riseRatio;
+  const growing = stretches.filter((stretch) => isGrowing(stretch, peakBytes * leastRise));
+  const growingHours = growing.reduce((sum, stretch) => sum + stretch.length, 0);
+  if (growingHours < known.length * growingRatio) return undefined;
+  const riseBytes = growing.reduce((sum, stretch) => sum + riseOf(stretch), 0);
+  const growthBytesPerHour = riseBytes / (growingHours - growing.length);
+  if (stretches.length === 1 && lateGrowth(known) < growthBytesPerHour * lateGrowthRatio) return undefined;
+  return { growthBytesPerHour, resets: stretches.length - 1 };
+}
+
+/** Growth per hour in the last quarter, from the means of its halves to reduce noise. */
+function lateGrowth(hours: readonly number[]): number {
+  const half = Math.floor(hours.length / 8);
+  const mean = (part: readonly number[]): number => part.reduce((sum, bytes) => sum + bytes, 0) / half;
+  return (mean(hours.slice(-half)) - mean(hours.slice(-2 * half, -half))) / half;
+}
+
+function splitAtResets(hours: readonly number[], fallBytes: number): number[][] {
+  const stretches: number[][] = [];
+  let before = Number.POSITIVE_INFINITY;
+  for (const bytes of hours) {
+    if (before - bytes > fallBytes) stretches.push([]);
+    stretches.at(-1)?.push(bytes);
+    before = bytes;
+  }
+  return stretches;
+}
+
+function isGrowing(stretch: readonly number[], riseBytes: number): boolean {
+  return stretch.length > 2 && riseOf(stretch) >= riseBytes && fitLine(stretch).correlation >= minCorrelation;
+}
+
+function riseOf(stretch: readonly number[]): number {
+  return (stretch.at(-1) ?? 0) - (stretch[0] ?? 0);
+}
+
+interface Line {
+  readonly mean: number;
+  /** From one value to the next. */
+  readonly slope: number;
+  /** Pearson's coefficient: 1 for a straight rise. */
+  readonly correlation: number;
+}
+
+/** By least squares. */
+function fitLine(values: readonly number[]): Line {
+  const middle = (values.length - 1) / 2;
+  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  let covariance = 0;
+  let timeVariance = 0;
+  let variance = 0;
+  for (const [i, value] of values.entries()) {
+    covariance += (i - middle) * (value - mean);
+    timeVariance += (i - middle) ** 2;
+    variance += (value - mean) ** 2;
+  }
+  return {
+    mean,
+    slope: covariance / timeVariance,
+    correlation: covariance / Math.sqrt(timeVariance * variance),
+  };
+}

@@ -1,0 +1,18 @@
+import { mebibyte } from '../../base/foundation/byte-units.ts';
+import { quantityToNumber } from '../../base/foundation/quantity.ts';
+import type { ContainerSpec } from '../../base/kubelet/pod-spec.ts';
+
+export function memoryOf(list: ContainerSpec['requests']): number | undefined {
+  return list?.memory === undefined ? undefined : quantityToNumber(list.memory);
+}
+
+export function roundUp(bytes: number): number {
+  return Math.ceil(bytes / mebibyte) * mebibyte;
+}
+
+export function roundDown(bytes: number): number {
+  return Math.floor(bytes / mebibyte) * mebibyte;
+}
+
+/** The container runtime alone uses part of this. */
+export const MINIMUM_REQUEST_BYTES = 16 * mebibyte;

@@ -1,0 +1,68 @@
+/** Separates a rare peak, and the OOM kills that ended it, from the history that sizes a workload. */
+import type { RarePeak } from '../../rank/cluster/workload-figures.ts';
+import { higherHours, highest } from '../../rank/ledger/hour-rows.ts';
+import { NEAR_LIMIT_RATIO } from './gate.ts';
+import type { PastFacts, WorkloadHistory } from './history.ts';
+import { type Margin, withMargin } from './margin.ts';
+import { findRareEpisodes, type PeakFacts, usualPeakOf } from './rare-peak.ts';
+import { limitAfterKill } from './recommendation.ts';
+
+/** Kills in several of the last this many hours are a crash loop that continues, and no past accident. */
+const recentHours = 12;
+
+interface OrdinaryDays {
+  /** These facts still count all OOM kills, but derive no amount from those of the rare peak. */
+  readonly facts: PastFacts;
+  readonly usualPeakBytes: number;
+  readonly rarePeak: RarePeak;
+}
+
+/** Returns undefined if the workload had no rare peak. */
+export function findOrdinaryDays(
+  { facts, hours = [], firstHour = 0, requestRatios, kills, isUnlimited, podTemplates }: WorkloadHistory,
+  today: Omit<PeakFacts, 'hours' | 'requestRatios'>,
+  margin: Margin,
+): OrdinaryDays | undefined {
+  if (facts.leak !== undefined || facts.isPeakAboveLimit) return undefined;
+  const limitHours = kills?.limitHours ?? [];
+  const isStillKilled = limitHours.slice(-recentHours).filter((bytes) => bytes > 0).length > 1;
+  // A limit cuts off a peak, often between two samples. So a kill counts as the amount that would be advised for it.
+  const killNeeds = limitHours.map((bytes) => bytes && limitAfterKill(bytes, margin));
+  const needs = kills ? higherHours(hours, killNeeds) : hours;
+  // Any pod that came near that limit may be the one that was killed.
+  const nearLimitBytes = highest(limitHours) * NEAR_LIMIT_RATIO || Infinity;
+  const podPeaks = today.podPeaks?.map((bytes) => (bytes >= nearLimitBytes ? highest(needs) : bytes));
+  const places = findRareEpisodes({
+    ...today,
+    hours: needs,
+    requestRatios,
+    podPeaks,
+    countPodsAt: (place) =>
+      [...(podTemplates?.().values() ?? [])].filter((pod) => pod.firstHour <= firstHour + place).length,
+    wasKilled: kills !== undefined,
+  });
+  if (places === undefined) return undefined;
+  const usualPeakBytes = usualPeakOf(hours, places);
+  const hitLimit = highest(limitHours) > usualPeakOf(needs, places);
+  // If ordinary days come near the limit too, the limit is too low.
+  const isOftenNear = usualPeakBytes > Math.max(highest(hours), highest(limitHours)) * NEAR_LIMIT_RATIO;
+  if (hitLimit && (isStillKilled || isOftenNear)) return undefined;
+  return {
+    facts: {
+      ...facts,
+      ...kills?.outside(places),
+      areKillsFixed: facts.areKillsFixed,
+      killProof: facts.killProof,
+    },
+    usualPeakBytes,
+    rarePeak: {
+      peakHours: places.map((place) => firstHour + place),
+      coveringRequestBytes: Math.max(
+        withMargin(highest(hours), margin),
+        hitLimit ? highest(killNeeds) + (facts.sparedBytes ?? 0) : 0,
+      ),
+      hitLimit,
+      isUnlimited: isUnlimited?.() === true,
+    },
+  };
+}

@@ -1,0 +1,105 @@
+/** What the usage of an earlier template means for the containers that a workload has today. */
+
+import type { HourRange } from '../../base/foundation/time.ts';
+import { type ContainerSizes, findSuccessors } from '../../rank/cluster/successors.ts';
+import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import type { Template } from '../../rank/ledger/ledger.ts';
+
+/** How the containers of one template compare with today's. */
+interface ContainerChanges {
+  /** Today's name of a container; undefined if it was removed. */
+  todaysName(container: string): string | undefined;
+  /** The containers that all of today's pods have, and this template has under no name. */
+  readonly added: readonly string[];
+  readonly hasRemoved: boolean;
+}
+
+/** The containers that keep running, with their requests. If the spec doesn't list them all, their usage shows the others. */
+function lastingContainers({ spec, containerPeaks }: Template): ContainerSizes {
+  const unlisted = spec.containers.some(({ image }) => image !== undefined) ? [] : [...containerPeaks.keys()];
+  const sizes = new Map<string, number | undefined>(unlisted.map((name) => [name, undefined]));
+  for (const { name, kind, requestBytes } of spec.containers) {
+    if (kind === 'init') sizes.delete(name);
+    else sizes.set(name, requestBytes);
+  }
+  return sizes;
+}
+
+const unchanged: ContainerChanges = { todaysName: (name) => name, added: [], hasRemoved: false };
+
+/** @param current several during a rollout, when a container that only some have may be on its way in or out. */
+export function compareContainers(template: Template, current: readonly Template[]): ContainerChanges {
+  if (current.includes(template)) return unchanged;
+  const earlier = lastingContainers(template);
+  const today = new Map(current.flatMap((one) => [...lastingContainers(one)]));
+  const specified = current.map(({ spec }) => spec.containers.map(({ name }) => name));
+  if (earlier.size === 0 || specified.flat().length === 0) return unchanged;
+  const successors = findSuccessors(earlier, today);
+  const todaysName = (name: string): string | undefined =>
+    earlier.has(name) && !today.has(name) && !specified.flat().includes(name) ? successors.get(name) : name;
+  const kept = [...earlier.keys()].map(todaysName);
+  const added = [...today.keys()].filter(
+    (name) => !kept.includes(name) && specified.every((names) => names.includes(name)),
+  );
+  return { todaysName, added, hasRemoved: kept.includes(undefined) };
+}
+
+/** A template whose usage counts. */
+export interface CountedTemplate {
+  readonly template: Template;
+  readonly changes: ContainerChanges;
+}
+
+/** The hours of each container, by today's name. Containers that were merged into one add up. */
+export function hoursOfContainers(
+  counted: readonly CountedTemplate[],
+  window: HourRange,
+): Map<string, number[]> {
+  const all = new Map<string, number[]>();
+  for (const one of counted) {
+    for (const [name, hours] of keptContainers(one, window))
+      all.set(name, higherHours(hours, all.get(name) ?? hours));
+  }
+  return all;
+}
+
+function keptContainers({ template, changes }: CountedTemplate, window: HourRange): Map<string, number[]> {
+  const kept = new Map<string, number[]>();
+  for (const [container, row] of template.containerPeaks) {
+    const name = changes.todaysName(container);
+    if (name !== undefined) kept.set(name, addHours(listHours(row, window), kept.get(name)));
+  }
+  return kept;
+}
+
+/** NaN only if neither has a value. */
+function addHours(a: number[], b: readonly number[] | undefined): number[] {
+  return b === undefined ? a : a.map((bytes, i) => (Number.isNaN(bytes) ? 0 : bytes) + (b[i] || 0) || bytes);
+}
+
+/** The peaks of its pods without the containers that were removed since. */
+export function hoursWithoutRemoved(counted: CountedTemplate, window: HourRange): number[] {
+  const { template, changes } = counted;
+  const hours = listHours(template.podPeaks, window);
+  // Until kube-state-metrics lists a pod, its usage goes to its predecessor of the same name. `addedBytes` would count it again.
+  const early = changes.added
+    .filter((name) => template.containerPeaks.has(name))
+    .map((name) => listHours(template.containerPeaks.get(name), window));
+  if (!changes.hasRemoved && early.length === 0) return hours;
+  const lasting = lastingContainers(template);
+  const kept = keptContainers(counted, window);
+  // Init containers don't run next to the others.
+  for (const name of template.containerPeaks.keys()) if (!lasting.has(name)) kept.delete(name);
+  const sums = [...kept.values()].reduce<number[] | undefined>((sum, own) => addHours(own, sum), undefined);
+  return hours.map((bytes, i) =>
+    changes.hasRemoved || early.some((own) => own[i]) ? Math.min(bytes, sums?.[i] || bytes) : bytes,
+  );
+}
+
+/** What the containers that were added since would have needed: their peaks in the pods that have them. */
+export function addedBytes(
+  { changes }: CountedTemplate,
+  containers: () => ReadonlyMap<string, readonly number[]>,
+): number {
+  return changes.added.reduce((sum, name) => sum + highest(containers().get(name) ?? []), 0);
+}

@@ -1,0 +1,303 @@
+/**
+ * Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours.
+ *
+ * The OOM kills of a fixed leak or a rolled-back release don't raise the recommended request, but they keep it from being
+ * lowered. A workload without pods is judged by its last pod, and is left out of totals.
+ */
+
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import type { ExistenceLookup } from '../../rank/cluster/lasting-owners.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
+import { changedRequests } from '../../rank/ledger/changed-requests.ts';
+import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import { type MeasuredHours, measuredHours } from '../../rank/ledger/hour-states.ts';
+import { killKey, killsByTemplate } from '../../rank/ledger/kills.ts';
+import { firstHourOf, type Ledger, type Template } from '../../rank/ledger/ledger.ts';
+import type { PodHistory } from '../../rank/ledger/pod-history.ts';
+import { keyOfPod, peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';
+import { type UnattributedPeaks, unattributedPeaks } from '../../rank/ledger/unattributed.ts';
+import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../../rank/ledger/workloads.ts';
+import { missingEvidence } from './evidence-of-work.ts';
+import type { MissingEvidence } from './gate.ts';
+import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
+import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
+import type { LeakTrend } from './leaks.ts';
+import { isLargestUnlimited, isPeakAboveLimit, lowestLimitOf, requestRatios } from './past-amounts.ts';
+import { withoutEpisodes } from './rare-peak.ts';
+import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
+import { releasesOf } from './rollbacks.ts';
+import { findRolloutKills } from './rollout-kills.ts';
+import {
+  addedBytes,
+  type CountedTemplate,
+  compareContainers,
+  hoursOfContainers,
+  hoursWithoutRemoved,
+} from './todays-containers.ts';
+
+/** The facts that are read along with the ledger, and how far the ledger can be trusted. */
+interface Circumstances {
+  readonly window: HourRange;
+  /** False if kills may be missing, so that a container without a known kill may have been killed, too. */
+  readonly areKillsKnown: boolean;
+  /** True if some hours or the last minutes have not been read, or the store doesn't have them yet. */
+  isLate(cluster: string | undefined): boolean;
+  /** False if usage was last read at an earlier refresh. */
+  readonly hasUsageOfNow: boolean;
+  /** Leaks are keyed by their pod. */
+  readonly leaks: ReadonlyMap<string, LeakTrend>;
+  /** The lookup is undefined if the existence of workloads was not read. */
+  readonly stillExists?: ExistenceLookup | undefined;
+  hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
+}
+
+interface IndexedLedger extends Circumstances {
+  readonly unattributed: UnattributedPeaks;
+  readonly wasMeasured: MeasuredHours;
+  readonly ledger: Ledger;
+  readonly index: WorkloadIndex;
+  readonly kills: ReadonlyMap<Template | undefined, readonly KillStep[]>;
+}
+
+export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<History, keyof PodHistory> {
+  const { window, stillExists } = circumstances;
+  const index = indexWorkloads(ledger, window);
+  const kills = killsByTemplate(ledger, (window.first - 1) * hourMs);
+  const reading = {
+    ...circumstances,
+    ledger,
+    index,
+    kills: withSharedKills(kills, index),
+    wasMeasured: measuredHours(ledger),
+    unattributed: unattributedPeaks(ledger, kills, window),
+  };
+  return {
+    versionOf: (workload, running) => versionOf(workload, running, reading),
+    ofWorkload: (workload, running) => historyOf(workload, running, reading),
+    owners: index.owners,
+    lastingOwners: () => (stillExists ? index.owners().filter(stillExists) : []),
+    families: () => index.families.map(({ key }) => key),
+    familyOf: (workload) => index.familyOf(workload)?.key,
+  };
+}
+
+/** Moves the kills of runs to their family, so that each counts once for every run. */
+function withSharedKills(kills: IndexedLedger['kills'], { families }: WorkloadIndex): IndexedLedger['kills'] {
+  const shared = new Map(kills);
+  for (const merged of families.flatMap(({ templates }) => templates)) {
+    const steps = merged.parts.flatMap((part) => kills.get(part) ?? []);
+    for (const part of merged.parts) shared.delete(part);
+    if (steps.length > 0) shared.set(merged, steps);
+  }
+  return shared;
+}
+
+function versionOf(
+  workload: WorkloadKey,
+  running: readonly Pod[],
+  reading: IndexedLedger,
+): string | undefined {
+  const { all, current, lives } = reading.index.templatesOf(workload, running);
+  // The evidence for a kill changes without a write to its template. Few workloads have kills.
+  if (all.some((template) => reading.kills.has(template))) return undefined;
+  return [
+    reading.window.last,
+    all.map((template) => (current.includes(template) ? template.writes : -template.writes)),
+    lives.map((life) => life && firstHourOf(life)).sort(),
+    running.reduce((sum, { requestBytes = 0 }) => sum + requestBytes, 0),
+    reading.areKillsKnown,
+    reading.isLate(workload.cluster),
+    reading.unattributed(workload),
+    reading.hasMemoryAutoscaler(workload),
+    JSON.stringify(worstLeak(running, reading)),
+  ].join(' ');
+}
+
+function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: IndexedLedger): WorkloadHistory {
+  const { ledger, window } = reading;
+  const templates = reading.index.templatesOf(workload, running);
+  const { all, current } = templates;
+  const { undone, notesFor } = releasesOf(templates, window);
+  const counted = all
+    .filter((template) => !undone.has(template) && !template.spec.isSummary)
+    .map((template): CountedTemplate => ({ template, changes: compareContainers(template, current) }));
+  const limitBytes = lowestLimitOf(current);
+  const measured = measure(all, window);
+  const kept = counted.map((template) => hoursWithoutRemoved(template, window));
+  const fix = findFix(kept.reduce(higherHours, measured.summary), running, limitBytes, reading);
+  const sinceFix = (hours: readonly number[]): number[] => hours.slice().fill(Number.NaN, 0, fix.at);
+  let containers: ReadonlyMap<string, readonly number[]> | undefined;
+  const containerHours = (): ReadonlyMap<string, readonly number[]> => {
+    containers ??= new Map(
+      [...hoursOfContainers(counted, window)].map(([name, own]) => [name, sinceFix(own)]),
+    );
+    return containers;
+  };
+  const needs = counted.map((template, i) => {
+    const added = addedBytes(template, containerHours);
+    const own = kept[i] ?? [];
+    return added === 0 ? own : own.map((bytes) => bytes + added);
+  });
+  const read = sinceFix(needs.reduce(higherHours, measured.summary));
+  const hours = reading.hasUsageOfNow ? read : withUsageNow(read, running);
+  const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
+  const oomKills = all.reduce(
+    (sum, template) => killsOf(template).reduce((own, { count }) => own + count, sum),
+    0,
+  );
+  const fixedAtMs = (window.first + fix.at - 1) * hourMs;
+  const killed =
+    oomKills === 0
+      ? undefined
+      : counted.map((entry) => ({
+          ...entry,
+          kills: killsOf(entry.template).filter(({ atMs }) => atMs > fixedAtMs),
+        }));
+  const judge = (some: readonly KilledTemplate[], episodes: readonly number[]): KillFacts =>
+    judgeKills(
+      some,
+      { current, peakOf: (name) => highest(withoutEpisodes(containerHours().get(name) ?? [], episodes)) },
+      (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
+    );
+  return {
+    facts: {
+      oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
+      ...(killed && judge(killed, [])),
+      rolloutKills:
+        killed && reading.areKillsKnown ? findRolloutKills(templates, killsOf, window) : undefined,
+      limitBytes,
+      isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
+      missingEvidence:
+        doubtAbout(workload, hours, reading) ??
+        missingEvidence(counted, current, { neededHours: hours, window }),
+      changedRequests: changedRequests(templates, running, window),
+      hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
+      leak: fix.wasLeak ? undefined : worstLeak(running, reading),
+    },
+    firstHour: window.first,
+    kills: killed && killsByHour(killed, window, judge),
+    isUnlimited: () => isLargestUnlimited(current, containerHours()),
+    measuredHours: measured.all,
+    hours,
+    containerHours,
+    requestRatios: requestRatios(counted, templates, running, window),
+    isStartSeen: isStartSeen(templates, hours, reading),
+    podTemplates: () => podTemplates(templates, running),
+    lastRequestBytes: current[0] && (requestOfSpec(current[0].spec) ?? undefined),
+    lastNode: current[0]?.lastSeen?.node,
+    revisions: notesFor(hours.lastIndexOf(highest(hours))),
+  };
+}
+
+function podTemplates(
+  { lives }: WorkloadTemplates,
+  running: readonly Pod[],
+): ReadonlyMap<string, PodTemplate> {
+  return new Map(
+    running.flatMap(({ name }, i) => {
+      const life = lives[i];
+      const spec = life?.specs.at(-1)?.template.spec;
+      return life && spec ? [[name, { spec, firstHour: firstHourOf(life) }] as const] : [];
+    }),
+  );
+}
+
+/**
+ * Whether a running pod started in an hour with data. A pod in the first such hour may have started long before, unless
+ * the store has the hour before, for other pods of the cluster.
+ */
+function isStartSeen(
+  { lives, current }: WorkloadTemplates,
+  hours: readonly number[],
+  { window, wasMeasured }: IndexedLedger,
+): boolean {
+  const firstHour = window.first + hours.findIndex((bytes) => !Number.isNaN(bytes));
+  const starts = lives.flatMap((life) => (life?.specs.length ? firstHourOf(life) : []));
+  if (starts.some((hour) => hour > firstHour)) return true;
+  return (
+    firstHour > window.first &&
+    starts.includes(firstHour) &&
+    wasMeasured(current[0]?.spec.cluster, firstHour - 1)
+  );
+}
+
+/** A peak of unknown owner is ignored up to this factor above the workload's own, because any margin covers it. */
+const unattributedRatio = 1.05;
+
+/** Why the ledger may lack a peak or a kill of this workload. */
+function doubtAbout(
+  workload: WorkloadKey,
+  hours: readonly number[],
+  reading: IndexedLedger,
+): MissingEvidence | undefined {
+  if (reading.isLate(workload.cluster)) return 'history_late';
+  const bytes = reading.unattributed(workload);
+  return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
+}
+
+/** Current usage above the peak counts for the running hour, before the ledger has read it. */
+function withUsageNow(hours: number[], running: readonly Pod[]): number[] {
+  const bytes = running.reduce((most, { usageBytes = 0 }) => Math.max(most, usageBytes), 0);
+  return bytes > highest(hours) ? hours.with(-1, bytes) : hours;
+}
+
+interface Measured {
+  readonly all: number[];
+  /** The peaks from a format 1 window file, only for the hours in which they exceed what Prometheus still shows. */
+  readonly summary: number[];
+}
+
+function measure(templates: readonly Template[], window: HourRange): Measured {
+  const most = (isSummary: true | undefined): number[] =>
+    templates
+      .filter(({ spec }) => spec.isSummary === isSummary)
+      .reduce(
+        (hours, { podPeaks }) => higherHours(hours, listHours(podPeaks, window)),
+        listHours(undefined, window),
+      );
+  const [read, summary] = [most(undefined), most(true)];
+  if (templates.every(({ spec }) => !spec.isSummary)) return { all: read, summary };
+  return {
+    all: higherHours(read, summary),
+    summary: summary.map((bytes, i) => ((read[i] ?? Number.NaN) >= bytes ? Number.NaN : bytes)),
+  };
+}
+
+/** If replaced pods peaked this many times higher than the current ones, the cause may have been fixed since. */
+const apartRatio = 1.2;
+
+interface Fix {
+  /** The index of the first hour that counts. */
+  readonly at: number;
+  readonly wasLeak: boolean;
+}
+
+/** Earlier hours don't count if they had a leak that is fixed, or usage that was cut for good. */
+function findFix(
+  hours: readonly number[],
+  running: readonly Pod[],
+  limitBytes: number | undefined,
+  reading: IndexedLedger,
+): Fix {
+  const none = { at: 0, wasLeak: false };
+  const peakBytes = highest(hours);
+  let podHours = 0;
+  for (const pod of running) {
+    const own = peakOfPod(reading.ledger, pod, reading.window);
+    if (own !== undefined && peakBytes <= own.peakBytes * apartRatio) return none;
+    podHours = Math.max(podHours, own?.observedHours ?? 0);
+  }
+  if (podHours === 0) return none;
+  const afterLeak = firstHourAfterLeak(hours, podHours);
+  return {
+    at: afterLeak ?? firstHourAfterCut(hours, limitBytes ?? Infinity) ?? 0,
+    wasLeak: afterLeak !== undefined,
+  };
+}
+
+function worstLeak(running: readonly Pod[], { leaks }: IndexedLedger): LeakTrend | undefined {
+  if (leaks.size === 0) return undefined;
+  const own = running.flatMap((pod) => leaks.get(keyOfPod(pod)) ?? []);
+  return own.sort((a, b) => b.growthBytesPerHour - a.growthBytesPerHour)[0];
+}

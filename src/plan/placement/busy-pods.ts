@@ -1,0 +1,201 @@
+/** The week has only sums for each node. This turns what the busiest time had beyond today's pods into pods that can be placed. */
+
+import { sortBy } from '../../base/foundation/sort.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { ScaledToZeroWorkload } from '../../rank/ranking/snapshot.ts';
+import {
+  type Amounts,
+  isRestricted,
+  type ModelPod,
+  memoryIn,
+  type PoolModel,
+  podsOf,
+} from '../rehearsal/model.ts';
+import { withJobRaises } from './job-raises.ts';
+import { lastingMoments, type Moment, podsAt } from './pool-moments.ts';
+import { total } from './pool-sums.ts';
+
+/** A removal must hold all that the week requested. A rollout needs room only for the pods that come and go. */
+export type Purpose = 'rollout' | 'removal';
+
+interface PoolPast {
+  readonly past: readonly Moment[];
+  readonly now: Moment;
+  /** The workloads that last ran in this pool, and have no pods now. */
+  readonly scaledToZero: readonly ScaledToZeroWorkload[];
+}
+
+/** The ledger keeps 32 bits of each amount, so a smaller share of a sum is noise. */
+const noiseRatio = 1e-5;
+/** Requests that were seen this often count even if each time was a single sample. */
+const recurringSamples = 3;
+/** If samples are further apart, a single one may be all that is seen of a job. */
+const fineStepMs = 5 * 60_000;
+
+/** A workload that has pods only at some times. */
+interface Job {
+  readonly key: string;
+  readonly requestBytes: number;
+  readonly peakBytes: number;
+}
+
+export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose): PoolModel {
+  const week =
+    purpose === 'rollout'
+      ? withoutLargerPool(whole)
+      : { ...whole, past: withJobRaises(whole.past, whole.now, whole.scaledToZero) };
+  // A removal is for good, so the jobs that run in this minute count like those of any other time of the week.
+  const isRun = (pod: ModelPod): boolean =>
+    purpose === 'removal' && pod.isShortLived === true && !pod.isRequestUnknown && !isRestricted(pod);
+  const runs = podsOf(present).filter(isRun);
+  const today = {
+    ...present,
+    nodes: present.nodes.map((node) => ({ ...node, pods: node.pods.filter((pod) => !isRun(pod)) })),
+  };
+  const extra = extraRequests(today, week, purpose).map(
+    (amount, i) => amount + total(runs, ({ requests }) => requests[i]),
+  );
+  const known = jobsOf(week.scaledToZero, runs);
+  const jobs = jobPods(extra, known);
+  const rest = extra.map((amount, i) => Math.max(0, amount - total(jobs, ({ requests }) => requests[i])));
+  const guessed = guessedPods(rest, today, { jobs: known, maxAbsentPods: maxAbsentPods(week) });
+  const busyPods = sortBy([...jobs, ...guessed], ({ requests }) => -memoryIn(requests));
+  const placed = new Set(jobs.map(({ workload }) => workload.key));
+  const idlePods = known
+    .map((job) => podOfJob(job, extra))
+    .filter(({ workload }) => !placed.has(workload.key));
+  return withUsageOf(week.past, { ...today, busyPods, idlePods });
+}
+
+function jobsOf(scaledToZero: readonly ScaledToZeroWorkload[], runs: readonly ModelPod[]): readonly Job[] {
+  const jobs = [
+    ...scaledToZero.map(({ workload, requestBytes = 0, peakBytes = 0 }) => ({
+      key: workloadText(workload),
+      requestBytes,
+      peakBytes,
+    })),
+    ...runs.map(({ workload, requests, peakBytes }) => ({
+      key: workload.key,
+      requestBytes: memoryIn(requests),
+      peakBytes,
+    })),
+  ];
+  return sortBy(jobs, ({ key }) => key);
+}
+
+/** A load that only a larger pool could hold has left with its nodes. It would hold back every raise, even one that ends kills. */
+function withoutLargerPool({ past, now, scaledToZero }: PoolPast): PoolPast {
+  const wasLarger = ({ allocatableBytes }: Moment): boolean =>
+    allocatableBytes > now.allocatableBytes * (1 + noiseRatio);
+  const hasShrunk = past.some(
+    (moment) => wasLarger(moment) && (moment.requests?.memory ?? 0) > now.allocatableBytes,
+  );
+  if (!hasShrunk) return { past, now, scaledToZero };
+  return { past: past.filter((moment) => !wasLarger(moment)), now, scaledToZero };
+}
+
+/** Each resource counts with its own highest amount. */
+function extraRequests(today: PoolModel, { past, now }: PoolPast, purpose: Purpose): Amounts {
+  const sampled = past.filter(({ requests }) => requests);
+  const isFine = sampled.some(({ atMs }, i) => (sampled[i + 1]?.atMs ?? Infinity) - atMs <= fineStepMs);
+  const lasting = isFine ? lastingMoments(sampled) : sampled;
+  return today.resources.map((resource) => {
+    const amountAt = ({ requests }: Moment): number => requests?.[resource] ?? 0;
+    function extras(moments: readonly Moment[]): Float64Array {
+      let base = amountAt(now);
+      return Float64Array.from(moments, (moment) => {
+        // If no more pods than today requested more, their requests have been lowered since, and that room is free.
+        if (purpose === 'rollout' && moment.requests?.pods && podsAt(moment) <= podsAt(now))
+          base = Math.max(amountAt(now), amountAt(moment));
+        return amountAt(moment) - base;
+      }).sort();
+    }
+    const most = Math.max(extras(lasting).at(-1) ?? 0, extras(sampled).at(-recurringSamples) ?? 0);
+    return most > noiseRatio * amountAt(now) ? most : 0;
+  });
+}
+
+/**
+ * An average would hide one large job among many small pods, so each workload that can explain a part gets a pod of its size.
+ * The largest always gets one, because its runs may lie between two samples.
+ */
+function jobPods(extra: Amounts, jobs: readonly Job[]): readonly ModelPod[] {
+  const [extraBytes = 0, , extraPods = 0] = extra;
+  let leftBytes = extraBytes * (1 + noiseRatio);
+  const pods: ModelPod[] = [];
+  for (const job of sortBy(jobs, ({ requestBytes }) => -requestBytes)) {
+    const { requestBytes } = job;
+    if (pods.length > 0 && (requestBytes > leftBytes || pods.length >= extraPods)) continue;
+    leftBytes -= requestBytes;
+    pods.push(podOfJob(job, extra));
+  }
+  return pods;
+}
+
+/** Only a job's memory is known. It gets the same share of the other resources. */
+function podOfJob({ key, requestBytes, peakBytes }: Job, extra: Amounts): ModelPod {
+  const share = Math.min(1, requestBytes / (memoryIn(extra) || 1));
+  const requests = extra
+    .map((amount) => Math.floor(amount * share))
+    .with(0, requestBytes)
+    .with(2, 1);
+  return { workload: { key }, requests, peakBytes };
+}
+
+/** Returns how many of today's pods the pool lacked at its quietest time. */
+function maxAbsentPods({ past, now }: PoolPast): number {
+  const todaysPods = now.requests?.pods ?? 0;
+  return past.reduce((max, { requests }) => Math.max(max, todaysPods - (requests?.pods || todaysPods)), 0);
+}
+
+interface SizeHints {
+  readonly jobs: readonly Job[];
+  readonly maxAbsentPods: number;
+}
+
+/** Splits the amounts evenly. The pods count as replicas of today's workloads of that size, or else of all workloads. */
+function guessedPods(extra: Amounts, today: PoolModel, hints: SizeHints): readonly ModelPod[] {
+  if (extra.every((amount) => amount === 0)) return [];
+  const movable = podsOf(today).filter(({ workload }) => !workload.isBound && !workload.antiAffinity);
+  const largestOf = (sizes: readonly Amounts[], i: number): number =>
+    sizes.reduce((most, size) => Math.max(most, size[i] ?? 0), 0);
+  const nodeSizes = today.nodes.map(({ allocatable }) => allocatable);
+  const podSizes = movable.map(({ requests }) => requests);
+  const [, , extraPods = 0] = extra;
+  const isCounted =
+    extraPods >= 1 && extra.every((amount, i) => amount / extraPods <= largestOf(nodeSizes, i));
+  // Without a plausible count, the pods are as large as today's largest, but at least a tenth of a node.
+  const counts = extra.map(
+    (amount, i) => amount / (Math.max(largestOf(podSizes, i), largestOf(nodeSizes, i) / 10) || Infinity),
+  );
+  const minCount = Math.ceil(isCounted ? extraPods : Math.max(1, extraPods, ...counts));
+  // Jobs may have run while replicas were scaled down. The rise in the number of pods then shows too few and too large ones.
+  const jobBytes = hints.jobs.reduce((max, job) => Math.max(max, job.requestBytes), 0);
+  const podsOfSize = (bytes: number): number => Math.ceil((memoryIn(extra) * (1 - noiseRatio)) / bytes);
+  const isExplained = jobBytes > 0 && podsOfSize(jobBytes) <= extraPods + hints.maxAbsentPods;
+  const ofKnownSize = podsOfSize(Math.max(jobBytes, largestOf(podSizes, 0)));
+  const count = isExplained ? Math.max(minCount, ofKnownSize) : minCount;
+  const requests = extra.map((amount) => amount / count);
+  const bytes = memoryIn(requests);
+  const alike = movable.filter((pod) => Math.abs(memoryIn(pod.requests) - bytes) <= bytes / 10);
+  const models = alike.length > 0 ? alike : movable;
+  return Array.from({ length: count }, (_, i): ModelPod => {
+    const model = models[Math.floor((i * models.length) / count)];
+    if (model === undefined || extraPods < 1) return { workload: { key: '' }, requests, peakBytes: 0 };
+    const peakBytes = alike.length > 0 ? model.peakBytes : bytes;
+    return { workload: model.workload, requests, peakBytes, guessedFromBytes: memoryIn(model.requests) };
+  });
+}
+
+/** If the pool once used more than the peaks of these pods, pods that are gone used the rest. All pods then share it. */
+function withUsageOf(past: readonly Moment[], model: PoolModel): PoolModel {
+  const usedBytes = past.reduce((most, moment) => Math.max(most, moment.usedBytes), 0);
+  const pods = podsOf(model);
+  const missingBytes = usedBytes - total(pods, ({ peakBytes }) => peakBytes);
+  if (missingBytes <= 0) return model;
+  const addedBytes = missingBytes / pods.filter(({ workload }) => !workload.isBound).length;
+  const grow = (pod: ModelPod): ModelPod =>
+    pod.workload.isBound ? pod : { ...pod, peakBytes: pod.peakBytes + addedBytes };
+  const nodes = model.nodes.map((node) => ({ ...node, pods: node.pods.map(grow) }));
+  return { ...model, nodes, busyPods: model.busyPods.map(grow) };
+}

@@ -1,0 +1,138 @@
+/** The pools of one cluster with their past, and what kind of pool each is. */
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { hourMs } from '../../base/foundation/time.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { isAddedOnDemand } from '../../rank/cluster/node-supply.ts';
+import { taintText } from '../../rank/cluster/pools.ts';
+import type { PastPool } from '../../rank/ledger/pool-week.ts';
+import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
+import { isUnbroken, type Moment, momentsOf, sumMoments, withAddedRequests } from './pool-moments.ts';
+import { presentOf, total } from './pool-sums.ts';
+
+interface PoolPast {
+  readonly measured: readonly Moment[];
+  /** Lowered requests count with today's amount. No sum is higher than it was measured. */
+  readonly past: readonly Moment[];
+  /** Raised requests count too. That is a forecast, so it may shorten an offer, but it is never reported. */
+  readonly withRaises: readonly Moment[];
+}
+
+export interface Pool extends NodePool, PoolPast {
+  readonly now: Moment;
+  /** The moments of the pools that it replaced. */
+  readonly inherited: readonly Moment[];
+  readonly isTainted: boolean;
+  readonly isAutoscaled: boolean;
+  /** True if the pool had more pods at some time. */
+  readonly wasBusier: boolean;
+  /** True if the pool is tainted, and had no ordinary pods in the window. */
+  readonly isReserved: boolean;
+  /** True if the pool's history is shorter than its cluster's. */
+  readonly isYoung: boolean;
+  /** True if another pool with the same taints has lost nodes that its pods needed in the window. */
+  readonly tookOver: boolean;
+}
+
+interface ClusterPools {
+  readonly pools: readonly Pool[];
+  /** The moments of each pool that has no nodes now. */
+  readonly gone: readonly PoolPast[];
+}
+
+export const taintsOf = ({ node }: RankedNode): string => taintText(node.restrictions?.taints);
+
+/** Virtual nodes are left out, because they report a size that no machine has. */
+export function machinesByCluster(nodes: readonly RankedNode[]): readonly (readonly RankedNode[])[] {
+  const machines = nodes.filter(({ node }) => node.platform !== 'virtual');
+  return [...groupBy(machines, ({ node }) => node.cluster ?? '').values()];
+}
+
+type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'evaluatedAtMs'>>;
+
+export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): ClusterPools {
+  const { poolTraits, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
+  const known = week?.pools.get(all[0]?.node.cluster ?? '');
+  function pastOf(pool: string, nodes: readonly RankedNode[]): PoolPast {
+    const measured = momentsOf(known?.get(pool), nodes);
+    const addedBytes = week?.addedBytes?.get(joinKey(all[0]?.node.cluster, pool));
+    const past = withAddedRequests(measured, addedBytes, 0);
+    return { measured, past, withRaises: withAddedRequests(measured, addedBytes, Infinity) };
+  }
+  const current = nodePools(all, poolTraits).map((pool) => {
+    const isAutoscaled =
+      pool.isOfKarpenter ||
+      known?.get(pool.name)?.scales === true ||
+      pool.nodes.some(({ node }) => isAddedOnDemand(node));
+    return { ...pool, ...pastOf(pool.name, pool.nodes), isAutoscaled };
+  });
+  const gone = [...(known ?? [])]
+    .filter(([name]) => !current.some((pool) => pool.name === name))
+    .map(([name, pool]) => ({ taints: pool.taints, ...pastOf(name, all) }));
+  const clusterSinceMs = Math.min(...[...current, ...gone].map(({ past }) => past[0]?.atMs ?? nowMs));
+  const emptied = [...(known ?? [])].filter(([name, past]) =>
+    wasEmptied(
+      past,
+      current.find((pool) => pool.name === name),
+      nowMs,
+    ),
+  );
+  const pools = current.map((pool): Pool => {
+    const { nodes, past, isAutoscaled } = pool;
+    const [now, sinceMs = nowMs] = [presentOf(nodes, nowMs), past[0]?.atMs];
+    const scalesToZero = isAutoscaled && !isUnbroken(past, nowMs, 0);
+    const isYoung = sinceMs > clusterSinceMs + hourMs && !scalesToZero;
+    const replaced = gone.filter(
+      (other) =>
+        isYoung &&
+        nodes.some((node) => taintsOf(node) === other.taints) &&
+        (other.past.at(-1)?.atMs ?? 0) >= sinceMs - hourMs,
+    );
+    const wasBusier = hadWork(past, now);
+    return {
+      ...pool,
+      now,
+      wasBusier,
+      inherited: sumMoments(replaced.map((other) => other.past.filter(({ atMs }) => atMs < sinceMs))),
+      isTainted: nodes.every(taintsOf),
+      isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !wasBusier),
+      isYoung,
+      tookOver: emptied.some(
+        ([name, { taints }]) => name !== pool.name && nodes.some((node) => taintsOf(node) === taints),
+      ),
+    };
+  });
+  return { pools, gone };
+}
+
+/** Whether a pool's open nodes can no longer hold what it once ran. A pool that scales gets nodes again, unless it was deleted. */
+function wasEmptied(
+  { moments, scales }: PastPool,
+  today: Pick<Pool, 'nodes' | 'past'> | undefined,
+  nowMs: number,
+): boolean {
+  const { nodes = [], past = [...moments.values()] } = today ?? {};
+  if (scales && (nodes.length > 0 || [...moments.keys()].some((atMs) => nowMs - atMs < 24 * hourMs)))
+    return false;
+  const openBytes = total(nodes, (ranked) => (isCordoned(ranked) ? 0 : ranked.node.allocatableBytes));
+  return past.some(
+    ({ requests, allocatableBytes }) => Math.min(requests?.memory ?? 0, 0.99 * allocatableBytes) > openBytes,
+  );
+}
+
+function isForSystem(node: RankedNode): boolean {
+  return /node-role\.kubernetes\.io\/(?:control-plane|master)|CriticalAddonsOnly/.test(taintsOf(node));
+}
+
+/** Whether an idle pool had more pods at some time. The usage of DaemonSets varies, so it must have been far higher. */
+function hadWork(past: readonly Moment[], now: Moment): boolean {
+  const hadMore = (share: number, amountOf: (moment: Moment) => number): boolean =>
+    past.some(
+      (moment) =>
+        amountOf(moment) / moment.nodes > (amountOf(now) + share * now.allocatableBytes) / now.nodes,
+    );
+  return (
+    hadMore(0.01, ({ requests }) => requests?.memory ?? 0) || hadMore(0.25, ({ usedBytes }) => usedBytes)
+  );
+}

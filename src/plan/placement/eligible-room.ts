@@ -1,0 +1,42 @@
+import { extend } from '../../base/foundation/objects.ts';
+import type { LabelMap, SchedulingRules } from '../../base/kubernetes/scheduling-rules.ts';
+import { lastingTaints, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
+import { nodeObstacle } from './node-filters.ts';
+
+interface KnownRules {
+  /** By `workloadText`. */
+  readonly rules: ReadonlyMap<string, SchedulingRules | undefined>;
+  readonly labelsOf: (node: string) => LabelMap | undefined;
+}
+
+/**
+ * Gives each workload the room of the nodes that its selector, affinity and tolerations allow. For one cluster without
+ * history, so that no recommendation has been made from the room of other nodes.
+ */
+export function withEligibleRoom(snapshot: Snapshot, known: KnownRules): Snapshot {
+  const podsOf = groupPods(snapshot.nodes);
+  const largestFirst = snapshot.nodes
+    .map((ranked) => ({
+      name: ranked.node.name,
+      roomBytes: sizeOfNode(ranked).roomBytes,
+      // A cordon ends, as the taints for a state do.
+      scheduling: { labels: known.labelsOf(ranked.node.name), taints: lastingTaints(ranked.node) },
+    }))
+    .sort((a, b) => b.roomBytes - a.roomBytes || 0);
+  const workloads = snapshot.workloads.map((summary): WorkloadSummary => {
+    const key = workloadText(summary.workload);
+    const rules = known.rules.get(key);
+    const pod = podsOf.get(key)?.[0]?.pod;
+    if (rules === undefined || summary.workload.kind === 'DaemonSet') return summary;
+    const { roomBytes = Infinity } =
+      largestFirst.find(
+        ({ name, scheduling }) =>
+          name === pod?.node || nodeObstacle(name, scheduling, { rules }) === undefined,
+      ) ?? {};
+    return extend(summary, { nodeRoomBytes: roomBytes === Infinity ? undefined : roomBytes });
+  });
+  return Object.freeze({ ...snapshot, workloads: Object.freeze(workloads) });
+}

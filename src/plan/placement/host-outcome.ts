@@ -1,0 +1,79 @@
+/** What new pods do to the memory of a node. */
+
+import { add } from '../../base/kubelet/headroom.ts';
+import { simulateEvictions } from '../../explain/advice/simulation/simulate.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { Arrivals } from './place-pods.ts';
+
+export interface PodSummary {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly priority: number;
+}
+
+export interface HostOutcome {
+  readonly node: string;
+  readonly arrived: number;
+  /** Of the first new pod, in the eviction order of the node. */
+  readonly rank: number | undefined;
+  readonly headroomBytes: number;
+  /** Memory runs out on a node without a hard threshold, so the OOM killer acts instead of the kubelet. */
+  readonly isOutOfMemory: boolean;
+  /** Without pods that the node evicts anyway. */
+  readonly evicted: readonly PodSummary[];
+}
+
+export function summarize({
+  namespace,
+  name,
+  priority,
+}: Pick<Pod, 'namespace' | 'name' | 'priority'>): PodSummary {
+  return { namespace, pod: name, priority };
+}
+
+export function leastHeadroomFirst(hosts: readonly HostOutcome[]): readonly HostOutcome[] {
+  return hosts.toSorted((a, b) => a.headroomBytes - b.headroomBytes);
+}
+
+/** The outcome of all arrivals, with the count and the rank of some of them. */
+type OutcomeFor = (some: readonly Pod[]) => HostOutcome;
+
+export function simulateArrivals(
+  { node, arrived }: Arrivals,
+  isReplaced?: (pod: Pod) => boolean,
+): OutcomeFor {
+  const remaining = isReplaced === undefined ? node : withoutPods(node, isReplaced);
+  const pods = [...remaining.pods, ...arrived.map((pod) => ({ pod }))];
+  const run = simulateEvictions(
+    { ...remaining, pods },
+    { extraPodUsageBytes: arrived.reduce((sum, pod) => sum + (pod.usageBytes ?? 0), 0) },
+  );
+  const order = [...run.evictions, ...run.survivors];
+  const evictedAnyway = new Set(
+    simulateEvictions(node, {}).evictions.map(({ candidate }) => node.pods[candidate.index]),
+  );
+  const evicted = run.evictions
+    .filter(({ candidate }) => !evictedAnyway.has(remaining.pods[candidate.index]))
+    .map(({ candidate }) => summarize(candidate));
+  return (some) => {
+    const own = new Set<Pod | undefined>(some);
+    return {
+      node: node.node.name,
+      arrived: some.length,
+      rank: order.find(({ candidate }) => own.has(pods[candidate.index]?.pod))?.standing.rank,
+      headroomBytes: run.nearest.bytes,
+      isOutOfMemory: run.thresholdBytes === 0 && run.nearest.bytes < 0,
+      evicted,
+    };
+  };
+}
+
+function withoutPods(node: RankedNode, isReplaced: (pod: Pod) => boolean): RankedNode {
+  const pods = node.pods.filter(({ pod }) => !isReplaced(pod));
+  if (pods.length === node.pods.length) return node;
+  const bytes = node.pods.reduce((sum, { pod }) => sum + (isReplaced(pod) ? (pod.usageBytes ?? 0) : 0), 0);
+  const { nodeBytes, podsBytes } = node.headroom;
+  const headroom = { nodeBytes: add(nodeBytes, bytes), podsBytes: add(podsBytes, bytes) };
+  return { ...node, pods, headroom };
+}

@@ -1,0 +1,144 @@
+/** Reduces the placement rules of pods to what a trial can check quickly: the nodes that each may use, and whom it avoids. */
+
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { arePortsInConflict } from '../../base/kubernetes/host-ports.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { poolTaints } from '../../rank/cluster/pools.ts';
+import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import { ownerTextLookup } from '../../rank/cluster/workload.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { ModelWorkload, NodeAffinity } from '../rehearsal/model.ts';
+import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';
+import type { Pool } from './cluster-pools.ts';
+import { nodeObstacle } from './node-filters.ts';
+import { isOfNode } from './node-pools.ts';
+import { podNameOf } from './volumes.ts';
+
+interface ModelRules {
+  workloadOf(pod: Pod): ModelWorkload;
+  /** The lookup returns undefined for a pod that may start on all of these nodes. */
+  affinitiesAmong(nodes: readonly RankedNode[]): (pod: Pod) => NodeAffinity | undefined;
+}
+
+interface Replicas extends Member {
+  readonly key: string;
+  readonly nodes: string[];
+  runsInScalingPool: boolean;
+  /** The keys of the workloads with which it can't share a node. */
+  conflicts?: Set<string>;
+  /** The labels by which it must keep apart from other pods, if they name more than one node, as a zone does. */
+  domains?: Set<string>;
+}
+
+const spreadKinds = new Set([
+  'Deployment',
+  'DeploymentConfig',
+  'ReplicaSet',
+  'ReplicationController',
+  'Rollout',
+  'StatefulSet',
+]);
+/** By default, a quarter of a Deployment's pods may be unavailable, rounded down. With fewer replicas than this, no pod may be. */
+const minReplicasWithoutSurge = 4;
+
+/** @param pools all of one cluster. */
+export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): ModelRules {
+  const keyOf = ownerTextLookup();
+  const all = new Map<string, Replicas>();
+  const replicasOf = (pod: Pod): Replicas =>
+    valueAt(all, keyOf(pod), () => ({
+      key: keyOf(pod),
+      namespace: pod.namespace,
+      scheduling: facts.ofPod(pod),
+      nodes: [],
+      runsInScalingPool: false,
+    }));
+  for (const { nodes, isAutoscaled } of pools)
+    for (const { pods } of nodes)
+      for (const { pod } of pods) {
+        const replicas = replicasOf(pod);
+        replicas.nodes.push(pod.node);
+        replicas.runsInScalingPool ||= isAutoscaled;
+      }
+  markAntiAffinity([...all.values()]);
+
+  function describe(pod: Pod): ModelWorkload {
+    const { key, nodes, scheduling, conflicts, runsInScalingPool } = replicasOf(pod);
+    const { kind } = pod.workload;
+    const name = `${pod.namespace}/${pod.workload.name}`;
+    // No series shows anti-affinity, but replicated databases usually require it.
+    const mayKeepApart = !scheduling.rules && nodes.length > 1 && new Set(nodes).size === nodes.length;
+    const seemsExclusive = mayKeepApart && kind === 'StatefulSet';
+    const keys = seemsExclusive ? new Set([key]) : conflicts;
+    return {
+      key,
+      isBound: isOfNode(pod),
+      antiAffinity: keys && { keys, of: name, isGuessed: seemsExclusive },
+      possibleQuorum: mayKeepApart && nodes.length === 3 && spreadKinds.has(kind) ? name : undefined,
+      isSpread: spreadKinds.has(kind),
+      needsSurge: kind === 'Deployment' && nodes.length < minReplicasWithoutSurge,
+      canLeave:
+        runsInScalingPool && !isOfNode(pod) && !scheduling.volumes?.some((one) => one.kind === 'local'),
+    };
+  }
+
+  function affinitiesAmong(ranked: readonly RankedNode[]): (pod: Pod) => NodeAffinity | undefined {
+    const hosts = new Map(ranked.map(({ node }) => [node.name, facts.ofNode(node)]));
+    const known = new Map<string, ReadonlySet<string>>();
+    return (pod) => {
+      const { rules, volumes } = facts.ofPod(pod);
+      if (isOfNode(pod) || (rules ?? volumes) === undefined) return undefined;
+      // Pods that keep apart by zone do so today, and continue to if each stays in its zone.
+      const domains = [...(replicasOf(pod).domains ?? [])].map(
+        (label) => [label, hosts.get(pod.node)?.labels?.[label]] as const,
+      );
+      const needs = JSON.stringify([
+        rules?.nodeSelector,
+        rules?.nodeTerms,
+        rules?.tolerations,
+        volumes,
+        domains,
+      ]);
+      const allowed = valueAt(known, needs, () => {
+        // A volume of unknown reach restricts nothing here. It prevents a removal before any trial, and must not hold back a raise.
+        const open = [...hosts].filter(
+          ([name, { labels, zone, taints }]) =>
+            domains.every(([label, value]) => labels?.[label] === value) &&
+            nodeObstacle(name, { labels, zone, taints: rules && poolTaints(taints) }, { rules, volumes }) ===
+              undefined,
+        );
+        return new Set(open.map(([name]) => name));
+      });
+      const nodes = allowed.has(pod.node) ? allowed : new Set([...allowed, pod.node]);
+      return nodes.size < hosts.size ? { pod: podNameOf(pod), nodes } : undefined;
+    };
+  }
+
+  const workloads = new Map<string, ModelWorkload>();
+  return { workloadOf: (pod) => valueAt(workloads, keyOf(pod), () => describe(pod)), affinitiesAmong };
+}
+
+/** Required anti-affinity and host ports work both ways. One pod stands for all replicas. */
+function markAntiAffinity(all: readonly Replicas[]): void {
+  function keepApart(own: Replicas, other: Replicas, label: string): void {
+    if (label === hostLabel) own.conflicts = (own.conflicts ?? new Set()).add(other.key);
+    else own.domains = (own.domains ?? new Set()).add(label);
+  }
+  const withRules = all.filter(({ scheduling }) => scheduling.rules);
+  const byNamespace = groupBy(withRules, ({ namespace }) => namespace);
+  const withPorts = withRules.filter(({ scheduling }) => scheduling.rules?.hostPorts?.length);
+  for (const own of withRules) {
+    const { antiAffinity = [], hostPorts = [] } = own.scheduling.rules ?? {};
+    for (const port of hostPorts)
+      for (const other of withPorts)
+        if (other.scheduling.rules?.hostPorts?.some((taken) => arePortsInConflict(port, taken)))
+          keepApart(own, other, hostLabel);
+    if (antiAffinity.length === 0) continue;
+    const isLocal = antiAffinity.every((term) => !term.namespaces?.length && !term.namespaceSelector);
+    for (const other of isLocal ? (byNamespace.get(own.namespace) ?? []) : withRules)
+      for (const { topologyKey } of termsAgainst(own, other)) {
+        keepApart(own, other, topologyKey);
+        keepApart(other, own, topologyKey);
+      }
+  }
+}

@@ -1,0 +1,125 @@
+/** Decides which nodes each fixed pool can give up. It first asks whether the evidence allows an answer, and then rehearses. */
+
+import type { Steps } from '../../base/foundation/steps.ts';
+import { advisedChange } from '../../explain/sizing/plan-entry.ts';
+import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { ClusterCapacity, NodeNeed, Removal, RemovalLimit } from '../../rank/cluster/pool-figures.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
+import { rehearseRemoval } from '../rehearsal/removal.ts';
+import type { Pool } from './cluster-pools.ts';
+import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
+import { isDrained } from './node-pools.ts';
+import { constraintsOf, modelMaker, type PoolSnapshot, poolsOf, runsControlPlane } from './pool-model.ts';
+import { total } from './pool-sums.ts';
+import { awaitsSamples, longestGapHours, missingEvidence } from './removal-evidence.ts';
+import { hasHeldRaises, lacksMemory, unscheduledPods } from './shortage.ts';
+
+/** Removals are keyed by cluster and pool. */
+export type Removals = ReadonlyMap<string, Removal>;
+
+export function* removalsInSteps(snapshot: PoolSnapshot): Steps<Removals> {
+  const removals = new Map<string, Removal>();
+  const changes = changesOf(snapshot);
+  for (const pools of poolsOf(snapshot)) {
+    const modelOf = modelMaker(snapshot, pools);
+    const hasWaitingPods = unscheduledPods(pools, snapshot.waitingPods).some(lacksMemory);
+    const { constraints, facts } = constraintsOf(snapshot, pools);
+    const allNodes = pools.flatMap(({ nodes }) => nodes);
+    const keptByName = keptNodes(allNodes, constraints, facts, snapshot.poolTraits);
+    const unplaced = unplacedData(allNodes, constraints);
+    for (const pool of pools) {
+      const key = joinKey(pool.nodes[0]?.node.cluster, pool.name);
+      const drained = new Set(pool.nodes.filter(isDrained).map(({ node }) => node.name));
+      const about = {
+        ofNodes: pool.nodes.length - drained.size,
+        unplaced,
+        unlisted: constraints.unlisted,
+      };
+      const kind = reasonToKeep(pool, snapshot) ?? (hasWaitingPods ? 'waiting_pods' : undefined);
+      const obstacle = kind
+        ? { kind }
+        : (missingEvidence(pool, snapshot) ?? unplaced ?? unknownZone(pool.nodes, facts));
+      if (obstacle !== undefined) {
+        const kept = [...drained].flatMap((name) => keptByName.get(name) ?? []);
+        removals.set(key, { ...about, kept, nodes: [], afterPlan: [], afterPlanBytes: 0, limit: obstacle });
+        continue;
+      }
+      const staying = pool.nodes
+        .filter((ranked) => keptByName.has(ranked.node.name) || runsControlPlane(ranked, snapshot))
+        .map(({ node }) => node.name);
+      const whole = yield* modelOf([pool], 'removal');
+      const model = { ...whole, nodes: whole.nodes.filter(({ name }) => !drained.has(name)) };
+      const { nodes, afterPlan, limit } = yield* rehearseRemoval(
+        model,
+        changesIn(model, changes),
+        new Set(staying),
+      );
+      const needOf = (name: string): NodeNeed =>
+        keptByName.get(name)?.reason ?? (staying.includes(name) ? 'control_plane' : 'zone');
+      const remaining = model.nodes.filter((node) => !nodes.includes(node));
+      const reason =
+        limit.kind === 'needed_nodes'
+          ? { ...limit, needs: remaining.map(({ name }) => needOf(name)) }
+          : limit;
+      removals.set(key, {
+        nodes: nodes.map(({ name }) => name),
+        afterPlan: afterPlan.map(({ name }) => name),
+        afterPlanBytes: total(afterPlan, ({ allocatable }) => memoryIn(allocatable)),
+        ...about,
+        limit: afterPlan.length === 0 && awaitsSamples(pool, snapshot) ? { kind: 'late_samples' } : reason,
+        kept: staying.flatMap((name) => keptByName.get(name) ?? []),
+        gapHours: longestGapHours(pool, snapshot),
+        kubectlFlags: snapshot.kubectlFlags ?? [],
+        ownFlags: snapshot.ownFlags ?? [],
+      });
+    }
+  }
+  return removals;
+}
+
+/** A removal that was rehearsed with other nodes, or before pods began to wait, no longer holds, and is left out. */
+export function withRemovals(
+  clusters: readonly ClusterCapacity[],
+  removals: Removals,
+): readonly ClusterCapacity[] {
+  return clusters.map((cluster) => ({
+    ...cluster,
+    pools: cluster.pools.map((pool) => {
+      const removal = removals.get(joinKey(cluster.cluster, pool.pool));
+      const names = new Set(pool.nodeNames);
+      const usedNodes = pool.nodes - (pool.drainedNodes?.length ?? 0);
+      const isSame = removal?.ofNodes === usedNodes && !cluster.waitingPods?.some(lacksMemory);
+      const holds = removal?.afterPlan.every((name) => names.has(name) && isSame);
+      return holds ? { ...pool, removal } : pool;
+    }),
+  }));
+}
+
+function changesOf({ plan, scaledToZero = [] }: PoolSnapshot): Changes {
+  const changes = new Map<string, Change>();
+  for (const [key, entry] of plan ?? []) {
+    const { changeBytes, ...advised } = advisedChange(entry);
+    const requestBytes = entry.raiseByHandBytes ?? advised.requestBytes;
+    if (requestBytes !== undefined) changes.set(key, { requestBytes, isRaise: changeBytes >= 0 });
+  }
+  // The service's plan has only workloads with pods, but its alerts advise raises for the others too.
+  for (const summary of scaledToZero) {
+    const key = workloadText(summary.workload);
+    const requestBytes = dueRaiseBytes(summary);
+    if (requestBytes !== undefined && !plan?.has(key)) changes.set(key, { requestBytes, isRaise: true });
+  }
+  return changes;
+}
+
+type Reason = RemovalLimit['kind'] | undefined;
+
+function reasonToKeep(pool: Pool, snapshot: PoolSnapshot): Reason {
+  const { isAutoscaled, isReserved, nodes } = pool;
+  if (isAutoscaled) return 'scales';
+  if (nodes.every((node) => runsControlPlane(node, snapshot))) return 'control_plane';
+  if (isReserved) return 'reserved';
+  if (nodes.filter((node) => !isDrained(node)).length <= 2) return 'last_nodes';
+  return hasHeldRaises(pool, snapshot.plan) ? 'held_raises' : undefined;
+}

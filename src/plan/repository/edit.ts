@@ -1,0 +1,161 @@
+/** Gives workloads their new amounts in a copy of the repository: find the place, change a candidate, render, compare. */
+
+import type { StatedRelease } from '../../base/config/release-settings.ts';
+import type { DownloadedChart } from './charts.ts';
+import { byId } from './compare.ts';
+import { renderRepository, type State } from './environments.ts';
+import { findPlaces } from './find.ts';
+import { isOfBareSidecar } from './matching-values.ts';
+import type { Reached } from './overridden.ts';
+import {
+  isReached,
+  type Match,
+  objectIn,
+  type RenderedWorkload,
+  type Target,
+  titleOf,
+  type Unplaced,
+} from './place.ts';
+import { type Pointer, pointerSearch } from './pointers.ts';
+import type { Programs } from './programs.ts';
+import { Renderer } from './render.ts';
+import { type Chain, chainsOf } from './source.ts';
+import { type Failure, runTrial } from './trials.ts';
+import type { OpenedTree, WorkingTree } from './working-tree.ts';
+import type { AmountChange, RunningWorkload } from './workload.ts';
+
+export interface Outcome {
+  readonly wanted: RunningWorkload;
+  /** `present`: the repository already has the amounts. `absent`: it doesn't have the workload. */
+  readonly status: 'proven' | 'unproven' | 'present' | 'left' | 'absent';
+  readonly files: readonly string[];
+  /** Why the status is `unproven` or `left`. */
+  readonly reason: string | undefined;
+  /** The changes of an edited workload that are left to make by hand. */
+  readonly leftChanges?: readonly AmountChange[];
+  /** For a workload that is left unedited: the lines that probably hold its amount. */
+  readonly pointers: readonly Pointer[];
+}
+
+export interface EditedRepository {
+  /** With the edits, which are not saved yet. */
+  readonly tree: WorkingTree;
+  readonly outcomes: readonly Outcome[];
+  /** Folders and files that can't be rendered, each with the cause. */
+  readonly failures: readonly string[];
+}
+
+export interface Tools {
+  readonly programs: Programs;
+  readonly charts: readonly DownloadedChart[];
+  readonly releases: readonly StatedRelease[];
+}
+
+interface Progress {
+  readonly state: State;
+  readonly files: ReadonlyMap<RunningWorkload, readonly string[]>;
+  readonly failed: ReadonlyMap<RunningWorkload, Failure>;
+}
+
+/**
+ * Edits the repository. A workload gets all its changes or none, apart from a sidecar without a value.
+ * @param running all workloads of the cluster, because an unchanged one can share a file with one that changes.
+ * @throws RepositoryError
+ */
+export async function editRepository(
+  opened: OpenedTree,
+  running: readonly RunningWorkload[],
+  { programs, charts, releases }: Tools,
+): Promise<EditedRepository> {
+  const { tree, scope } = opened;
+  if (running.every(({ changes }) => changes.length === 0)) return { tree, outcomes: [], failures: [] };
+  const renderer = new Renderer(programs, charts);
+  const first = await renderRepository(renderer, opened, releases);
+  const found = findPlaces(running, first, scope);
+  const places = new Map(
+    [...found].flatMap(([wanted, place]) => ('chain' in place ? [[wanted, place]] : [])),
+  );
+  const { state, files, failed } = await reachWholly(places, first, renderer, scope);
+  const pointersTo = pointerSearch(first, running, scope);
+  const outcomes = [...found].map(([wanted, place]): Outcome => {
+    programs.requireTime();
+    const failure = failed.get(wanted);
+    if (failure === undefined && 'chain' in place) return success(wanted, place, files.get(wanted) ?? []);
+    const { reason, related }: Unplaced =
+      'chain' in place ? { reason: failure?.reason, related: [place.chain] } : place;
+    const pointers = pointersTo(wanted, { related, literals: failure?.literals ?? [] });
+    const cause = reason ?? (pointers.length > 0 ? 'no rendering has a workload of this name' : undefined);
+    return { wanted, status: cause === undefined ? 'absent' : 'left', files: [], reason: cause, pointers };
+  });
+  const failures = chainsOf(first.roots)
+    .filter(([{ failure, objects }]) => failure !== undefined && objects.length === 0)
+    .map((chain) => `${titleOf(chain)}, because ${chain[0].failure}`);
+  return { tree: state.tree, outcomes, failures: [...new Set(failures)] };
+}
+
+function success(
+  all: RunningWorkload,
+  { doubt, goals }: RenderedWorkload,
+  files: readonly string[],
+): Outcome {
+  const leftChanges = all.changes.filter(
+    (one) => isOfBareSidecar(one, all) && !goals.some(({ change }) => change === one),
+  );
+  const wanted = { ...all, changes: all.changes.filter((one) => !leftChanges.includes(one)) };
+  const made = { wanted, leftChanges, files, pointers: [] };
+  if (files.length === 0) return { ...made, status: 'present', reason: undefined };
+  return { ...made, status: doubt === undefined ? 'proven' : 'unproven', reason: doubt };
+}
+
+/** Like `reach`, but starts over without the workloads that got only some of their changes. */
+async function reachWholly(
+  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
+  first: State,
+  renderer: Renderer,
+  scope: string,
+): Promise<Progress> {
+  const progress = await reach(places, first, renderer, scope);
+  const { files, failed } = progress;
+  if (![...failed.keys()].some((wanted) => files.has(wanted))) return progress;
+  const rest = await reachWholly(
+    new Map([...places].filter(([wanted]) => !failed.has(wanted))),
+    first,
+    renderer,
+    scope,
+  );
+  return { ...rest, failed: new Map([...failed, ...rest.failed]) };
+}
+
+/** Runs trials until every amount is set or has failed. Each trial tries the next amount of every workload. */
+async function reach(
+  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
+  first: State,
+  renderer: Renderer,
+  scope: string,
+): Promise<Progress> {
+  const files = new Map<RunningWorkload, readonly string[]>();
+  const failed = new Map<RunningWorkload, Failure>();
+  const reached: Reached[] = [];
+  for (let state = first; ; ) {
+    const chains = byId(state.roots);
+    const targets = new Map<Target, RunningWorkload>();
+    for (const [wanted, found] of places) {
+      const place = { ...found, ...moved(found, chains), twin: found.twin && moved(found.twin, chains) };
+      const goal = place.goals.find((one) => !isReached(place.object, one));
+      if (goal !== undefined && !failed.has(wanted)) targets.set({ place, goal }, wanted);
+    }
+    if (targets.size === 0) return { state, files, failed };
+    const trial = await runTrial(renderer, state, [...targets.keys()], { first, reached, scope });
+    reached.push(...trial.reached.values());
+    for (const [target, wanted] of targets) {
+      const [edited, failure] = [trial.reached.get(target)?.files, trial.failed.get(target)];
+      if (edited !== undefined) files.set(wanted, [...new Set([...(files.get(wanted) ?? []), ...edited])]);
+      if (failure !== undefined) failed.set(wanted, failure);
+    }
+    state = trial.state;
+  }
+}
+
+function moved(match: Match, chains: ReadonlyMap<string, Chain>): Match {
+  return { chain: chains.get(match.chain[0].id) ?? match.chain, object: objectIn(chains, match) };
+}

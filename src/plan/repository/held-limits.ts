@@ -1,0 +1,42 @@
+/** A limit that the review holds waits for a decision. A heap that the repository declares settles it. */
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { WorkloadReview } from '../review/review.ts';
+import type { Tools } from './edit.ts';
+import { renderRepository } from './environments.ts';
+import { findPlaces } from './find.ts';
+import { Renderer } from './render.ts';
+import type { OpenedTree } from './working-tree.ts';
+import type { AmountChange, RunningWorkload } from './workload.ts';
+
+function heldChanges({ containers }: WorkloadReview): AmountChange[] {
+  return containers.flatMap(({ name: container, limitBytes: fromBytes, doubtedLimitBytes: toBytes }) =>
+    toBytes === undefined ? [] : { container, field: 'limits', fromBytes, toBytes },
+  );
+}
+
+/**
+ * Why the lower limits of these workloads would be too low for their heaps. Edits nothing.
+ * @throws RepositoryError
+ */
+export async function findHeapsAboveHeldLimits(
+  opened: OpenedTree,
+  {
+    running,
+    chosen,
+  }: { readonly running: readonly RunningWorkload[]; readonly chosen: readonly WorkloadReview[] },
+  { programs, charts, releases }: Tools,
+): Promise<ReadonlyMap<WorkloadReview, string>> {
+  const reviews = new Map(chosen.map((one) => [workloadText(one.workload), one]));
+  const lowered = running.map((one) => {
+    const review = reviews.get(workloadText(one.workload));
+    return { ...one, changes: review === undefined ? [] : heldChanges(review) };
+  });
+  if (lowered.every(({ changes }) => changes.length === 0)) return new Map();
+  const state = await renderRepository(new Renderer(programs, charts), opened, releases);
+  return new Map(
+    [...findPlaces(lowered, state, opened.scope)].flatMap(([{ workload }, place]) => {
+      const review = reviews.get(workloadText(workload));
+      return review && 'heap' in place && place.heap ? [[review, place.heap] as const] : [];
+    }),
+  );
+}

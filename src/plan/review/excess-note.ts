@@ -1,0 +1,64 @@
+/** What the receiver of a ratio alert must know in addition to the amounts. */
+
+import { sentences } from '../../base/foundation/words.ts';
+import { podTotalNote } from '../../explain/sizing/container-text.ts';
+import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
+import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
+import { cacheNote } from '../../explain/sizing/page-cache.ts';
+import {
+  advisedChange,
+  noteSentence,
+  ordinaryEntry,
+  type PlanEntry,
+} from '../../explain/sizing/plan-entry.ts';
+import { largeRaiseNote, rarePeakNote } from '../../explain/sizing/rare-peak-text.ts';
+import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
+import type { LastingShare } from '../../rank/cluster/workload-figures.ts';
+import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+
+export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
+  if (!peaksOverRequest(summary)) return undefined;
+  if (summary.leak !== undefined) return 'It grows like a leak.';
+  const large = largeRaiseOf(summary);
+  if (large !== undefined) return noteSentence(largeRaiseNote(large));
+  const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
+  const total = hasAmount && podTotalNote(advisedChange(entry).containers);
+  const rare = rarePeakNote(summary);
+  return (
+    sentences(
+      total && noteSentence(total),
+      entry && raiseNote(ordinaryEntry(entry), summary),
+      rare ? noteSentence(rare) : causeNote(summary),
+    ).join(' ') || undefined
+  );
+}
+
+/** Says why the plan holds a raise back, or what must come with it. */
+function raiseNote(
+  { status, note, killFix, rolloutNotes = [] }: PlanEntry,
+  { replicas }: WorkloadSummary,
+): string | undefined {
+  if (killFix !== undefined) return 'Raise the limit too.';
+  // In these cases the alert advises no request, so the note has the amount.
+  const isHeld = status === 'unsafe' || (status === 'set_elsewhere' && replicas > 0);
+  const notes = isHeld ? sentences(note) : rolloutNotes;
+  return notes.map(noteSentence).join(' ') || undefined;
+}
+
+function causeNote(summary: WorkloadSummary): string | undefined {
+  const { requestBytes, hasMemoryAutoscaler, excess, hourly } = summary;
+  if (requestBytes === 0) return 'It requests no memory at all.';
+  if (hasMemoryAutoscaler)
+    return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
+  // A share of the window of less than half may not be the reason for the alert.
+  return (
+    cacheNote(summary) ?? ((hourly?.excessTimeRatio ?? 1) < 0.5 ? lastingNote(excess?.byTime) : undefined)
+  );
+}
+
+function lastingNote(lasting: LastingShare | undefined): string | undefined {
+  if (lasting?.isRecurring) return 'In the last week, it reached twice its request on at least three days.';
+  if (lasting?.isLarge) return 'In each of the last five hours, it reached twice its request.';
+  const isWholeDay = (lasting?.ratio ?? 0) > wholeDayShare;
+  return isWholeDay ? 'In the last day, it was almost always over its request.' : undefined;
+}

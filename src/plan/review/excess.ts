@@ -1,0 +1,151 @@
+/** Whether a workload's excess over its request matters, and who can fix it. */
+
+import { mebibyte } from '../../base/foundation/byte-units.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
+import { providerLookup } from '../../rank/cluster/amount-setters.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { possibleFamilyOf } from '../../rank/cluster/run-family.ts';
+import { isOptedOut, teamOf } from '../../rank/cluster/teams.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
+import { tightAmount } from '../../rank/ranking/signal-state.ts';
+import {
+  isRunOfFamily,
+  type RankedNode,
+  type RankedPod,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
+import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';
+
+/** The default thresholds of EvictrankWorkloadOverRequest. */
+export const overRequestThresholds = { ratio: 1.1, share: 0.2, timeOver: 0.25 } as const;
+
+/** The default thresholds of EvictrankWorkloadFarBelowRequest. */
+export const belowRequestThresholds = {
+  ratio: 0.5,
+  unused: 1024 * mebibyte,
+  unusedPerPod: 64 * mebibyte,
+  coverage: 0.98,
+} as const;
+
+/** The ranks that count as first in line. */
+export const firstPlaces = ['first', 'second', 'third'] as const;
+
+export interface WorkloadWithPods {
+  readonly summary: WorkloadSummary;
+  readonly pods: readonly RankedPod[];
+}
+
+export interface JudgedWorkload extends WorkloadWithPods {
+  /** Its entry in the plan is set only if it peaked over its request. */
+  readonly entry?: PlanEntry | undefined;
+  /** Why it gets no alert about its ratio. */
+  exemption?: 'provider' | 'label' | 'sibling' | undefined;
+  /** First in line, now or at the peaks, on a node that may have come near an eviction in the window. */
+  isExposed?: boolean;
+  /** Of the nodes on which it is among the first now, the one with the least headroom. */
+  readonly place?: { readonly rank: number; readonly headroomBytes: number } | undefined;
+}
+
+/** Also judges the workloads without pods. A family is judged with the pods of its runs. */
+export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWithPods[]): JudgedWorkload[] {
+  const runsOf = groupBy(running, ({ summary: { family } }) => (family ? workloadText(family) : ''));
+  const workloads = running.concat(
+    (snapshot.scaledToZero ?? []).map((summary) => ({
+      summary,
+      pods: runsOf.get(workloadText(summary.workload))?.flatMap(({ pods }) => pods) ?? [],
+    })),
+  );
+  const providerOf = providerLookup(snapshot.nodes.map(({ node }) => node));
+  const nodes = new Map(snapshot.nodes.map((one) => [joinKey(one.node.cluster, one.node.name), one]));
+  const judged = workloads.map(({ summary, pods }): JudgedWorkload => {
+    const { workload, exception } = summary;
+    // The rules leave kube-system out, unless users ask for it.
+    if (workload.namespace !== 'kube-system' && providerOf(workload))
+      return { summary, pods, exemption: 'provider' };
+    if (isOptedOut(snapshot, workload)) return { summary, pods, exemption: 'label' };
+    if (isRunOfFamily(summary)) return { summary, pods, exemption: 'sibling' };
+    return peaksOverRequest(summary) && !exception?.isIgnored
+      ? {
+          summary,
+          pods,
+          entry: snapshot.plan?.get(workloadText(workload)),
+          ...exposureOf(pods, nodes, snapshot),
+        }
+      : { summary, pods };
+  });
+  joinSiblings(
+    snapshot,
+    judged.filter(({ isExposed }) => isExposed !== undefined),
+  );
+  return judged;
+}
+
+export function isNeverEvicted(pods: readonly RankedPod[]): boolean {
+  return pods.length > 0 && pods.every(({ pod }) => isCriticalPod(pod));
+}
+
+const isAmongFirst = (rank = Infinity): boolean => rank <= firstPlaces.length;
+
+function exposureOf(
+  pods: readonly RankedPod[],
+  nodes: ReadonlyMap<string, RankedNode>,
+  snapshot: Snapshot,
+): Pick<JudgedWorkload, 'isExposed' | 'place'> {
+  const first = pods.flatMap(({ pod, now, peak }) => {
+    const node =
+      (isAmongFirst(now.rank) || isAmongFirst(peak.rank)) && nodes.get(joinKey(pod.cluster, pod.node));
+    return node ? { node, rank: now.rank } : [];
+  });
+  const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, rank }) => {
+    // An alert states the place as a fact.
+    if (unknownClassesOn(node, snapshot).length > 0) return [];
+    const { headroom } = node.signals['memory.available'];
+    return rank && isAmongFirst(rank) && headroom !== undefined && !isEvictionOff(node)
+      ? { rank, headroomBytes: Math.max(0, headroom) }
+      : [];
+  });
+  return {
+    isExposed: first.some(({ node }) => mayHaveBeenTight(node)),
+    place: sortBy(places, (one) => one.headroomBytes)[0],
+  };
+}
+
+function mayHaveBeenTight({ days, signals }: RankedNode): boolean {
+  const { size } = signals['memory.available'];
+  if (days === undefined || size === undefined) return true;
+  return days.daysAtThreshold > 0 || days.lowestHeadroomBytes < tightAmount(size);
+}
+
+/** Long-lived owners whose names differ only in a generated suffix have one cause, so the worst alerts for all. */
+function joinSiblings(snapshot: Snapshot, over: readonly JudgedWorkload[]): void {
+  const groups = groupBy(over, ({ summary: { workload, family } }) => {
+    const shared = workload.kind === 'Pod' || family ? undefined : possibleFamilyOf(workload);
+    return shared ? joinKey(workloadText(shared), teamOf(snapshot, workload)) : '';
+  });
+  for (const [key, siblings] of groups) {
+    if (key === '') continue;
+    const [worst, ...others] = sortBy(sortBy(siblings, ratioOf, { isDescending: true }), urgencyOf, {
+      isDescending: true,
+    });
+    if (worst !== undefined) worst.isExposed = siblings.some(({ isExposed }) => isExposed);
+    for (const other of others) other.exemption = 'sibling';
+  }
+}
+
+const ratioOf = ({ summary: { peakBytes = 0, requestBytes = 0 } }: WorkloadWithPods): number =>
+  peakBytes / requestBytes;
+
+function urgencyOf(one: WorkloadWithPods): number {
+  const { ratio, share, timeOver } = overRequestThresholds;
+  const { byTime, byHours } = one.summary.excess ?? {};
+  const lasts = byTime === undefined ? (byHours?.ratio ?? 0) > timeOver : byTime.ratio > share;
+  return lasts && ratioOf(one) > ratio
+    ? 2
+    : Number(one.pods.some(({ now }) => now.group === 'exceeds_request'));
+}

@@ -1,0 +1,131 @@
+import { quantityToNumber } from '../../base/foundation/quantity.ts';
+import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import { podRequest } from '../../base/kubelet/request.ts';
+import { applySizing, type ContainerSizing } from '../../explain/sizing/container-sizing.ts';
+import { wasKilled } from '../../explain/sizing/gate.ts';
+import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
+import {
+  type ContainerChange,
+  containersPatch,
+  podLevelPatch,
+  type WorkloadPatch,
+  workloadPatch,
+} from '../../explain/sizing/workload-patch.ts';
+import { isWorthRestart } from '../../explain/sizing/worth-restart.ts';
+import type { ContainerRequest } from '../../rank/cluster/workload-figures.ts';
+import type { NewRequest } from './new-requests.ts';
+import type { WorkloadReview } from './review.ts';
+
+/** A recommendation that changes a workload. */
+export interface ReviewPatch extends NewRequest {
+  readonly review: WorkloadReview;
+  /** The change counts all replicas, and is negative if it frees memory. */
+  readonly changeBytes: number;
+  /** The part of `changeBytes` that the patch makes. */
+  readonly patchedChangeBytes: number;
+  /** Changed containers of the pod template, or its pod level. */
+  readonly own: readonly ContainerSizing[];
+  /** Changed containers that an injector adds, which no patch reaches. */
+  readonly injected: readonly ContainerSizing[];
+  /** There is no patch if the change must be made by hand. */
+  readonly patch: WorkloadPatch | undefined;
+  /** A small change is not worth a restart. */
+  readonly isSmall: boolean;
+}
+
+/** Returns undefined if the workload should stay as it is. */
+export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined {
+  const { recommendation, requestBytes, workload, podLevel, spec, reach } = review;
+  if (recommendation.abstention !== undefined || requestBytes === undefined) return undefined;
+  const after = review.patchedRequestBytes ?? recommendation.requestBytes;
+  // A killed container may need more, although its pod requests enough.
+  if (recommendation.requestBytes === requestBytes && (after === requestBytes || !wasKilled(review)))
+    return undefined;
+  if (after < requestBytes && !coversDay(review.hourly)) return undefined;
+  const containers = sizedParts(review).filter(
+    (container) =>
+      container.requestBytes !== container.recommendedRequestBytes || limitChangeOf(container) !== 0,
+  );
+  if (containers.length === 0 && review.containers.length > 0) return undefined;
+  const own = containers.filter(({ name }) => !reach.injected.includes(name));
+  const injected = containers.filter((container) => !own.includes(container));
+  const change = podLevel ? podLevelPatch(changeOf(podLevel)) : containersPatch(own.map(changeOf));
+  // An autoscaler overwrites requests, but doesn't fix kills at a limit that is too low, so that limit still gets a patch.
+  const isOnlyForLimit =
+    reach.setter?.kind === 'autoscaler' &&
+    wasKilled(review) &&
+    own.some((container) => limitChangeOf(container) > 0);
+  const patch = reach.setter === undefined || isOnlyForLimit ? workloadPatch(workload, change) : undefined;
+  const ownBytes =
+    spec && injected.length > 0 ? quantityToNumber(podRequest(applySizing(spec, own), 'memory')) : after;
+  return {
+    review,
+    pods: review.pods,
+    requestBytes,
+    newRequestBytes: after,
+    patchedBytes: patch && ownBytes,
+    changeBytes: changeBytesOf(review, containers),
+    patchedChangeBytes: patch === undefined || isOnlyForLimit ? 0 : changeBytesOf(review, own),
+    own,
+    injected,
+    patch,
+    isSmall: isSmall(review, requestBytes, after),
+  };
+}
+
+/** The most that one pod requests after the change. Its containers can add up to more than its recommendation. */
+export function highestBytes({ newRequestBytes, patchedBytes = 0 }: ReviewPatch): number {
+  return Math.max(newRequestBytes, patchedBytes);
+}
+
+/** Returns undefined if the pod's request is also the amount for its manifest. */
+export function containerRequestsOf({
+  review,
+  own,
+  injected,
+  patch,
+}: ReviewPatch): readonly ContainerRequest[] | undefined {
+  const changed = patch ? own : [...own, ...injected];
+  const containers = sizedParts(review).map((container) => {
+    const { name, requestBytes: fromBytes = 0, recommendedRequestBytes = fromBytes } = container;
+    return { name, fromBytes, toBytes: changed.includes(container) ? recommendedRequestBytes : fromBytes };
+  });
+  const hasChange = containers.some(({ fromBytes, toBytes }) => fromBytes !== toBytes);
+  return containers.length > 1 && hasChange ? containers : undefined;
+}
+
+/** The parts of a pod that have a recommended request. */
+export function sizedParts({ podLevel, containers }: WorkloadReview): readonly ContainerSizing[] {
+  return podLevel === undefined ? containers : [podLevel];
+}
+
+/** Returns the change in bytes, which is negative for a lower limit. */
+export function limitChangeOf({
+  limitBytes = 0,
+  recommendedLimitBytes = limitBytes,
+}: ContainerSizing): number {
+  return recommendedLimitBytes - limitBytes;
+}
+
+export function isSmall(review: WorkloadReview, fromBytes: number, toBytes: number): boolean {
+  return !isWorthRestart(review, {
+    fromBytes,
+    toBytes,
+    raisesLimit: sizedParts(review).some((part) => limitChangeOf(part) > 0),
+    isCritical: review.pods.some(({ pod }) => isCriticalPod(pod)),
+  });
+}
+
+function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {
+  const { effect, containers, replicas } = review;
+  if (containers.length === 0) return effect?.changeBytes ?? 0;
+  const changes = changed.map(
+    (container) => (container.recommendedRequestBytes ?? 0) - (container.requestBytes ?? 0),
+  );
+  return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+function changeOf(sizing: ContainerSizing): ContainerChange {
+  const { name, isSidecar, recommendedRequestBytes = 0, recommendedLimitBytes } = sizing;
+  return { name, isSidecar, requestBytes: recommendedRequestBytes, limitBytes: recommendedLimitBytes };
+}

@@ -1,0 +1,107 @@
+/** What the plan says about a change, next to its status. Each note starts in lowercase and has no period. */
+
+import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { enumerate, sentences } from '../../base/foundation/words.ts';
+import { mayLowerLimits } from '../../explain/sizing/gate.ts';
+import { injectorOf } from '../../explain/sizing/injected-containers.ts';
+import { isPatchable } from '../../explain/sizing/workload-patch.ts';
+import type { AmountSetter } from '../../rank/cluster/amount-setters.ts';
+import { hasRole, isGroup } from '../../rank/cluster/role.ts';
+import type { Offer } from './offers.ts';
+import { type ReviewPatch, sizedParts } from './patch-plan.ts';
+import type { WorkloadReview } from './review.ts';
+
+const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
+  operator: 'an operator would revert a patch',
+  autoscaler: 'an autoscaler overwrites its requests',
+  provider: 'the provider would revert a patch',
+};
+
+export const withoutPodNote = 'it has no pod now to make a patch from: set the request by hand';
+
+/** Where to set the amount. Undefined if that is the workload's own template. */
+export function placeNote(
+  { workload, reach, family }: WorkloadReview,
+  change?: ReviewPatch,
+): string | undefined {
+  if (family !== undefined) return 'each run is created anew: set the request in the template of the runs';
+  if (isGroup(workload.name))
+    return 'these pods have no template in the cluster: set the request where they are created';
+  if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
+  if (workload.kind === 'Pod') return 'it has no template: set the request where the pod is created';
+  if (workload.kind === 'Job') return "a Job can't be changed: change it at its source";
+  if (!isPatchable(workload))
+    return `evictrank has no patch for its kind: edit the ${workload.kind}, or what creates it`;
+  if (reach.setter !== undefined)
+    return `${overwrites[reach.setter.kind]}: set this in ${reach.setter.place}`;
+  const [injected] = change?.own.length === 0 ? change.injected : [];
+  return (
+    injected &&
+    `${injected.name} is injected: set this in ${injectorOf(injected.name) ?? 'the webhook that adds it'}`
+  );
+}
+
+/** Why a limit keeps the request from the recommendation. Undefined if none does. */
+export function heldLimitNote(review: WorkloadReview, offer?: Offer): string | undefined {
+  const held = sizedParts(review).filter(({ isLimitHeld }) => isLimitHeld);
+  if (held.length === 0) return undefined;
+  if (needsHigherLimit(review)) return 'its limit is lower: add --raise-limits';
+  const doubt = held.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
+  if (doubt !== undefined) return `its limit stays: ${doubt}${offer ? `; use ${offer.flag} instead` : ''}`;
+  const isGuaranteed = review.pods.some(({ pod }) => pod.qosClass === 'Guaranteed');
+  const equal = `${isGuaranteed ? 'it is Guaranteed only while ' : ''}its request equals its limit`;
+  if (offer !== undefined) return `${equal}: add ${offer.flag}`;
+  if (!mayLowerLimits(review)) return 'its limit stays, because its OOM kills are unknown';
+  const tried = review.alternatives?.flatMap(({ sized }) => sized.podLevel ?? sized.containers);
+  const refusal = tried?.find(({ limitDoubt }) => limitDoubt)?.limitDoubt;
+  return `${equal}${refusal ? `, which stays: ${refusal}` : ''}`;
+}
+
+/** Each container has its own limit, so the pod's total doesn't tell. */
+export function needsHigherLimit(review: WorkloadReview): boolean {
+  return sizedParts(review).some(({ isRaiseHeld }) => isRaiseHeld);
+}
+
+/** Why containers get more than their peaks need. */
+export function correctionNotes(review: WorkloadReview): readonly string[] {
+  return sizedParts(review).flatMap(({ name, floorSource, limitDoubt, recommendedRequestBytes = 0 }) =>
+    sentences(
+      floorSource && `${name} needs ${formatMebibytes(recommendedRequestBytes)} for ${floorSource}`,
+      limitDoubt && `${name} keeps its limit: ${limitDoubt}`,
+    ),
+  );
+}
+
+/** A StatefulSet stops a pod before it starts the new one. */
+export function restartNotes({ workload, replicas, lacksClaim }: WorkloadReview): readonly string[] {
+  return sentences(
+    workload.kind === 'StatefulSet' && replicas === 1 && 'its only pod is down during the restart',
+    lacksClaim && 'it has no persistent volume, so the restart deletes any data in an emptyDir',
+  );
+}
+
+/** Names the raises of injected containers, which the patch of the other containers leaves out. */
+export function injectedRaiseNotes({ injected, patchedBytes = 0 }: ReviewPatch): readonly string[] {
+  let totalBytes = patchedBytes;
+  return injected.flatMap(({ name, requestBytes = 0, recommendedRequestBytes = 0 }) => {
+    if (recommendedRequestBytes <= requestBytes) return [];
+    totalBytes += recommendedRequestBytes - requestBytes;
+    const place = injectorOf(name) ?? 'the webhook that adds it';
+    return `also raise ${name} to ${formatMebibytes(recommendedRequestBytes)}, for a total of ${formatMebibytes(totalBytes)}. It is injected, so set that in ${place}`;
+  });
+}
+
+/** Names the downtime of a patch, what could undo it, and what series alone cannot rule out. */
+export function reachNotes({ review, own, patch }: ReviewPatch): readonly string[] {
+  const { reach } = review;
+  const doubted = reach.mayBeInjected.filter((name) => own.some((one) => one.name === name));
+  if (patch === undefined) return [];
+  return sentences(
+    ...restartNotes(review),
+    reach.mayBeOwned &&
+      reach.setter === undefined &&
+      "if an operator owns it, set this in the operator's resource instead",
+    doubted.length > 0 &&
+      `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
+  );
+}

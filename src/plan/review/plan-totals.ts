@@ -1,0 +1,49 @@
+/** The totals of the plan, and their words. The page computes them too, for the rows that it shows. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { type PlanEntry, type PlanStatus, planStatusIds } from '../../explain/sizing/plan-entry.ts';
+
+export interface PlanTotals {
+  /** Workloads with a patch. */
+  readonly patched: number;
+  /** By the patches; both positive. */
+  readonly freedBytes: number;
+  readonly addedBytes: number;
+  /** Workloads by status. */
+  readonly statuses: Readonly<Record<PlanStatus, number>>;
+}
+
+/** @param entries of the workloads that have pods. */
+export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanTotals {
+  const sum = (sign: 1 | -1): number =>
+    entries.reduce((total, { changeBytes }) => total + Math.max(0, sign * changeBytes), 0);
+  const counts = planStatusIds.map((id) => [id, entries.filter(({ status }) => status === id).length]);
+  return {
+    patched: entries.filter(({ requestBytes }) => requestBytes !== undefined).length,
+    freedBytes: sum(-1),
+    addedBytes: sum(1),
+    statuses: Object.fromEntries(counts) as PlanTotals['statuses'],
+  };
+}
+
+/** Optional text after each amount in the headline, such as its price. */
+interface Asides {
+  readonly freed?: string;
+  readonly added?: string;
+  readonly scope?: string;
+}
+
+/** The first sentences of every view. @param workloads how many were reviewed. */
+export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
+  const { patched, freedBytes, addedBytes } = totals;
+  const all = `${count(workloads, 'workload')}${asides.scope ?? ''}`;
+  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, 0);
+  if (open === 0) return `No change to make in ${all}.`;
+  if (patched === 0) return `${open} of ${all} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
+  const effects = sentences(
+    freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,
+    addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''} where it is needed`,
+  );
+  return `Change ${patched} of ${all}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}.`;
+}

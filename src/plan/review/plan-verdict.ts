@@ -1,0 +1,145 @@
+/** Gives a workload its status and note, once the plan has decided on its change. */
+
+import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { wasKilled } from '../../explain/sizing/gate.ts';
+import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import { largeRaiseNote, rarePeakNote } from '../../explain/sizing/rare-peak-text.ts';
+import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
+import type { RankedPod } from '../../rank/ranking/snapshot.ts';
+import { containerNeedText, keptLimitText } from './kill-findings.ts';
+import type { Offer } from './offers.ts';
+import { isSmall, type ReviewPatch } from './patch-plan.ts';
+import { correctionNotes, heldLimitNote, placeNote, withoutPodNote } from './plan-notes.ts';
+import { type RolloutNeeds, rolloutNotes } from './plan-room.ts';
+import type { WorkloadReview } from './review.ts';
+
+/** Why a change is not made. */
+export type Obstacle =
+  | { readonly kind: 'small' | 'large' | 'too_large' | 'crowded_out' | 'leak' }
+  | { readonly kind: 'no_room'; readonly reason: string; readonly pool: string }
+  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'crowding'; readonly displaced: readonly RankedPod[] };
+
+export interface Choice {
+  /** There is no change if every amount must stay. */
+  readonly change: ReviewPatch | undefined;
+  readonly obstacle: Obstacle | undefined;
+  /** Only a change that is made has needs. */
+  readonly needs: RolloutNeeds | undefined;
+  /** A flag that would free more. */
+  readonly offer: Offer | undefined;
+}
+
+type Verdict = Pick<PlanEntry, 'status' | 'note' | 'ordinary'>;
+
+/** A rare peak needs its owner's decision, also if the ordinary days get a patch. */
+export function verdictOn(review: WorkloadReview, choice: Choice): Verdict | undefined {
+  if (review.isStatic || review.exception?.isIgnored) return undefined;
+  if (review.largeRaise) return { status: 'needs_decision', note: largeRaiseNote(review.largeRaise) };
+  const verdict = verdictOnChange(review, choice);
+  const rareNote = rarePeakNote(review);
+  if (rareNote === undefined) return verdict;
+  return {
+    status: verdict === undefined || verdict.status === 'ready' ? 'needs_decision' : verdict.status,
+    note: sentences(rareNote, verdict?.note).join('; '),
+    ordinary: verdict ?? { status: 'ready', note: undefined },
+  };
+}
+
+export function outgrowsNodes(review: WorkloadReview, obstacle: Obstacle | undefined): boolean {
+  if (review.largeRaise) return false;
+  return review.recommendation.abstention === 'too_large_for_nodes' || obstacle?.kind === 'too_large';
+}
+
+/** The workload's status: the first that applies. A workload that needs more than its patch still gets that patch. */
+function verdictOnChange(
+  review: WorkloadReview,
+  { change, obstacle, needs, offer }: Choice,
+): Verdict | undefined {
+  const { leak } = review;
+  if (leak !== undefined) {
+    const note = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour; no request or limit stops that`;
+    return { status: 'fix_the_code', note };
+  }
+  if (outgrowsNodes(review, obstacle))
+    return {
+      status: 'unsafe',
+      note: 'it needs a higher request than its nodes have room for: use larger nodes',
+    };
+  if (obstacle?.kind === 'crowded_out')
+    return { status: 'unsafe', note: 'its pods would not fit next to the raised DaemonSets' };
+  if (obstacle?.kind === 'no_room') return { status: 'unsafe', note: obstacle.reason };
+  if (obstacle?.kind === 'crowding') return { status: 'unsafe', note: crowdingNote(obstacle.displaced) };
+  if (obstacle?.kind === 'refused') return { status: 'needs_decision', note: obstacle.reason };
+  const made = obstacle === undefined ? change : undefined;
+  const open = openLimitNote(review, made, offer) ?? autoscalerNote(review);
+  if (made === undefined && open === undefined) return undefined;
+  const place = made?.patch === undefined ? placeNote(review, made) : undefined;
+  if (place !== undefined) {
+    // No flag patches it, but a lower request that is set by hand needs the same decision about the limit.
+    const isCut = (review.recommendation.requestBytes ?? Infinity) < (review.requestBytes ?? 0);
+    const limit = isCut && openLimitNote(review, made, undefined);
+    return { status: 'set_elsewhere', note: sentences(limit, elsewhereNote(place, made)).join('; ') };
+  }
+  if (open !== undefined) return { status: 'needs_decision', note: open };
+  if (made?.patch === undefined) {
+    const step =
+      review.replicas === 0 ? withoutPodNote : 'its containers are unknown: set the request by hand';
+    return { status: 'needs_decision', note: elsewhereNote(step, made) };
+  }
+  const notes = [...(needs ? rolloutNotes(needs) : []), ...correctionNotes(review)];
+  return { status: 'ready', note: notes.join('; ') || undefined };
+}
+
+export const autoscaledFlag = '--include-memory-autoscaled';
+
+/** More pods have not kept the workload within its request, so its owner must decide. */
+export function outgrowsAutoscaler(review: WorkloadReview): boolean {
+  const { recommendation, usualPeakBytes, requestBytes = 0 } = review;
+  if (recommendation.abstention !== 'memory_autoscaler') return false;
+  return usualPeakBytes === undefined
+    ? peaksOverRequest(review) || wasKilled(review)
+    : usualPeakBytes > requestBytes;
+}
+
+function autoscalerNote(review: WorkloadReview): string | undefined {
+  if (!outgrowsAutoscaler(review)) return undefined;
+  return `it scales on memory, so a higher request may give it fewer pods; to size it anyway: add ${autoscaledFlag}`;
+}
+
+/** No patch shows the amount, so the note does. If only an injected container changes, the note has that container's amount. */
+function elsewhereNote(place: string, made: ReviewPatch | undefined): string {
+  const [injected] = made?.own.length === 0 ? made.injected : [];
+  const bytes = injected?.recommendedRequestBytes ?? made?.newRequestBytes;
+  return bytes === undefined
+    ? place
+    : `${injected ? 'a sidecar ' : ''}needs ${formatMebibytes(bytes)}, but ${place}`;
+}
+
+function crowdingNote(displaced: readonly RankedPod[]): string {
+  return `a lower request would ${displaced.length > 0 ? `evict ${count(displaced.length, 'pod')} of ${enumerate([...new Set(displaced.map(({ pod }) => `${pod.namespace}/${pod.workload.name}`))], 2)}` : 'overfill its nodes'}`;
+}
+
+/** A note if the patch leaves a limit that kills the workload, or that keeps its request far from the recommendation. */
+function openLimitNote(
+  review: WorkloadReview,
+  made: ReviewPatch | undefined,
+  offer: Offer | undefined,
+): string | undefined {
+  const need = containerNeedText(review);
+  if (need !== undefined) return `${count(review.oomKills ?? 0, 'OOM kill')}: ${need}`;
+  const killing = keptLimitText(review);
+  if (killing !== undefined) return `killed at ${killing}`;
+  const { requestBytes: wantedBytes } = review.recommendation;
+  const reachedBytes = made?.newRequestBytes ?? review.requestBytes;
+  const note = heldLimitNote(review, offer);
+  if (note === undefined || wantedBytes === undefined || reachedBytes === undefined) return undefined;
+  // A patch that frees a part, or covers the peak, is enough.
+  const isEnough =
+    made !== undefined && (review.usualPeakBytes ?? review.hourly?.peakBytes ?? 0) <= reachedBytes;
+  if (isEnough || isSmall(review, reachedBytes, wantedBytes)) return undefined;
+  if (wantedBytes > reachedBytes) return `needs ${formatMebibytes(wantedBytes)}, but ${note}`;
+  const freedBytes = review.replicas * (reachedBytes - (offer?.change.newRequestBytes ?? wantedBytes));
+  return `could free ${readableBytes(freedBytes)}, but ${note}`;
+}

@@ -1,0 +1,34 @@
+/** Findings are made before the plan. This file replaces the remedies that the plan doesn't follow. */
+import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { containerChangesText } from '../../explain/sizing/container-text.ts';
+import { advisedChange, noteClause, ordinaryEntry, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import type { Finding } from './findings.ts';
+import { isWaste } from './workload-findings.ts';
+
+const askingForMore: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'oom_killed']);
+
+/** @param recommendedBytes the request that the findings advise. */
+export function plannedFindings<Id extends string>(
+  findings: readonly Finding<Id>[],
+  entry: PlanEntry | undefined,
+  recommendedBytes: number | undefined,
+): Finding<Id>[] {
+  return findings.map((finding) => {
+    const remedy = entry && recommendedBytes !== undefined && plannedRemedy(finding, ordinaryEntry(entry));
+    return remedy ? { ...finding, remedy } : finding;
+  });
+}
+
+function plannedRemedy(finding: Finding, entry: PlanEntry): string | undefined {
+  const { status, note, requestBytes, killFix } = entry;
+  if (status === 'unsafe' && isWaste(finding)) return `keep the request: ${noteClause(note)}`;
+  if (status === 'unsafe' && askingForMore.has(finding.id)) return noteClause(note);
+  if (finding.id === 'leak_trend' && requestBytes === undefined)
+    return 'find the leak, because no request or limit stops it';
+  const { containers } = advisedChange(entry);
+  const step = containers && `set ${containerChangesText(containers)}`;
+  if (finding.id === 'oom_killed' && killFix !== undefined)
+    return `raise the limit, and ${step ?? `request ${formatMebibytes(killFix.requestBytes)}`}; evictrank review --raise-limits does both`;
+  if (finding.id === 'oom_killed') return status === 'ready' ? step : undefined;
+  return askingForMore.has(finding.id) || finding.id === 'over_requested' ? step : undefined;
+}

@@ -1,0 +1,288 @@
+import { extend } from '../../base/foundation/objects.ts';
+import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/steps.ts';
+import { sentences } from '../../base/foundation/words.ts';
+import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../../base/kubelet/critical.ts';
+import { excessiveSystemUse } from '../../explain/advice/causes/system-use.ts';
+import { exceptionLookup } from '../../explain/sizing/exceptions.ts';
+import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
+import { nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
+import { providerLookup } from '../../rank/cluster/amount-setters.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { fullName } from '../../rank/cluster/names.ts';
+import type { BoundsLookup } from '../../rank/cluster/namespace-bounds.ts';
+import { largestLike } from '../../rank/cluster/node-supply.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import {
+  clustersIn,
+  type PriorityCount,
+  type RankedNode,
+  type RankedPod,
+  type Snapshot,
+} from '../../rank/ranking/snapshot.ts';
+import { groupPods } from '../../rank/ranking/workload-pods.ts';
+import type { NodesEstimate } from '../placement/nodes-needed.ts';
+import { estimateNodes } from '../placement/nodes-needed.ts';
+import type { PoolSnapshot } from '../placement/pool-model.ts';
+import type { Finding, NodeMemory } from './findings.ts';
+import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
+import { type PatchReach, patchReachLookup } from './patch-reach.ts';
+import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';
+import type { SizedWorkload } from './workload-sizing.ts';
+import {
+  type Alternative,
+  alternativesOf,
+  type ReviewFacts,
+  type SizingSettings,
+  type SummarizedWorkload,
+  sizeWorkload,
+  withRaisedLimits,
+} from './workload-sizing.ts';
+
+export interface WorkloadReview extends SizedWorkload {
+  readonly findings: readonly Finding<keyof typeof workloadFindings>[];
+  readonly isInDanger: boolean;
+  readonly smallestNodeBytes?: number;
+  readonly alternatives?: readonly Alternative[];
+  readonly withRaisedLimits?: SizedWorkload | undefined;
+  readonly reach: PatchReach;
+  /** True for a StatefulSet that is known to have no persistent volume, like the default Prometheus of kube-prometheus-stack. */
+  readonly lacksClaim?: boolean;
+}
+
+export interface NodeReview extends NodeMemory {
+  readonly cluster: string | undefined;
+  readonly name: string;
+  readonly pods: number;
+  readonly findings: readonly Finding<keyof typeof nodeFindings>[];
+}
+
+export interface ClusterReview {
+  /** Sums over the measured nodes. */
+  readonly memory: NodeMemory;
+  readonly nodes: number;
+  readonly measuredNodes: number;
+  readonly findings: readonly Finding<keyof typeof clusterFindings | keyof typeof nodeFindings>[];
+  readonly nodesNeeded: NodesEstimate | undefined;
+  /** Both positive. */
+  readonly freedBytes: number;
+  readonly addedBytes: number;
+}
+
+export interface Review {
+  readonly source: ReviewFacts['source'];
+  readonly workloads: readonly WorkloadReview[];
+  /** Where patches are simulated. */
+  readonly rankedNodes: readonly RankedNode[];
+  /** What the rehearsal of the plan knows about pools. */
+  readonly pools?: PoolSnapshot;
+  /** It is true if too little was read to judge the room in pools. */
+  readonly skipsRehearsal?: boolean;
+  /** Absent if quotas and LimitRanges are unknown. */
+  readonly boundsOf?: BoundsLookup | undefined;
+  /** All workloads, if `workloads` is filtered. The plan is made for all, so that a filter never makes a change ready. */
+  readonly all?: readonly WorkloadReview[];
+  /** The plan also has changes that are not worth a restart. */
+  readonly includesSmall?: boolean;
+  /** The plan also raises the requests of leaks if that helps no pod. */
+  readonly includesLeaks?: boolean;
+  readonly nodes: readonly NodeReview[];
+  readonly cluster: ClusterReview;
+  /** Missing data and its effect. */
+  readonly gaps: readonly string[];
+  /** Missing data that affects findings, but no recommended request. */
+  readonly findingGaps: readonly string[];
+  readonly unmappedClasses: readonly (string | undefined)[];
+  /** The names in exceptions that apply to no workload. */
+  readonly unusedExceptions: readonly string[];
+}
+
+type ReviewedSnapshot = Pick<Snapshot, 'nodes' | 'workloads' | 'priorities' | 'problems' | 'exceptions'> &
+  PoolSnapshot;
+
+export function reviewCapacity(
+  snapshot: ReviewedSnapshot,
+  facts: ReviewFacts,
+  settings: SizingSettings,
+): Review {
+  return finishAtOnce(reviewInSteps(snapshot, facts, settings));
+}
+
+function lacksClaim(
+  { workload, pods }: Pick<WorkloadReview, 'workload' | 'pods'>,
+  { constraints }: PoolSnapshot,
+): boolean {
+  const claims = constraints?.get(workload.cluster ?? '')?.claims;
+  if (workload.kind !== 'StatefulSet' || claims === undefined) return false;
+  return pods.length > 0 && !pods.some(({ pod }) => claims.has(`${pod.namespace}/${pod.name}`));
+}
+
+/** Workloads per step, about 20 ms. */
+export const reviewedAtOnce = 100;
+
+export function* reviewInSteps(
+  snapshot: ReviewedSnapshot,
+  facts: ReviewFacts,
+  settings: SizingSettings,
+): Steps<Review> {
+  const { nodes, workloads, priorities, problems, exceptions } = snapshot;
+  const unmapped = new Set(
+    problems.filter(({ kind }) => kind === 'priority_class_unmapped').map(({ subject }) => subject),
+  );
+  const evictable = priorities.filter(({ priority }) => priority < SYSTEM_CRITICAL_PRIORITY);
+  const isUnmapped = ({ priorityClass = '' }: PriorityCount): boolean => unmapped.has(priorityClass);
+  const podsOf = groupPods(nodes);
+  const outliversOf = outlivers(nodes, unmapped);
+  const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
+  const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
+  const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
+  const scaledToZero = summarizeScaledToZero(snapshot, facts).map((one) =>
+    isMixed ? { ...one, isDoubted: true } : one,
+  );
+  const exceptionOf = exceptionLookup(exceptions);
+  const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {
+    // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
+    const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
+    const pods = podsOf.get(workloadText(summary.workload)) ?? [];
+    const sized = sizeWorkload(summary, pods, facts, settings);
+    const subject = extend(sized, {
+      outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
+      nodeSizes: needsByNodeSize(pods, capacityOf),
+      defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
+    });
+    const findings =
+      summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
+    const canEnd = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
+    return extend(sized, {
+      alternatives: alternativesOf(sized, facts, settings),
+      withRaisedLimits: withRaisedLimits(sized, facts, settings),
+      smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),
+      findings,
+      isInDanger: canEnd && findings.some(isDanger),
+    });
+  });
+  const providerOf = providerLookup(nodes.map(({ node }) => node));
+  const reachOf = patchReachLookup(
+    reviewed,
+    facts.templateOf,
+    (one) => facts.setterOf?.(one) ?? providerOf(one),
+  );
+  const used = new Set(reviewed.map(({ exception }) => exception));
+  const allocatable = nodes.flatMap(({ node }) => largestLike(node) ?? []);
+  const changes = reviewed.map(({ effect }) => effect?.changeBytes ?? 0);
+  const memories = nodes.map(memoryOfNode);
+  const memory = sumMemory(memories);
+  const outside = nodes.map((node) => excessiveSystemUse(node, nodes)?.bytes);
+  const blamed = outside.filter((bytes) => bytes !== undefined);
+  const outsideBytes =
+    blamed.length > nodes.length / 2 ? blamed.reduce((sum, bytes) => sum + bytes) : undefined;
+  // Pods can't move between clusters.
+  const isEstimated = facts.source !== 'snapshot' && clustersIn(nodes).length === 1;
+  const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
+  return {
+    source: facts.source,
+    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) =>
+      extend(one, { reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) }),
+    ),
+    rankedNodes: nodes,
+    pools: snapshot,
+    boundsOf: facts.boundsOf,
+    nodes: nodes.map((node, i) => {
+      const own = memories[i] ?? memoryOfNode(node);
+      const { cluster, name } = node.node;
+      const findings = findAll(nodeFindings, { ...own, outsideBytes: outside[i] });
+      return { ...own, cluster, name, pods: node.pods.length, findings };
+    }),
+    cluster: {
+      memory,
+      nodes: nodes.length,
+      measuredNodes: memories.filter(isWhole).length,
+      findings: [
+        ...findAll(clusterFindings, {
+          priorities: evictable.filter((one) => !isUnmapped(one)),
+          unmappedPods: evictable.filter(isUnmapped).reduce((sum, { pods }) => sum + pods, 0),
+          waitingPods: facts.waitingPods,
+          largestAllocatableBytes: allocatable.length === 0 ? Infinity : Math.max(...allocatable),
+        }),
+        ...findAll(nodeFindings, { ...memory, outsideBytes }),
+      ],
+      nodesNeeded: estimate === undefined || 'unknown' in estimate ? undefined : estimate,
+      freedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, -bytes), 0),
+      addedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, bytes), 0),
+    },
+    gaps: [
+      ...facts.gaps,
+      ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
+    ],
+    findingGaps: sentences(
+      estimate !== undefined &&
+        'unknown' in estimate &&
+        `The review can't say whether memory or CPU fills the nodes: ${estimate.unknown} is unknown.`,
+      unmappedClassesGap([...unmapped]),
+    ),
+    unmappedClasses: [...unmapped],
+    unusedExceptions: (exceptions ?? [])
+      .filter((one) => !used.has(one))
+      .map(({ cluster, workload }) => fullName({ cluster, name: workload })),
+  };
+}
+
+export function unmappedClassesGap(classes: readonly (string | undefined)[]): string | undefined {
+  if (classes.length === 0) return undefined;
+  return `Unknown PriorityClass values: ${classes.join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`;
+}
+
+/** More memory than any node has, and small enough for exact arithmetic with three of it. */
+const manyBytes = 2 ** 51;
+
+/**
+ * Sort key of workloads, highest first: OOM-killed ones, then others in danger, both by how soon their pods are evicted;
+ * then safe ones by the memory they waste.
+ */
+export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }: WorkloadReview): number {
+  if (!isInDanger) return -(effect?.changeBytes ?? manyBytes) - manyBytes;
+  return (oomKills > 0 ? 3 : 1) * manyBytes - (evictedAfterBytes ?? manyBytes);
+}
+
+/** CronJobs between two runs and Deployments scaled to zero: they have no pod now, but a request, and peaks in the window. */
+function summarizeScaledToZero(
+  { nodes, scaledToZero = [] }: ReviewedSnapshot,
+  { scaledToZeroWorkloads, historyOf }: ReviewFacts,
+): SummarizedWorkload[] {
+  const boundsOf = nodeBoundsLookup(nodes, { isScaledToZero: true });
+  const sized = new Map(scaledToZero.map((summary) => [workloadText(summary.workload), summary]));
+  return scaledToZeroWorkloads.flatMap((workload): SummarizedWorkload | [] => {
+    const summary = sized.get(workloadText(workload));
+    if (summary?.requestBytes !== undefined) return summary;
+    // A snapshot lacks a job whose runs were never sampled, but its kills still count.
+    const { facts, hours = [], requestRatios, lastRequestBytes: requestBytes } = historyOf(workload);
+    if (requestBytes === undefined) return [];
+    const hourly = summarizeHourlyPeaks(hours, requestBytes, requestRatios);
+    const withoutPods = { workload, isStatic: false, replicas: 0, seenReplicas: 0, leak: undefined };
+    return { ...facts, ...withoutPods, ...boundsOf(workload), requestBytes, hourly };
+  });
+}
+
+/** Finds the pods of a lower QoS class that the node evicts after a Guaranteed pod, because their priority is higher. */
+function outlivers(
+  nodes: readonly RankedNode[],
+  unmappedClasses: ReadonlySet<string>,
+): (pod: Pod) => readonly RankedPod[] {
+  const byNode = new Map(nodes.map(({ node, pods }) => [joinKey(node.cluster, node.name), pods]));
+  const isKnown = ({ priorityClass }: Pod): boolean => !unmappedClasses.has(priorityClass ?? '');
+  return (pod) =>
+    pod.qosClass === 'Guaranteed' && isKnown(pod)
+      ? (byNode.get(joinKey(pod.cluster, pod.node)) ?? []).filter(
+          ({ pod: other, now }) =>
+            now.group === 'within_request' &&
+            other.qosClass !== 'Guaranteed' &&
+            isKnown(other) &&
+            other.priority > pod.priority,
+        )
+      : [];
+}
+
+export function nameOf({ workload }: Pick<WorkloadReview, 'workload'>): string {
+  const { cluster, namespace, kind, name } = workload;
+  return fullName({ cluster, name: `${namespace}/${kind}/${name}` });
+}

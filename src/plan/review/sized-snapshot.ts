@@ -1,0 +1,45 @@
+/** Adds the workloads to the core of a snapshot. */
+import { finishAtOnce, type Steps } from '../../base/foundation/steps.ts';
+import { rankCluster, type SnapshotParts, type SnapshotSettings } from '../../rank/ranking/build-snapshot.ts';
+import {
+  coverageOf,
+  peakCoverageOf,
+  type Snapshot,
+  type WindowCoverage,
+} from '../../rank/ranking/snapshot.ts';
+import { type SizingParts, summarizeWorkloads } from './workload-summary.ts';
+
+export type Sizes = Pick<Snapshot, 'workloads' | 'scaledToZero'> & WindowCoverage;
+
+export const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
+
+export function* sizesOf(
+  { nodes, requestMargin, exceptions, evaluatedAtMs }: Snapshot,
+  parts: SizingParts,
+): Steps<Sizes> {
+  const rule = { margin: requestMargin, exceptions };
+  const { workloads, scaledToZero } = yield* summarizeWorkloads({ nodes, evaluatedAtMs }, parts, rule);
+  return {
+    workloads: Object.freeze(workloads),
+    ...(scaledToZero.length > 0 && { scaledToZero }),
+    ...coverageOf(parts.history),
+  };
+}
+
+/** The window counts as read only as far as the sizes had it. */
+export function withSizes(core: Snapshot, sizes: Sizes): Snapshot {
+  const { windowGapRatio: _gaps, ...rest } = core;
+  const isAhead = core.windowCoverageRatio !== sizes.windowCoverageRatio;
+  return Object.freeze({ ...rest, ...(isAhead && { peakCoverageRatio: peakCoverageOf(core) }), ...sizes });
+}
+
+export function buildSnapshot(
+  parts: SnapshotParts & Pick<SizingParts, 'history'>,
+  settings: SnapshotSettings,
+): Snapshot {
+  const core = finishAtOnce(rankCluster(parts, settings));
+  return withSizes(
+    core,
+    finishAtOnce(sizesOf(core, { ...parts, initNeedBytes: parts.cluster.initNeedBytes })),
+  );
+}

@@ -1,0 +1,233 @@
+import { extend } from '../../base/foundation/objects.ts';
+import { quantityToNumber } from '../../base/foundation/quantity.ts';
+import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
+import type { QosClass } from '../../base/kubelet/qos.ts';
+import { computeQosClass } from '../../base/kubelet/qos.ts';
+import { podRequest } from '../../base/kubelet/request.ts';
+import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
+import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing/gate.ts';
+import { noWorkloadHistory } from '../../explain/sizing/history.ts';
+import { type LargeRaise, largeRaiseOf } from '../../explain/sizing/large-raise.ts';
+import type { Margin } from '../../explain/sizing/margin.ts';
+import type { Recommendation } from '../../explain/sizing/recommendation.ts';
+import type { RevisionNotes } from '../../explain/sizing/rollbacks.ts';
+import type { SetterLookup } from '../../rank/cluster/amount-setters.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { WorkloadFacts } from '../../rank/cluster/workload-facts.ts';
+import type { RankedPod, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import { type CorrectionFacts, correctionsFor } from './corrections.ts';
+import { currentSpec } from './current-template.ts';
+import type { MeasuredWorkload, SizingRule } from './workload-summary.ts';
+import { recommendForWorkload } from './workload-summary.ts';
+
+/** What the review knows in addition to a snapshot. Undefined = unknown. */
+export interface ReviewFacts
+  extends Omit<WorkloadFacts, 'stillExists' | 'boundsOf' | 'setterOf'>,
+    CorrectionFacts {
+  readonly source: 'prometheus' | 'snapshot';
+  readonly setterOf?: SetterLookup | undefined;
+  /** CronJobs between two runs, and workloads that are scaled to zero. */
+  readonly scaledToZeroWorkloads: readonly WorkloadKey[];
+}
+
+export const noFacts: ReviewFacts = {
+  source: 'snapshot',
+  specOf: () => undefined,
+  createdAtMs: () => undefined,
+  nodeCpuCores: () => undefined,
+  defaultRequestsBytes: () => [],
+  waitingPods: [],
+  scaledToZeroWorkloads: [],
+  gaps: [
+    'Snapshot review: containers, CPU, pending pods and hourly data are not available, so patches, the node estimate and some findings are omitted.',
+  ],
+  historyOf: () => noWorkloadHistory,
+};
+
+/** A workload without pods has no summary in the snapshot, and so no `abstention`. */
+export type SummarizedWorkload = MeasuredWorkload & Partial<Pick<WorkloadSummary, 'abstention'>>;
+
+export interface SizingSettings extends SizingRule {
+  /** If false, a container never requests more than its current limit. */
+  readonly changesLimits: boolean;
+  /** If true, `changesLimits` lowers no limit. */
+  readonly onlyRaisesLimits?: boolean | undefined;
+  /** If true, a request that equals its limit is lowered alone, unless a pod would lose Guaranteed. */
+  readonly keepsLimits?: boolean | undefined;
+  /** If true, workloads that an autoscaler scales on memory get a recommendation, too. */
+  readonly includesMemoryAutoscaled?: boolean;
+}
+
+/** What a recommendation changes for the current pods. */
+interface SizingEffect {
+  /** The change is negative if it frees memory. */
+  readonly changeBytes: number;
+  readonly podsLeavingFirstGroup: number;
+  readonly qosBefore: QosClass | undefined;
+  readonly qosAfter: QosClass | undefined;
+}
+
+export interface SizedWorkload extends SummarizedWorkload {
+  readonly pods: readonly RankedPod[];
+  readonly spec: PodSpec | undefined;
+  readonly containers: readonly ContainerSizing[];
+  /** The sizing of pod-level resources, which change instead of the containers. */
+  readonly podLevel: ContainerSizing | undefined;
+  /** The request of one pod with the recommended containers. Limits can make it differ from the recommendation. */
+  readonly patchedRequestBytes: number | undefined;
+  readonly recommendation: Recommendation;
+  readonly largeRaise?: LargeRaise | undefined;
+  /** The margin setting. `recommendation.margin` is the share that results from it. */
+  readonly margin: Margin;
+  readonly confidence: Recommendation['confidence'];
+  /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */
+  readonly evictedAfterBytes: number | undefined;
+  readonly effect: SizingEffect | undefined;
+  readonly revisions?: RevisionNotes | undefined;
+  /** Peak of each hour of the window, oldest first; NaN = no data. */
+  readonly hours: readonly number[] | undefined;
+}
+
+export function sizeWorkload(
+  summary: SummarizedWorkload,
+  pods: readonly RankedPod[],
+  facts: ReviewFacts,
+  settings: SizingSettings,
+): SizedWorkload {
+  const { workload, requestBytes, rarePeak } = summary;
+  const hasMemoryAutoscaler = summary.hasMemoryAutoscaler && !settings.includesMemoryAutoscaled;
+  const isHistoryRead = summary.abstention !== 'history_unread';
+  const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
+  const observedHours = summary.hourly?.observedHours ?? 0;
+  const { changesLimits } = settings;
+  const history = facts.historyOf(workload);
+  const killed =
+    killedNeedBytes(summary) === undefined
+      ? []
+      : (summary.killedContainers ?? []).filter(({ byHand }) => !byHand);
+  // After a rare peak, only the owner's cap lowers a container.
+  const onlyRaises = rarePeak !== undefined && !recommendation.abstention && recommendation.setBy !== 'cap';
+  const need =
+    recommendation.abstention === undefined
+      ? {
+          ...recommendation,
+          containerMargin: settings.margin,
+          observedHours,
+          changesLimits,
+          keepsLimits: settings.keepsLimits && areBurstable(pods),
+          onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
+          killed: wasKilled(summary) || summary.missingEvidence || onlyRaises ? killed : undefined,
+          rareEpisodes: rarePeak?.peakHours.map((hour) => hour - (history.firstHour ?? 0)),
+          keepsRequests: onlyRaises && recommendation.requestBytes === requestBytes && killed.length === 0,
+          sparedBytes: summary.sparedBytes,
+          ...(recommendation.setBy === 'cap' && underCap),
+        }
+      : undefined;
+  const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
+  const spec = specOf(pods, facts);
+  const { containers, podLevel, patched } = sizeSpec(
+    spec,
+    history.containerHours?.() ?? new Map(),
+    need,
+    need &&
+      correctionsFor(
+        workload,
+        pods.map(({ pod }) => pod),
+        facts,
+      ),
+  );
+  const { requestBytes: recommendedRequestBytes, abstention } = recommendation;
+  const qosBefore = pods[0]?.pod.qosClass;
+  return extend(summary, {
+    pods,
+    spec,
+    containers,
+    podLevel,
+    patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
+    recommendation,
+    largeRaise: summary.isUnbounded && largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
+    margin: settings.margin,
+    confidence: recommendation.confidence,
+    evictedAfterBytes: distances.length === 0 ? undefined : distances.reduce((a, b) => Math.min(a, b)),
+    effect:
+      need === undefined || requestBytes === undefined
+        ? undefined
+        : {
+            // During a rollout, requests differ.
+            changeBytes: pods.reduce(
+              (sum, { pod }) => sum + need.requestBytes - (pod.requestBytes ?? requestBytes),
+              0,
+            ),
+            podsLeavingFirstGroup: pods.filter(
+              ({ pod, now }) =>
+                now.group === 'exceeds_request' && (pod.usageBytes ?? Infinity) <= need.requestBytes,
+            ).length,
+            qosBefore,
+            qosAfter: patched === undefined ? qosBefore && classAfter[qosBefore] : computeQosClass(patched),
+          },
+    hours: history.hours,
+    revisions: history.revisions,
+  });
+}
+
+function areBurstable(pods: readonly RankedPod[]): boolean {
+  return pods.every(({ pod }) => pod.qosClass === 'Burstable');
+}
+
+/** What a workload would get with a flag that lowers a request that equals its limit. */
+export interface Alternative {
+  readonly flag: '--keep-limits' | '--limits';
+  readonly sized: SizedWorkload;
+}
+
+/** Returns no alternatives unless a limit holds a request up. `--limits` can be tried only if high-water marks were read. */
+export function alternativesOf(
+  sized: SizedWorkload,
+  facts: ReviewFacts,
+  settings: SizingSettings,
+): readonly Alternative[] {
+  const { podLevel, containers, pods } = sized;
+  if (![podLevel, ...containers].some((part) => part?.isLimitHeld && !part.isRaiseHeld)) return [];
+  const tried = (flag: Alternative['flag']): Alternative => {
+    const changesLimits = flag === '--limits';
+    return {
+      flag,
+      sized: sizeWorkload(sized, pods, facts, {
+        ...settings,
+        changesLimits,
+        keepsLimits: !changesLimits,
+        onlyRaisesLimits: false,
+      }),
+    };
+  };
+  return [
+    ...(areBurstable(pods) ? [tried('--keep-limits')] : []),
+    ...(facts.markOf ? [tried('--limits')] : []),
+  ];
+}
+
+/** Returns the sizing with `--raise-limits`, or undefined unless the workload was killed and a limit holds its request down. */
+export function withRaisedLimits(
+  sized: SizedWorkload,
+  facts: ReviewFacts,
+  settings: SizingSettings,
+): SizedWorkload | undefined {
+  const { podLevel, containers, pods } = sized;
+  if (!wasKilled(sized) || ![podLevel, ...containers].some((part) => part?.isRaiseHeld)) return undefined;
+  return sizeWorkload(sized, pods, facts, { ...settings, changesLimits: true, onlyRaisesLimits: true });
+}
+
+/** Overrides for a capped request. The cap may be below the peak, so no limit is lowered, and no margin may exceed the cap. */
+const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true } as const;
+
+function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {
+  return currentSpec(
+    pods.flatMap(({ pod }) => {
+      const spec = facts.specOf(pod);
+      return spec === undefined ? [] : { pod, spec, createdAtMs: facts.createdAtMs(pod) };
+    }),
+  );
+}
+
+/** QoS class after the change if the containers are unknown. */
+const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 'Guaranteed' } as const;

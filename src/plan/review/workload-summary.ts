@@ -1,0 +1,283 @@
+import type { WorkloadException } from '../../base/config/exception-settings.ts';
+import { mebibyte } from '../../base/foundation/byte-units.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
+import { extend } from '../../base/foundation/objects.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { compareText } from '../../base/foundation/text.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import { exceptionLookup, recommendWithException } from '../../explain/sizing/exceptions.ts';
+import type { History, PastFacts } from '../../explain/sizing/history.ts';
+import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
+import { isSteady } from '../../explain/sizing/large-raise.ts';
+import type { Margin } from '../../explain/sizing/margin.ts';
+import { type NodeBounds, nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
+import { findOrdinaryDays } from '../../explain/sizing/ordinary-days.ts';
+import type { Recommendation } from '../../explain/sizing/recommendation.ts';
+import { recommendRequest } from '../../explain/sizing/recommendation.ts';
+import {
+  comesInRuns,
+  exceededRequests,
+  excessOfHours,
+  peaksOverRequest,
+} from '../../explain/sizing/time-over.ts';
+import type { Cluster } from '../../rank/cluster/cluster.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
+import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
+import {
+  clustersIn,
+  coverageOf,
+  isHistoryKnown,
+  type RankedPod,
+  type ScaledToZeroWorkload,
+  type Snapshot,
+  type WorkloadSummary,
+} from '../../rank/ranking/snapshot.ts';
+
+interface Tally {
+  readonly workload: WorkloadKey;
+  readonly isStatic: boolean;
+  isDoubted?: true;
+  exception?: WorkloadException | undefined;
+  readonly pods: Pod[];
+  seenReplicas: number;
+  requestBytes: number | undefined;
+  readonly podPeaks: number[];
+  /** The capacity of the smallest node that runs one of the workload's pods; Infinity = unknown. */
+  nodeBytes: number;
+}
+
+export interface SizingRule {
+  readonly margin: Margin;
+  readonly exceptions?: readonly WorkloadException[] | undefined;
+}
+
+export interface SizingParts {
+  readonly history: History;
+  readonly initNeedBytes: Cluster['initNeedBytes'];
+  /** This cache is read and updated, so that a workload's week is only computed when it has changed. */
+  readonly weeks?: KnownWeeks | undefined;
+}
+
+/** What follows from the hours of a workload. */
+interface Week
+  extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'rarePeak' | 'requestBytes' | 'excess'> {
+  /** Hours since the workload last had usage. */
+  readonly idleHours: number;
+  /** True if it peaked over its request, and its largest container has no known limit. */
+  readonly isUnlimited: boolean;
+  readonly lastNode: string | undefined;
+  readonly version: string | undefined;
+  readonly facts: PastFacts;
+}
+
+/** Weeks are keyed by `workloadText`. */
+export type KnownWeeks = Map<string, Week>;
+
+/** Workloads per step, about 20 ms. */
+const workloadsAtOnce = 1_000;
+
+/** Both lists are sorted by cluster, namespace, kind and name. */
+interface Summaries {
+  readonly workloads: WorkloadSummary[];
+  readonly scaledToZero: ScaledToZeroWorkload[];
+}
+
+export function* summarizeWorkloads(
+  { nodes, evaluatedAtMs }: Pick<Snapshot, 'nodes' | 'evaluatedAtMs'>,
+  known: SizingParts,
+  rule: SizingRule,
+): Steps<Summaries> {
+  const tallies = new Map<string, Tally>();
+  const keyOf = ownerTextLookup();
+  for (const { node, pods } of nodes) {
+    for (const ranked of pods) {
+      const tally = valueAt(tallies, keyOf(ranked.pod), () => emptyTally(ranked.pod));
+      count(tally, ranked, node.capacityBytes);
+    }
+  }
+  const clusters = clustersIn(nodes);
+  for (const owner of [...(known.history.lastingOwners?.() ?? []), ...(known.history.families?.() ?? [])]) {
+    if (clusters.includes(owner.cluster))
+      valueAt(tallies, workloadText(owner), () => emptyTally({ ...owner, workload: owner, isStatic: false }));
+  }
+  const boundsOf = nodeBoundsLookup(nodes);
+  let scaledToZeroBoundsOf: typeof boundsOf | undefined;
+  const exceptionOf = exceptionLookup(rule.exceptions);
+  const { workloads, scaledToZero }: Summaries = { workloads: [], scaledToZero: [] };
+  let done = 0;
+  for (const tally of tallies.values()) {
+    if (done++ % workloadsAtOnce === 0) yield;
+    tally.exception = exceptionOf(tally.workload);
+    if (tally.pods.length === 0) tally.nodeBytes = boundsOf(tally.workload).largestNodeBytes ?? Infinity;
+    const week = weekOf(tally, known, rule);
+    if (tally.pods.length > 0)
+      workloads.push(summarize({ tally, week }, known, rule, boundsOf(tally.workload)));
+    else if (week.hourly !== undefined) {
+      scaledToZeroBoundsOf ??= nodeBoundsLookup(nodes, { isScaledToZero: true });
+      const summary = summarize({ tally, week }, known, rule, scaledToZeroBoundsOf(tally.workload));
+      scaledToZero.push(
+        Object.assign(summary, { lastHour: hourAt(evaluatedAtMs) - week.idleHours, lastNode: week.lastNode }),
+      );
+    }
+  }
+  for (const key of known.weeks?.keys() ?? []) if (!tallies.has(key)) known.weeks?.delete(key);
+  yield;
+  return { workloads: workloads.sort(compareWorkloads), scaledToZero: scaledToZero.sort(compareWorkloads) };
+}
+
+function emptyTally({
+  cluster,
+  namespace,
+  workload,
+  isStatic,
+}: Pick<Pod, 'cluster' | 'namespace' | 'workload' | 'isStatic'>): Tally {
+  return {
+    workload: { cluster, namespace, ...workload },
+    isStatic,
+    pods: [],
+    seenReplicas: 0,
+    requestBytes: undefined,
+    podPeaks: [],
+    nodeBytes: Infinity,
+  };
+}
+
+function count(tally: Tally, { pod, peak }: RankedPod, nodeBytes = Infinity): void {
+  const { requestBytes, usageBytes, isRunning, isDoubted } = pod;
+  if (isDoubted) tally.isDoubted = true;
+  tally.pods.push(pod);
+  // A pod that has not started has no peak, or only that of its sandbox.
+  if (peak.usageBytes !== undefined && peak.usageBytes >= mebibyte) tally.podPeaks.push(peak.usageBytes);
+  tally.nodeBytes = Math.min(tally.nodeBytes, nodeBytes);
+  if (requestBytes === undefined) return;
+  // A pod that doesn't run has no usage.
+  if (usageBytes !== undefined || !isRunning) tally.seenReplicas++;
+  tally.requestBytes = Math.max(tally.requestBytes ?? 0, requestBytes);
+}
+
+function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule): Week {
+  const { workload, pods, podPeaks, nodeBytes, exception } = tally;
+  const hasPeaks = isHistoryKnown(coverageOf(history)) && !pods.some(({ hasTwoValues }) => hasTwoValues);
+  const ofLedger = weeks && hasPeaks ? history.versionOf?.(workload, pods) : undefined;
+  const version = ofLedger && [ofLedger, tally.requestBytes, highest(podPeaks), nodeBytes].join(' ');
+  const key = workloadText(workload);
+  const known = weeks?.get(key);
+  const isAbovePeak = pods.some(({ usageBytes = 0 }) => usageBytes > (known?.hourly?.peakBytes ?? 0));
+  if (version !== undefined && known?.version === version && !isAbovePeak) return known;
+  const past = history.ofWorkload(workload, pods);
+  const { facts, hours, requestRatios } = past;
+  const requestBytes = pods.length > 0 ? tally.requestBytes : past.lastRequestBytes;
+  const hourly = hours && hasPeaks ? summarizeHourlyPeaks(hours, requestBytes, requestRatios) : undefined;
+  // With a floor that covers the peak, the owner has said that it is a need.
+  const today = {
+    requestBytes: Math.max(requestBytes ?? Infinity, exception?.floorBytes ?? 0),
+    nodeBytes,
+    podPeaks,
+  };
+  const ordinary = hourly && findOrdinaryDays(past, today, rule.margin);
+  const isOver = peaksOverRequest({ requestBytes, hourly });
+  const week = {
+    version,
+    facts: ordinary?.facts ?? facts,
+    requestBytes,
+    hourly,
+    excess:
+      requestBytes && isOver
+        ? excessOfHours(
+            exceededRequests(past, requestBytes),
+            comesInRuns({ workload, family: history.familyOf?.(workload) }),
+          )
+        : undefined,
+    isUnlimited: isOver && facts.limitBytes === undefined && past.isUnlimited?.() === true,
+    lastNode: past.lastNode,
+    idleHours: hours ? hours.length - 1 - hours.findLastIndex((bytes) => bytes >= 0) : 0,
+    usualPeakBytes: ordinary?.usualPeakBytes,
+    rarePeak: ordinary?.rarePeak,
+  };
+  weeks?.set(key, week);
+  return week;
+}
+
+function summarize(
+  { tally, week }: { readonly tally: Tally; readonly week: Week },
+  known: SizingParts,
+  rule: SizingRule,
+  { largestNodeBytes, nodeRoomBytes }: NodeBounds,
+): WorkloadSummary {
+  const { workload } = tally;
+  const { history, initNeedBytes } = known;
+  const isHistoryRead = isHistoryKnown(coverageOf(history));
+  const { facts, hourly, usualPeakBytes, requestBytes, excess } = week;
+  // Built field by field: V8 would store a spread copy of this many fields as a hash table, which is ten times as large.
+  const summary: WorkloadSummary = {
+    workload,
+    isStatic: tally.isStatic,
+    isDoubted: tally.isDoubted,
+    exception: tally.exception,
+    replicas: tally.pods.length,
+    seenReplicas: tally.seenReplicas,
+    requestBytes,
+    hourly,
+    excess,
+    family: history.familyOf?.(workload),
+    limitBytes: facts.limitBytes,
+    usualPeakBytes,
+    oomKills: facts.oomKills,
+    killedAtLimitBytes: facts.killedAtLimitBytes,
+    isLimitRaised: facts.isLimitRaised,
+    areKillsFixed: facts.areKillsFixed,
+    killedByHand: facts.killedByHand,
+    sparedBytes: facts.sparedBytes,
+    killProof: facts.killProof,
+    ...(facts.rolloutKills && { rolloutKills: facts.rolloutKills }),
+    ...(facts.killedContainers && { killedContainers: facts.killedContainers }),
+    largestNodeBytes,
+    nodeRoomBytes,
+    isPeakAboveLimit: facts.isPeakAboveLimit,
+    missingEvidence: facts.missingEvidence,
+    hasMemoryAutoscaler: facts.hasMemoryAutoscaler,
+    initNeedBytes: initNeedBytes.get(workloadText(workload)),
+    leak: facts.leak,
+    ...(week.rarePeak && { rarePeak: week.rarePeak }),
+    ...(week.isUnlimited && !isSteady(week, tally.podPeaks) && { isUnbounded: true }),
+    ...(facts.changedRequests && { changedRequests: facts.changedRequests }),
+    peakBytes: hourly?.peakBytes,
+    recommendedRequestBytes: undefined,
+    confidence: undefined,
+    abstention: undefined,
+  };
+  const {
+    requestBytes: recommendedRequestBytes,
+    confidence,
+    abstention,
+  } = recommendForWorkload(summary, rule, isHistoryRead);
+  return Object.assign(summary, { recommendedRequestBytes, confidence, abstention });
+}
+
+/** What is known of a workload, without what is concluded from it. */
+export type MeasuredWorkload = Omit<
+  WorkloadSummary,
+  'peakBytes' | 'recommendedRequestBytes' | 'confidence' | 'abstention'
+>;
+
+/** A snapshot keeps only the result, to save memory. The review calls this again to get the reasons behind it. */
+export function recommendForWorkload(
+  measured: MeasuredWorkload,
+  { margin }: SizingRule,
+  isHistoryRead: boolean,
+): Recommendation {
+  const facts = extend(measured, { isLeaking: measured.leak !== undefined, isHistoryRead, margin });
+  return recommendWithException(facts, (nodeRoomBytes) =>
+    recommendRequest(nodeRoomBytes === facts.nodeRoomBytes ? facts : { ...facts, nodeRoomBytes }),
+  );
+}
+
+function compareWorkloads({ workload: a }: WorkloadSummary, { workload: b }: WorkloadSummary): number {
+  return (
+    compareText(a.cluster ?? '', b.cluster ?? '') ||
+    compareText(a.namespace, b.namespace) ||
+    compareText(a.kind, b.kind) ||
+    compareText(a.name, b.name)
+  );
+}

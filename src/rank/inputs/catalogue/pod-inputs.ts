@@ -1,0 +1,345 @@
+import { countBy, labelList, maxBy, sumBy } from '../../../base/prometheus/promql.ts';
+import { mappedMemorySource, oomScoreSource, sharedMemorySource } from '../containers/container-memory.ts';
+import { limitDisagreement, schedulerDisagreement } from '../containers/request-signs.ts';
+import { creationQuery } from '../queries/lifetimes.ts';
+import { renamedLabelsQuery } from '../queries/renamed-labels.ts';
+import { labelNames, type QueryScope, series } from '../queries/scope.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofPod,
+  only,
+} from '../queries/source.ts';
+import { substitutes } from '../queries/substitutes.ts';
+import { podCgroupSeries, podRssSources, podUsageSources, usageKeys } from '../queries/usage-sources.ts';
+import { ownerQuery, revisionOwnerQuery } from '../workloads/owner-inputs.ts';
+import { withWorkloadLabels } from '../workloads/role-inputs.ts';
+import { derivedQosClass } from './derived-qos.ts';
+
+const cadvisorRemedy =
+  "let Prometheus scrape the kubelet's /metrics/cadvisor (or /metrics/resource) on every node";
+
+const requestMetric = 'kube_pod_container_resource_requests';
+const schedulerMetric = 'kube_pod_resource_request';
+
+/** Total request of each pod's containers, without init containers. */
+export function containerRequests(scope: QueryScope, ...matchers: readonly string[]): string {
+  return sumBy(
+    labelNames(scope.labels.ksm, ofPod),
+    highest(scope, requestMetric, ofContainer, 'resource="memory"', ...matchers),
+  );
+}
+
+/**
+ * kube-scheduler's series of pods. Without honor_labels, as in kube-prometheus-stack, `pod` is the scheduler itself. Such
+ * series are excluded, so the next source is used instead of a request of 0 for every pod.
+ */
+function schedulerSeries(scope: QueryScope, matcher: string): string {
+  const own = scope.labels.scheduler.pod === 'pod' ? ['exported_pod=""'] : [];
+  return series(scope, schedulerMetric, matcher, ...own);
+}
+
+const schedulerRequests: InputSource = {
+  metric: schedulerMetric,
+  exporter: 'scheduler',
+  query(scope) {
+    const { cluster, namespace, pod } = scope.labels.scheduler;
+    const requestsOf = (resource: string): string =>
+      maxBy([cluster, namespace, pod, 'priority'], schedulerSeries(scope, resource));
+    // Pods that request other resources have a priority, too.
+    return `${requestsOf('resource="memory"')} or 0 * ${requestsOf('resource!="memory"')}`;
+  },
+};
+
+function creationSource(metric: string): InputSource {
+  return { metric, exporter: 'ksm', query: (scope) => creationQuery(scope, metric) };
+}
+
+/** Pods whose containers all wait or have terminated. */
+function waitingOrTerminated(scope: QueryScope): string {
+  const running = (kind: string): string => {
+    const status = (state: string): string => highest(scope, `kube_pod_${kind}_status_${state}`, ofContainer);
+    return maxBy(
+      labelNames(scope.labels.ksm, ofPod),
+      `${status('waiting')} == 0 unless ${status('terminated_reason')} == 1`,
+    );
+  };
+  const all = highest(scope, substitutes.kube_pod_container_status_running, ofPod);
+  return `${all} unless ${running('container')} unless ${running('init_container')}`;
+}
+
+const phaseMetric = 'kube_pod_status_phase';
+
+function livingPhases(scope: QueryScope): string {
+  const keys = scope.labels.ksm;
+  // Not `== 1`, because a pod with NaN would look finished.
+  const by = (labels: readonly string[], matcher: string): string =>
+    maxBy(
+      labelNames(keys, [...labels, 'phase']),
+      `${series(scope, phaseMetric, 'phase=~"Running|Pending"', matcher)} != 0`,
+    );
+  // Group by uid alone, because names would double the size of a refresh's largest response. Version 1 of kube-state-metrics has
+  // no uid here, so it needs the names.
+  return `${by(['cluster', 'uid'], `${keys.uid}!=""`)} or ${by(ofPod, `${keys.uid}=""`)}`;
+}
+
+/** Inputs about pods, by id. */
+export const podInputs = inputTable(aboutPods, {
+  pods: {
+    reread: 'pod',
+    onFailure: 'abort',
+    whenEmpty: 'problem',
+    cost: 'Nothing can be ranked.',
+    sources: [
+      {
+        metric: 'kube_pod_info',
+        exporter: 'ksm',
+        query(scope) {
+          const by = [...ofPod, 'node', 'priority_class', 'created_by_kind', 'created_by_name'];
+          return withWorkloadLabels(
+            scope,
+            highest(scope, 'kube_pod_info', by, `${scope.labels.ksm.node}!=""`),
+          );
+        },
+      },
+    ],
+  },
+  // Without honor_labels, `pod` and `namespace` refer to kube-state-metrics, and the pod's own labels are renamed.
+  renamed_labels: {
+    reread: 'node',
+    identity: [],
+    onFailure: 'abort',
+    whenEmpty: 'good',
+    cost: 'Renamed labels are not detected.',
+    remedy: 'set honor_labels: true for the scrape job of kube-state-metrics, or --labels.ksm.…',
+    sources: [
+      {
+        metric: 'kube_pod_info',
+        exporter: 'ksm',
+        query: renamedLabelsQuery,
+      },
+    ],
+  },
+  pod_phase: {
+    onFailure: 'abort',
+    whenEmpty: 'problem',
+    cost: 'Finished and running pods look the same, so nothing is ranked.',
+    sources: [{ metric: phaseMetric, exporter: 'ksm', isByUid: true, query: livingPhases }],
+  },
+  // Has series only for pods whose name can be reused, as in a StatefulSet.
+  pod_created: {
+    reread: 'pod',
+    whenEmpty: 'good',
+    cost: 'If a pod is recreated with the same name, it gets the peaks of the old one, which may be shown for up to five minutes.',
+    sources: [
+      creationSource('kube_pod_created'),
+      { ...creationSource(substitutes.kube_pod_created), replaces: 'kube_pod_created' },
+    ],
+  },
+  pod_qos: {
+    reread: 'pod',
+    whenEmpty: 'problem',
+    cost: 'The QoS class is unknown. It does not affect the eviction order.',
+    sources: [
+      only('== 1', ksm('kube_pod_status_qos_class', [...ofPod, 'qos_class'])),
+      { metric: 'requests and limits of containers (derived)', exporter: 'ksm', query: derivedQosClass },
+    ],
+  },
+  pod_usage: {
+    reread: 'stored',
+    onFailure: 'abort',
+    whenEmpty: 'problem',
+    cost: 'No memory usage is known, so no node can be ranked.',
+    remedy: cadvisorRemedy,
+    sources: podUsageSources,
+  },
+  // Two cgroups with the same pod name. Their ids contain different uids.
+  pod_usage_overlap: {
+    reread: 'pod',
+    whenEmpty: 'good',
+    cost: 'If a pod is recreated with the same name, the larger usage of the two may be shown for up to five minutes.',
+    remedy: cadvisorRemedy,
+    sources: [
+      {
+        metric: 'container_memory_working_set_bytes (pod cgroup)',
+        exporter: 'cadvisor',
+        query(scope) {
+          const name = labelList(usageKeys(scope));
+          const byCgroup = maxBy([...usageKeys(scope), 'id'], podCgroupSeries(scope));
+          return `${byCgroup} and on (${name}) (${countBy(name, byCgroup)} > 1)`;
+        },
+      },
+    ],
+  },
+  pod_rss: {
+    reread: 'stored',
+    cost: 'Evicted pods are assumed to free all their memory. If their page cache stays, the next pod is evicted earlier.',
+    remedy: cadvisorRemedy,
+    sources: podRssSources,
+  },
+  pod_shared: {
+    reread: 'estimate',
+    whenEmpty: 'good',
+    cost: "Shared memory can't be told from page cache: distances are ranges, and its growth into a limit is not announced.",
+    remedy: cadvisorRemedy,
+    sources: [sharedMemorySource],
+  },
+  pod_mapped: {
+    reread: 'estimate',
+    whenEmpty: 'good',
+    cost: "In the kernel's order, all shared memory counts, also files in a memory-backed volume.",
+    remedy: cadvisorRemedy,
+    sources: [mappedMemorySource],
+  },
+  container_oom_score: {
+    reread: 'estimate',
+    whenEmpty: 'good',
+    cost: "In the kernel's order, a pod with several containers counts as one container.",
+    remedy: cadvisorRemedy,
+    sources: [oomScoreSource],
+  },
+  // Only for pods without a running container: in a crash loop, waiting for an image, or still starting.
+  pods_not_running: {
+    whenEmpty: 'good',
+    cost: 'Pods without a running container are ranked by old samples, but the kubelet evicts them first.',
+    sources: [
+      {
+        metric: 'kube_pod_container_status_running, kube_pod_init_container_status_running',
+        exporter: 'ksm',
+        query(scope) {
+          const runs = (kind: string): string => highest(scope, `kube_pod_${kind}_status_running`, ofPod);
+          return `${runs('container')} == 0 unless ${runs('init_container')} == 1`;
+        },
+      },
+      {
+        metric:
+          'kube_pod_[init_]container_status_waiting, kube_pod_[init_]container_status_terminated_reason',
+        exporter: 'ksm',
+        replaces: 'kube_pod_container_status_running',
+        query: waitingOrTerminated,
+      },
+    ],
+  },
+  pod_request: {
+    reread: 'stored',
+    onFailure: 'abort',
+    whenEmpty: 'problem',
+    cost: 'No memory request is known, so no node can be ranked.',
+    sources: [
+      // Includes sidecars, init containers, overhead and pod-level resources like the kubelet, and priorities. Many
+      // clusters don't scrape it.
+      schedulerRequests,
+      { metric: requestMetric, exporter: 'ksm', query: containerRequests },
+      // No pod requests memory. Requests of other resources show that the metric is not just missing.
+      {
+        metric: `${requestMetric} (other resources)`,
+        exporter: 'ksm',
+        query: (scope) => `0 * ${highest(scope, requestMetric, ofPod, 'resource!="memory"')}`,
+      },
+    ],
+  },
+  // Only for pods whose class is not explained by the containers' requests: it comes from spec.resources, which
+  // kube-state-metrics doesn't export. Limits don't matter, because the API server adds a request for each.
+  pod_level_resources: {
+    reread: 'pod',
+    whenEmpty: 'good',
+    cost: 'Pods with pod-level resources count as if they requested nothing.',
+    sources: [
+      {
+        metric: 'kube_pod_status_qos_class, kube_pod_container_resource_requests',
+        exporter: 'ksm',
+        query(scope) {
+          const classes = 'qos_class=~"Guaranteed|Burstable"';
+          const requesting = (kind: string): string =>
+            highest(scope, `kube_pod_${kind}_resource_requests`, ofPod, 'resource=~"cpu|memory"');
+          return `${highest(scope, 'kube_pod_status_qos_class', ofPod, classes)} == 1 unless ${requesting('container')} unless ${requesting('init_container')}`;
+        },
+      },
+    ],
+  },
+  request_mismatch: {
+    reread: 'pod',
+    whenEmpty: 'good',
+    cost: 'A pod-level request of CPU alone is not noticed.',
+    sources: [
+      {
+        metric: `${schedulerMetric}, ${requestMetric}`,
+        exporter: 'ksm',
+        needs: schedulerMetric,
+        query: (scope) => schedulerDisagreement(scope, (matcher) => schedulerSeries(scope, matcher)),
+      },
+    ],
+  },
+  limit_mismatch: {
+    reread: 'pod',
+    whenEmpty: 'good',
+    cost: 'Pod-level limits and pending resizes of limits are not noticed.',
+    sources: [
+      {
+        metric: 'container_spec_memory_limit_bytes, kube_pod_container_resource_limits',
+        exporter: 'ksm',
+        needs: 'container_spec_memory_limit_bytes',
+        query: limitDisagreement,
+      },
+    ],
+  },
+  init_request: {
+    lastsWithPod: true,
+    onFailure: 'abort',
+    cost: 'Requests of init containers and sidecars count as 0.',
+    sources: [ksm('kube_pod_init_container_resource_requests', ofContainer, 'resource="memory"')],
+  },
+  sidecars: {
+    lastsWithPod: true,
+    reread: 'pod',
+    onFailure: 'abort',
+    cost: 'Sidecars count as plain init containers.',
+    sources: [ksm('kube_pod_init_container_info', ofContainer, 'restart_policy="Always"')],
+  },
+  pod_overhead: {
+    lastsWithPod: true,
+    reread: 'pod',
+    onFailure: 'abort',
+    cost: 'RuntimeClass overhead counts as 0.',
+    sources: [ksm('kube_pod_overhead_memory_bytes', ofPod)],
+  },
+  // One series per priority, which shows whether kube-scheduler reports priorities. Each pod's priority comes with pod_request.
+  pod_priority: {
+    reread: 'node',
+    identity: [],
+    whenEmpty: 'good',
+    cost: 'Priorities that kube-scheduler does not report come from the names of PriorityClasses.',
+    remedy: "let Prometheus scrape kube-scheduler's /metrics/resources, or set --priority-classes",
+    sources: [
+      {
+        metric: schedulerMetric,
+        exporter: 'scheduler',
+        query: (scope) =>
+          countBy([scope.labels.scheduler.cluster, 'priority'], schedulerSeries(scope, 'priority!=""')),
+      },
+    ],
+  },
+  static_pods: {
+    lastsWithPod: true,
+    reread: 'pod',
+    onFailure: 'abort',
+    cost: 'Static pods may be ranked, although they are never evicted.',
+    sources: [ksm('kube_pod_owner', ofPod, 'owner_kind="Node"')],
+  },
+  replicaset_owner: {
+    reread: 'pod',
+    identity: ['namespace'],
+    cost: 'Workloads are shown as ReplicaSets instead of Deployments.',
+    sources: [{ metric: 'kube_replicaset_owner', exporter: 'ksm', query: revisionOwnerQuery }],
+  },
+  job_owner: {
+    reread: 'pod',
+    identity: ['namespace'],
+    cost: 'Workloads are shown as Jobs instead of CronJobs.',
+    sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],
+  },
+});

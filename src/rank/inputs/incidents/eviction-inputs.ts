@@ -1,0 +1,231 @@
+import pLimit from 'p-limit';
+import { groupBy as groupItems } from '../../../base/foundation/maps.ts';
+import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
+import type { Sample, Series } from '../../../base/prometheus/client.ts';
+import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
+import { rangeUntil } from '../../../base/prometheus/range-until.ts';
+import { together } from '../../../base/prometheus/together.ts';
+import { askByName, askInParts, askSamples, historySplits, type Question } from '../queries/ask-in-parts.ts';
+import { lengthOf, piecesOf } from '../queries/periods.ts';
+import { type LabelKeys, labelNames, narrow, series } from '../queries/scope.ts';
+import { ofPod } from '../queries/source.ts';
+import { collectOwners, valuesOf } from '../workloads/owner-inputs.ts';
+import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
+import {
+  counterQuery,
+  endedByKubelet,
+  findHistoryGaps,
+  type HistoryGap,
+  reasonMetric,
+} from './eviction-series.ts';
+import { type Counter, collectStarts, restartsOf, withRestarts } from './kubelet-restarts.ts';
+
+/** Evidence of evictions in Prometheus. */
+export interface EvictionInputs {
+  readonly keys: LabelKeys;
+  readonly sinceMs: number;
+  /** Evictions by node and signal, with the labels of kube-state-metrics. Every scrape around a change is included, and a 0 at each restart. */
+  readonly counters: readonly Counter[];
+  readonly periods: readonly PeriodInputs[];
+  readonly owners: Awaited<ReturnType<typeof collectOwners>>;
+  readonly gaps: readonly HistoryGap[];
+}
+
+export interface EvictionQuestion extends Question {
+  readonly sinceMs: number;
+  /** Matchers of kube-state-metrics' labels. The evictions of other pods may then be missing. */
+  readonly ofPods?: readonly string[] | undefined;
+}
+
+/** Resolution of the first search. */
+export const counterStepMs = 300_000;
+const periodsAtOnce = 2;
+
+/** Searches for times at which a counter rose or a kubelet ended a pod, then examines them. @throws PrometheusError */
+export async function collectEvictions(question: EvictionQuestion): Promise<EvictionInputs> {
+  const { client, scope, timeMs, signal } = question;
+  // Align the steps, so that a later search evaluates the same times and gives the same answer.
+  const sinceMs = question.sinceMs - (question.sinceMs % counterStepMs);
+  const keys = scope.labels.ksm;
+  const range = `${Math.ceil((timeMs - sinceMs) / 1000)}s`;
+  const step = formatDuration(counterStepMs);
+  const pod = labelNames(keys, ofPod);
+  const reason = (...matchers: readonly string[]): string =>
+    series(scope, reasonMetric, endedByKubelet, ...matchers);
+  const look = (query: string): Promise<readonly Series[]> =>
+    rangeUntil(client, {
+      id: 'evictions',
+      query,
+      startMs: sinceMs,
+      endMs: timeMs,
+      stepMs: counterStepMs,
+      signal,
+    });
+
+  // Take the last sample within each step, because a node may be deleted before the step ends.
+  const lastInStep = (selector: string): string => `last_over_time(${selector}[${step}])`;
+
+  const [counted, gapsNow] = await Promise.all([
+    look(counterQuery(scope, lastInStep)),
+    findHistoryGaps(question),
+  ]);
+  // Without counters, only the end of a neighbor may lead to the eviction of a pod that was deleted at once.
+  const ofPods = counted.length === 0 && gapsNow.includes('counter') ? undefined : question.ofPods;
+  const ofWanted = { ...question, scope: narrow(scope, ofPods ?? []) };
+  const [listed, wantedNodes] = await Promise.all([
+    askEndedPods(ofWanted, sinceMs),
+    ofPods && askNodesOfPods(ofWanted, range),
+  ]);
+  const newlyListed = await askByName(valuesOf(listed, keys.pod), (some) => {
+    const [named, on] = [oneOf(keys.pod, some), `on (${labelList(pod)})`];
+    const info = overRange(series(scope, 'kube_pod_info', named, `${keys.node}!=""`), step);
+    return look(
+      groupBy(
+        [keys.node],
+        `${info} and ${on} ${overRange(reason(named), step)} == 1 unless ${on} ${reason(named)} offset ${step} == 1`,
+      ),
+    );
+  });
+  const nodeOf = await counterNodes(counted, range, question);
+  const nameOf = (counter: Series): string => nodeOf(counter) ?? counter.labels.instance ?? '';
+  const starts = await collectStarts(counted, scope, lastInStep, look);
+  const changes = [
+    ...newlyListed.flatMap(({ labels, timesMs }) =>
+      timesMs.map((atMs) => ({ node: labels[keys.node] ?? '', atMs })),
+    ),
+    ...counted.flatMap((one) => changesOf(one, starts).map((atMs) => ({ node: nameOf(one), atMs }))),
+  ].filter(({ atMs, node }) => atMs > sinceMs && (wantedNodes?.has(node) ?? true));
+  const limit = pLimit(periodsAtOnce);
+  const periods = await Promise.all(
+    periodsAround(changes, timeMs).map((period) =>
+      limit(() => collectPeriod(period, { ...question, client: together(client) })),
+    ),
+  );
+  const podNames = valuesOf(
+    periods.flatMap(({ pods }) => pods.lastSeen),
+    keys.pod,
+  );
+  const gaps = gapsNow.filter(
+    (gap) => !(gap === 'reason' && listed.length > 0) && !(gap === 'counter' && counted.length > 0),
+  );
+  const scrapedStarts = withScrapes(starts, periods, 'starts');
+  return {
+    keys,
+    sinceMs,
+    periods,
+    counters: withScrapes(counted, periods, 'counters').map((one) => ({
+      ...withRestarts(one, scrapedStarts),
+      labels: { ...one.labels, [keys.node]: nameOf(one) },
+    })),
+    owners: await collectOwners({ ...question, podNames, range }),
+    gaps: counted.every(nodeOf) ? gaps : [...gaps, 'counter_node'],
+  };
+}
+
+async function askNodesOfPods(question: Question, range: string): Promise<ReadonlySet<string>> {
+  const { node } = question.scope.labels.ksm;
+  const query = groupBy([node], overRange(series(question.scope, 'kube_pod_info'), range));
+  return new Set(valuesOf(await askSamples('evictions', query, question), node));
+}
+
+/** The names of the pods that a kubelet ended. */
+async function askEndedPods(question: Question, sinceMs: number): Promise<readonly Sample[]> {
+  const { scope, timeMs } = question;
+  const { pod } = scope.labels.ksm;
+  const splits = historySplits();
+  let found: readonly Sample[] = [];
+  for (const piece of piecesOf({ sinceMs, timeMs })) {
+    const ask = (part: readonly string[]): Promise<readonly Sample[]> => {
+      const reason = overRange(series(scope, reasonMetric, endedByKubelet, ...part), lengthOf(piece));
+      return askSamples('evictions', `${maxBy([pod], reason)} == 1`, { ...question, ...piece });
+    };
+    found = found.concat(await askInParts(pod, ask, splits));
+  }
+  return found;
+}
+
+/** The steps at which a counter may have risen. After a restart or a gap, it may have been reset and risen to the same value. */
+function changesOf(counter: Series, starts: readonly Series[]): readonly number[] {
+  const { timesMs, values } = counter;
+  return [
+    ...timesMs.filter(
+      (atMs, i) => values[i] !== values[i - 1] || atMs - (timesMs[i - 1] ?? atMs) > counterStepMs,
+    ),
+    ...restartsOf(counter, starts).map(({ seenMs }) => seenMs),
+  ];
+}
+
+/** Finds the node of a counter by its label, or by the name or address in `instance`. Includes deleted nodes. */
+async function counterNodes(
+  counters: readonly Series[],
+  range: string,
+  question: Question,
+): Promise<(counter: Series) => string | undefined> {
+  const { ksm, cadvisor } = question.scope.labels;
+  const labeled = ({ labels }: Series): string | undefined =>
+    cadvisor.node === 'instance' ? undefined : labels[cadvisor.node];
+  if (counters.every(labeled)) return labeled;
+  const info = overRange(series(question.scope, 'kube_node_info'), range);
+  const nodes = await askSamples(
+    'evictions',
+    groupBy([ksm.cluster, ksm.node, 'internal_ip'], info),
+    question,
+  );
+  const cluster = ksm.cluster ?? '';
+  const byHost = [ksm.node, 'internal_ip'].map((label) =>
+    groupItems(
+      nodes.filter(({ labels }) => label in labels),
+      ({ labels }) => labels[label] ?? '',
+    ),
+  );
+  return (counter) => {
+    const host = (counter.labels.instance ?? '').replace(/:[\w/-]+$/, '').replace(/^\[(.*)\]$/, '$1');
+    const fitting = byHost
+      .flatMap((known) => known.get(host) ?? [])
+      .filter(({ labels }) => labels[cluster] === counter.labels[cluster]);
+    const names = valuesOf(fitting, ksm.node);
+    // Several nodes may have had the same address.
+    return labeled(counter) ?? (names.length === 1 ? names[0] : undefined);
+  };
+}
+
+/** Groups changes into at most one period per hour, padded on both sides so that pods are seen running and then gone. */
+function periodsAround(
+  changes: readonly { readonly node: string; readonly atMs: number }[],
+  nowMs: number,
+): readonly Period[] {
+  const hours = groupItems(
+    changes.toSorted((a, b) => a.atMs - b.atMs),
+    ({ atMs }) => String(Math.floor(atMs / hourMs)),
+  );
+  return [...hours.values()].map((some) => ({
+    startMs: (some[0]?.atMs ?? nowMs) - 2 * counterStepMs,
+    endMs: Math.min(nowMs, (some.at(-1)?.atMs ?? nowMs) + 2 * counterStepMs),
+    nodes: [...new Set(some.map(({ node }) => node))].filter(Boolean),
+  }));
+}
+
+/** Within the examined periods, replaces the coarse steps of the first search with the individual scrapes. */
+function withScrapes(
+  counters: readonly Series[],
+  periods: readonly PeriodInputs[],
+  field: 'counters' | 'starts',
+): readonly Series[] {
+  const scrapes = groupItems(
+    periods.flatMap((period) => period[field]),
+    ({ labels }) => JSON.stringify(labels),
+  );
+  const pointsOf = ({ timesMs, values }: Series) => timesMs.map((atMs, i) => [atMs, values[i] ?? 0] as const);
+  return counters.map((one) => {
+    const outside = pointsOf(one).filter(
+      ([atMs]) => !periods.some(({ startMs, endMs }) => startMs < atMs && atMs <= endMs),
+    );
+    const inside = (scrapes.get(JSON.stringify(one.labels)) ?? []).flatMap(pointsOf);
+    const points = [...new Map([...outside, ...inside])].toSorted(([a], [b]) => a - b);
+    return {
+      labels: one.labels,
+      timesMs: points.map(([atMs]) => atMs),
+      values: points.map(([, value]) => value),
+    };
+  });
+}

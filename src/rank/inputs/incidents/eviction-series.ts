@@ -1,0 +1,43 @@
+import { evictedReason, terminatedByKubelet } from '../../../base/kubelet/eviction-evidence.ts';
+import { maxBy, oneOf } from '../../../base/prometheus/promql.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { type QueryScope, series } from '../queries/scope.ts';
+
+export const reasonMetric = 'kube_pod_status_reason';
+export const counterMetric = 'kubelet_evictions';
+/** Matches the reasons of pods that may have been evicted. */
+export const endedByKubelet = oneOf('reason', [evictedReason, terminatedByKubelet]);
+
+/** The kubelets' counters by signal and node, or by `instance` if they have no node. */
+export function counterQuery(scope: QueryScope, read: (selector: string) => string): string {
+  const { cluster, node } = scope.labels.cadvisor;
+  const by = (label: string, matcher: string): string =>
+    maxBy([cluster, label, 'eviction_signal'], read(series(scope, counterMetric, matcher)));
+  return `${by(node, `${node}!=""`)} or ${by('instance', `${node}=""`)}`;
+}
+
+/** What the store lacks, so that evictions can be missed. */
+export type HistoryGap = 'reason' | 'counter' | 'counter_node' | 'uid';
+
+/**
+ * The counter has no series before the first eviction. Since kube-state-metrics 2.20, the same holds for the reason. So
+ * each counts as stored if a rarely used metric of the same exporter shows that there is no allow-list.
+ * @throws PrometheusError
+ */
+export async function findHistoryGaps(question: Question): Promise<readonly HistoryGap[]> {
+  const { scope } = question;
+  const any = (metric: string, ...matchers: readonly string[]): string =>
+    `group(${series(scope, metric, ...matchers)})`;
+  const withoutUid = `${scope.labels.ksm.uid}=""`;
+  const tests: readonly (readonly [HistoryGap, string])[] = [
+    ['reason', `vector(1) unless ${any(reasonMetric)} unless ${any('kube_pod_service_account')}`],
+    ['counter', `vector(1) unless ${any(counterMetric)} unless ${any('kubelet_http_inflight_requests')}`],
+    ['uid', `${any('kube_pod_info', withoutUid)} unless ${any('kube_pod_created', withoutUid)}`],
+  ];
+  const found = await Promise.all(
+    tests.map(async ([gap, query]) =>
+      (await askSamples('evictions', query, question)).length > 0 ? [gap] : [],
+    ),
+  );
+  return found.flat();
+}

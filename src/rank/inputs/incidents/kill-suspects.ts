@@ -1,0 +1,97 @@
+/** Finds the few pods that show a kill, so that no query counts the kills of all containers. */
+
+import { hourMs } from '../../../base/foundation/time.ts';
+import type { Sample } from '../../../base/prometheus/client.ts';
+import { groupBy, labelMatcher, overRange, withLabel } from '../../../base/prometheus/promql.ts';
+import {
+  askDownsampled,
+  askInParts,
+  chunksOf,
+  historySplits,
+  type Question,
+  type Splits,
+} from '../queries/ask-in-parts.ts';
+import { onKubelets } from '../queries/host-name.ts';
+import { lengthOf, type Period, piecesOf, scrapesApartMs } from '../queries/periods.ts';
+import type { LabelKeys, QueryScope } from '../queries/scope.ts';
+import { valuesOf } from '../workloads/owner-inputs.ts';
+import type { KillNodeFinder } from './kill-nodes.ts';
+import { type Search, searches } from './kill-queries.ts';
+
+export interface SuspectQuestion extends Question, Period {
+  readonly namespace?: string | undefined;
+  /** Only pods that match these. Gets the label with their name. */
+  readonly pods?: ((label: string) => readonly string[]) | undefined;
+  /** For a search of the whole cluster. For a few pods, it would cost more than it saves. */
+  readonly findNodes?: KillNodeFinder | undefined;
+}
+
+interface Suspects {
+  readonly search: Search;
+  readonly names: string[];
+}
+
+export const keysOf = ({ labels }: QueryScope, { sign }: Search): LabelKeys =>
+  sign === 'counted' ? labels.cadvisor : labels.ksm;
+
+export const inNamespace = ({ namespace }: SuspectQuestion, keys: LabelKeys): string =>
+  namespace === undefined ? '' : labelMatcher(keys.namespace, '=', namespace);
+
+/** Alerts wait for the search of the last hours, which therefore takes a single query. */
+const shortPieceMs = 3 * hourMs;
+
+const ofCounters = searches.filter(({ sign }) => sign === 'counted');
+const ofStatuses = searches.filter(({ sign }) => sign !== 'counted');
+
+/** @throws PrometheusError */
+export async function findSuspects(question: SuspectQuestion): Promise<Suspects[]> {
+  const { scope, timeMs, findNodes } = question;
+  const splits = historySplits();
+  let found: readonly Sample[] = [];
+  const add = async (some: readonly Search[], period: Period, matcher = ''): Promise<void> => {
+    found = found.concat(await askSuspects(some, matcher, { ...question, ...period }, splits));
+  };
+  const isOfFewPods = question.pods !== undefined && findNodes === undefined;
+  for (const piece of isOfFewPods ? [question] : piecesOf(question)) {
+    const nodes = piece.timeMs - piece.sinceMs > shortPieceMs ? await findNodes?.(piece) : undefined;
+    await add(nodes === undefined ? searches : ofStatuses, piece);
+    if (nodes === undefined) continue;
+    for (const some of chunksOf(nodes))
+      await add(ofCounters, piece, onKubelets(scope.labels.cadvisor.node, some));
+    if (piece.timeMs === timeMs) await add(ofCounters, { sinceMs: timeMs - scrapesApartMs, timeMs });
+  }
+  return searches.map((search, i) => {
+    const own = found.filter(({ labels }) => labels.search === String(i));
+    return { search, names: valuesOf(own, keysOf(scope, search).pod) };
+  });
+}
+
+/** Both exporters share a query, if their pods can be split alike. */
+async function askSuspects(
+  some: readonly Search[],
+  matcher: string,
+  question: SuspectQuestion,
+  splits: Splits,
+): Promise<Sample[]> {
+  const { scope, pods = () => [] } = question;
+  const range = lengthOf(question);
+  const askFor =
+    (label: string) =>
+    (part: readonly string[]): Promise<readonly Sample[]> => {
+      const queries = some.flatMap((search) => {
+        const keys = keysOf(scope, search);
+        if (keys.pod !== label) return [];
+        const selectors = search.suspects(scope, [
+          inNamespace(question, keys),
+          matcher,
+          ...pods(label),
+          ...part,
+        ]);
+        const any = selectors.map((selector) => `${overRange(selector, range)} > 0`).join(' or ');
+        return withLabel('search', String(searches.indexOf(search)), groupBy([label], any));
+      });
+      return askDownsampled('oom_kill_history', queries.join(' or '), question);
+    };
+  const labels = [...new Set(some.map((search) => keysOf(scope, search).pod))];
+  return (await Promise.all(labels.map((label) => askInParts(label, askFor(label), splits)))).flat();
+}

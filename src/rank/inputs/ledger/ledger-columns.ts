@@ -1,0 +1,55 @@
+/** Additional hourly values that the ledger keeps for each template: the highest among its pods. */
+import { maxBy } from '../../../base/prometheus/promql.ts';
+import type { HourlyQuery } from '../queries/hours.ts';
+import { labelNames, series } from '../queries/scope.ts';
+import { ofContainer } from '../queries/source.ts';
+import { containerSeries, podCgroupSeries, usageKeys } from '../queries/usage-sources.ts';
+
+export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
+  /** Read only for a few pods of each template that ran for at most two hours. */
+  readonly isOfShortRuns?: true;
+}
+
+/**
+ * The restarts per hour from which a pod counts as crashing. The back-off is at most five minutes, so a crash loop has many more.
+ */
+export const crashesPerHour = 3;
+
+/** Each query has one series per pod. */
+export const ledgerColumns = {
+  /** Only in hours with a crash loop. */
+  restarts: {
+    exporter: 'ksm',
+    // Averages of five minutes still show a crash loop.
+    allowsDownsampled: true,
+    text(scope) {
+      const keys = scope.labels.ksm;
+      const counters = (filter: string): string =>
+        maxBy(
+          labelNames(keys, ofContainer),
+          `${series(scope, 'kube_pod_container_status_restarts_total')} ${filter}`,
+        );
+      // Most counters are 0. The filters drop them before the costly aggregation.
+      const now = counters(`>= ${crashesPerHour}`);
+      const increase = `${now} - (${counters('offset 1h > 0')} or 0 * ${now})`;
+      return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashesPerHour}`);
+    },
+  },
+  /** The number of usage samples in the pod's whole run. */
+  samples: {
+    exporter: 'cadvisor',
+    isOfShortRuns: true,
+    text(scope) {
+      const count = (selector: string): string => maxBy(usageKeys(scope), `count_over_time(${selector}[2h])`);
+      const sources = [
+        containerSeries(scope),
+        podCgroupSeries(scope),
+        series(scope, 'pod_memory_working_set_bytes'),
+      ];
+      return sources.map(count).join(' or ');
+    },
+  },
+} as const satisfies Record<string, LedgerColumn>;
+
+/** `age` needs no query: for how many hours the pod had been listed. */
+export type ColumnName = keyof typeof ledgerColumns | 'age';

@@ -1,0 +1,245 @@
+/** The specs of the pods in each hour of the ledger: containers, requests and limits. */
+
+import { groupBy as groupRows } from '../../../base/foundation/maps.ts';
+import { extend } from '../../../base/foundation/objects.ts';
+import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
+import type { Sample } from '../../../base/prometheus/client.ts';
+import { PrometheusError } from '../../../base/prometheus/failures.ts';
+import { groupBy, maxBy, minBy, oneOf, overRange, withLabel } from '../../../base/prometheus/promql.ts';
+import {
+  askByName,
+  askDownsampled,
+  askInParts,
+  askSamples,
+  fewNamesBytes,
+  maxObjectsByName,
+  type Question,
+} from '../queries/ask-in-parts.ts';
+import { askHours, type HourlyQuery, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
+import { type LabelKeys, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
+import { ofContainer, ofPod } from '../queries/source.ts';
+import { withWorkloadLabels } from '../workloads/role-inputs.ts';
+
+const isMemory = 'resource="memory"';
+
+/** The series that describe a pod next to `kube_pod_info`, by the value of the label `spec_part`. The rarest come last. */
+const specParts = {
+  container: ['kube_pod_container_info', ''],
+  request: ['kube_pod_container_resource_requests', isMemory],
+  limit: ['kube_pod_container_resource_limits', isMemory],
+  init_container: ['kube_pod_init_container_info', ''],
+  init_request: ['kube_pod_init_container_resource_requests', isMemory],
+  init_limit: ['kube_pod_init_container_resource_limits', isMemory],
+  overhead: ['kube_pod_overhead_memory_bytes', ''],
+} as const;
+
+export type SpecPart = keyof typeof specParts | 'pod';
+
+const resizableParts = ['request', 'limit', 'init_request', 'init_limit'] as const;
+
+function partLabels(scope: QueryScope): (string | undefined)[] {
+  return labelNames(scope.labels.ksm, [...ofContainer, 'image', 'restart_policy']);
+}
+
+function partQuery(scope: QueryScope, part: keyof typeof specParts, range?: string): string {
+  const [metric, matcher] = specParts[part];
+  // The value of an info series may be NaN.
+  const aggregate = metric.endsWith('_info') ? groupBy : maxBy;
+  return aggregate(partLabels(scope), overRange(series(scope, metric, matcher), range));
+}
+
+/** One series for each pod on a node. */
+export function listedPodsQuery(scope: QueryScope, range?: string): string {
+  const keys = scope.labels.ksm;
+  return groupBy(
+    labelNames(keys, [...ofPod, 'node', 'created_by_kind', 'created_by_name']),
+    overRange(series(scope, 'kube_pod_info', `${keys.node}!=""`), range),
+  );
+}
+
+function podQuery(scope: QueryScope, range?: string): string {
+  return withWorkloadLabels(scope, listedPodsQuery(scope, range), range);
+}
+
+function partQueries(scope: QueryScope, range?: string): string[] {
+  const parts = Object.keys(specParts) as (keyof typeof specParts)[];
+  return parts.map((part) => withLabel('spec_part', part, partQuery(scope, part, range)));
+}
+
+/** Each `or` copies the series of both sides at every step, so the rare parts are joined first. */
+const anyOf = (queries: readonly string[]): string =>
+  queries.reduceRight((rarer, part) => `${part} or (${rarer})`);
+
+function specQuery(scope: QueryScope, range?: string): string {
+  return anyOf([withLabel('spec_part', 'pod', podQuery(scope, range)), ...partQueries(scope, range)]);
+}
+
+const lowestPrefix = 'lowest_';
+/** From an amount to its lowest value, and back. */
+const counterparts = new Map<string, string>(
+  resizableParts.flatMap((part) => [
+    [part, lowestPrefix + part],
+    [lowestPrefix + part, part],
+  ]),
+);
+
+/** The parts of all containers in a period, and the lowest value of those that can be resized. As one query, they take too long. */
+function periodQueries(scope: QueryScope, range: string): string[] {
+  const lowest = resizableParts.map((part) => {
+    const selector = series(scope, specParts[part][0], isMemory);
+    return withLabel(
+      'spec_part',
+      lowestPrefix + part,
+      minBy(partLabels(scope), `min_over_time(${selector}[${range}])`),
+    );
+  });
+  return [anyOf(partQueries(scope, range)), anyOf(lowest)];
+}
+
+/** For fewer hours, one query is cheaper than two. */
+const minPeriodHours = 4;
+
+/**
+ * The pods of each hour with their containers. An hour has the highest of its requests and limits, because its peak may be
+ * from either side of a resize. Most pods never change, so their containers are read once for all the hours.
+ * @throws PrometheusError
+ */
+export async function askSpecs(question: HoursQuestion): Promise<readonly HourlySeries[]> {
+  const { scope, hours } = question;
+  const keys = scope.labels.ksm;
+  const ask = (text: HourlyQuery['text'], own = scope): Promise<HourlySeries[]> =>
+    askHours(
+      { id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text },
+      { ...question, scope: own },
+    );
+  if (hours.last - hours.first + 1 < minPeriodHours) return ask(specQuery);
+  // Prometheus would add the label again at each step.
+  const pods = (await ask(podQuery)).map((pod) => ({
+    ...pod,
+    labels: extend(pod.labels, { spec_part: 'pod' }),
+  }));
+  if (pods.length === 0) return [];
+  // Without a uid, the containers of a name may be those of several pods.
+  const parts = pods.some(({ labels }) => labels[keys.uid]) ? await askPeriod(question) : [];
+  const { steady, changing } = spreadOverHours(pods, parts, keys);
+  if (steady.length === 0 || changing.length > maxObjectsByName) return ask(specQuery);
+  const askSome = (names: readonly string[]): Promise<HourlySeries[]> =>
+    ask(specQuery, narrow(scope, [oneOf(keys.pod, names)]));
+  return steady.concat(await askByName(changing, askSome, fewNamesBytes));
+}
+
+/** Empty if the period is too long for the backend. @throws PrometheusError */
+async function askPeriod(question: HoursQuestion): Promise<readonly Sample[]> {
+  const { scope, hours } = question;
+  const timeMs = Math.min(question.timeMs, hours.last * hourMs);
+  const range = formatDuration(timeMs - (hours.first - 1) * hourMs);
+  try {
+    const answers = await Promise.all(
+      periodQueries(scope, range).map((query) => askDownsampled('pod_specs', query, { ...question, timeMs })),
+    );
+    return answers.flat();
+  } catch (error) {
+    if (error instanceof PrometheusError && ['too_large', 'timeout'].includes(error.kind)) return [];
+    throw error;
+  }
+}
+
+interface SpreadSpecs {
+  /** What `specQuery` would return for the pods that didn't change. */
+  readonly steady: readonly HourlySeries[];
+  /** The names of the others. That includes pods without any part, because an answer may be wrongly empty. */
+  readonly changing: readonly string[];
+}
+
+function spreadOverHours(
+  pods: readonly HourlySeries[],
+  parts: readonly Sample[],
+  keys: LabelKeys,
+): SpreadSpecs {
+  const byUid = groupRows(parts, ({ labels }) => labels[keys.uid] ?? '');
+  const changing = new Set((byUid.get('') ?? []).map(({ labels }) => labels[keys.pod] ?? ''));
+  const steady: HourlySeries[] = [];
+  for (const pod of pods) {
+    const {
+      hours,
+      labels: { [keys.uid]: uid, [keys.pod]: name = '' },
+    } = pod;
+    const own = uid === undefined ? undefined : byUid.get(uid);
+    if (own === undefined || !isSteady(own, keys)) changing.add(name);
+    steady.push(pod);
+    for (const { labels, value } of own ?? []) {
+      if (!labels.spec_part?.startsWith(lowestPrefix))
+        steady.push({ labels, hours, values: hours.map(() => value) });
+    }
+  }
+  return {
+    steady: steady.filter(({ labels }) => !changing.has(labels[keys.pod] ?? '')),
+    changing: [...changing],
+  };
+}
+
+/** Whether each part of a pod has one series, and each amount is equal to its lowest value. */
+function isSteady(parts: readonly Sample[], { container }: LabelKeys): boolean {
+  return parts.every(({ labels, value }) => {
+    const part = labels.spec_part ?? '';
+    const rowsOf = (wanted: string | undefined): Sample[] =>
+      parts.filter((one) => one.labels.spec_part === wanted && one.labels[container] === labels[container]);
+    const other = counterparts.get(part);
+    return rowsOf(part).length === 1 && (other === undefined || rowsOf(other)[0]?.value === value);
+  });
+}
+
+const longestScrapeMs = 120_000;
+
+/** Requests and limits that are lower now than earlier in the running hour. @throws PrometheusError */
+export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> {
+  const elapsedMs = question.timeMs % hourMs;
+  // Early in the hour, include the previous one, because the current hour may have no sample yet.
+  const range = formatDuration(elapsedMs < longestScrapeMs ? elapsedMs + hourMs : elapsedMs);
+  return askInParts(question.scope.labels.ksm.pod, (matchers) => {
+    const scope = narrow(question.scope, matchers);
+    const parts = resizableParts.map((part) => {
+      // After a failed scrape, a plain selector finds nothing, and the ledger would return to the hour's highest amount.
+      const last = `last_over_time(${series(scope, specParts[part][0], isMemory)}[5m])`;
+      return withLabel(
+        'spec_part',
+        part,
+        `${maxBy(partLabels(scope), last)} < ${partQuery(scope, part, range)}`,
+      );
+    });
+    return askSamples('pod_specs', parts.join(' or '), question);
+  });
+}
+
+/**
+ * Like `askSpecs`, but only at every twelfth hour and the last one, which reads almost no samples.
+ * @throws PrometheusError
+ */
+export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
+  const stepHours = 12;
+  const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
+  const ask = (startMs: number, endMs: number, stepMs: number): ReturnType<typeof client.range> =>
+    client.range({
+      id: 'pod_specs',
+      query: specQuery(scope),
+      startMs,
+      endMs,
+      stepMs,
+      allowsDownsampled: true,
+    });
+  const lastMs = hours.last * hourMs;
+  // A query frontend aligns the start to the step, so the last hour needs its own query.
+  const answers = await Promise.all([
+    ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
+    ask(lastMs, lastMs, hourMs),
+  ]);
+  const bySeries = groupRows(
+    answers.flatMap(({ rows }) => rows),
+    ({ labels }) => JSON.stringify(labels),
+  );
+  return [...bySeries.values()].map((parts) => ({
+    labels: parts[0]?.labels ?? {},
+    hours: parts.flatMap(({ timesMs }) => timesMs.map((timeMs) => Math.round(timeMs / hourMs))),
+    values: parts.flatMap(({ values }) => values),
+  }));
+}

@@ -1,0 +1,154 @@
+/**
+ * Finds work that comes in runs with generated names. Each run has an owner of its own, and too little history to be sized or
+ * judged, so the runs of a family share their past. Names alone don't show a family, because the databases of two tenants can
+ * also differ only in a hash. Most of its members must be short-lived, and one must have ended before another began.
+ * Sizes that alternate are separate families. The larger ones have their request as a role, such as `task:8gi`.
+ *
+ * A family takes its team from its last runs. The review lists its current runs, or the family while it has none.
+ */
+
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import { withRole } from '../cluster/role.ts';
+import { possibleFamilyOf } from '../cluster/run-family.ts';
+import { workloadText } from '../cluster/workload.ts';
+import { createRowPool, type HourRow, highest, listHours, peakAt, type RowPool, raise } from './hour-rows.ts';
+import type { Template } from './ledger.ts';
+import { noteLastNode } from './ledger.ts';
+import { requestOfSpec } from './pod-peaks.ts';
+import { type SizedRun, sizesOfRuns } from './run-sizes.ts';
+
+interface OwnerTemplates {
+  readonly owner: WorkloadKey;
+  readonly templates: readonly Template[];
+}
+
+interface Family {
+  readonly key: WorkloadKey;
+  /** The runs are merged into one template for each set of amounts, because thousands would be too slow to size. */
+  readonly templates: readonly MergedTemplate[];
+}
+
+export interface MergedTemplate extends Template {
+  readonly parts: readonly Template[];
+}
+
+/** An owner whose pods ran for longer has enough history of its own. */
+const longestRunHours = 24;
+
+const startOf = (templates: readonly Template[]): number =>
+  Math.min(...templates.map(({ firstHour }) => firstHour));
+
+/** A finished pod can stay listed for days, so a run ends with its usage. */
+const endOf = (templates: readonly Template[]): number =>
+  Math.max(...templates.map(({ podPeaks, firstHour }) => podPeaks?.lastHour ?? firstHour));
+
+interface Run extends SizedRun, OwnerTemplates {
+  readonly lastHour: number;
+}
+
+function runOf({ owner, templates }: OwnerTemplates): Run {
+  const [first, last] = [startOf(templates), endOf(templates)];
+  const requests = templates.flatMap(({ spec }) => requestOfSpec(spec) ?? []);
+  return {
+    owner,
+    templates,
+    firstHour: first,
+    lastHour: last,
+    requestBytes: requests.length > 0 ? Math.max(...requests) : undefined,
+    peakBytes: highest(templates.flatMap(({ podPeaks }) => listHours(podPeaks, { first, last }))),
+  };
+}
+
+function hasRecurred(runs: readonly Run[]): boolean {
+  const firstEnd = runs.reduce((hour, { lastHour }) => Math.min(hour, lastHour), Infinity);
+  return runs.some(({ firstHour }) => firstHour > firstEnd);
+}
+
+export interface Families {
+  readonly families: readonly Family[];
+  /** Returns the family of a run. For a family, it returns that family. */
+  familyOf(workload: WorkloadKey): Family | undefined;
+}
+
+/** The keys of `owners` come from `workloadText`. */
+export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursKept: number): Families {
+  const candidates = new Map<string, { key: WorkloadKey; members: OwnerTemplates[] }>();
+  for (const member of owners.values()) {
+    const key = possibleFamilyOf(member.owner);
+    if (key) valueAt(candidates, workloadText(key), () => ({ key, members: [] })).members.push(member);
+  }
+  const rows = createRowPool(hoursKept);
+  const byMember = new Map<string, Family>();
+  const withOneSize = new Map<string, Family>();
+  for (const [text, { key, members }] of candidates) {
+    const runs = members.filter(({ templates }) => endOf(templates) - startOf(templates) < longestRunHours);
+    // A family can't have the name of a real owner, because both would export the same series.
+    if (2 * runs.length <= members.length || owners.has(text)) continue;
+    const sizes = sizesOfRuns(runs.map(runOf));
+    for (const [i, size] of sizes.filter((one) => hasRecurred(one.runs)).entries()) {
+      const name =
+        i === 0 ? key.name : withRole(key.name, formatQuantity(quantityOfBytes(size.requestBytes)));
+      const alike = groupBy(
+        size.runs.flatMap(({ templates }) => templates),
+        amountsText,
+      );
+      const family = {
+        key: { ...key, name },
+        templates: [...alike.values()].map((parts) => merge(parts, rows)),
+      };
+      byMember.set(workloadText(family.key), family);
+      for (const { owner } of size.runs) byMember.set(workloadText(owner), family);
+      if (sizes.length === 1) withOneSize.set(text, family);
+    }
+  }
+  return {
+    families: [...new Set(byMember.values())],
+    familyOf(workload) {
+      if (byMember.size === 0) return undefined;
+      const key = workloadText(workload);
+      if (byMember.has(key) || owners.has(key)) return byMember.get(key);
+      // This run is too new to have been read, so its size is unknown.
+      return withOneSize.get(workloadText(possibleFamilyOf(workload) ?? workload));
+    },
+  };
+}
+
+function amountsText({ spec }: Template): string {
+  const containers = spec.containers.map(({ name, kind, requestBytes, limitBytes }) => [
+    name,
+    kind,
+    requestBytes,
+    limitBytes,
+  ]);
+  return [spec.isSummary, spec.overheadBytes, containers].join();
+}
+
+function merge(parts: readonly Template[], rows: RowPool): MergedTemplate {
+  const newest = sortBy(parts, ({ firstHour }) => firstHour).at(-1) as Template;
+  const podPeaks = rows.take();
+  const merged: MergedTemplate = {
+    ...newest,
+    parts,
+    writes: 0,
+    podPeaks,
+    containerPeaks: new Map(),
+    columns: new Map(),
+  };
+  for (const part of parts) {
+    merged.firstHour = Math.min(merged.firstHour, part.firstHour);
+    merged.writes += part.writes;
+    const add = (source: HourRow, target: HourRow): void => {
+      for (let hour = part.firstHour - 1; hour <= source.lastHour; hour++)
+        raise(target, hour, peakAt(source, hour));
+    };
+    if (part.podPeaks !== undefined) add(part.podPeaks, podPeaks);
+    for (const field of ['containerPeaks', 'columns'] as const)
+      for (const [name, row] of part[field]) add(row, valueAt(merged[field], name, rows.take));
+  }
+  merged.lastHour = endOf([merged]);
+  for (const { lastSeen } of parts) if (lastSeen) noteLastNode(merged, lastSeen.node, lastSeen.hour);
+  return merged;
+}

@@ -1,0 +1,265 @@
+/**
+ * All that is known about the past of pods, containers and nodes. Facts are stored under keys that never change, so workloads, roles
+ * and rollbacks are decided when the ledger is read.
+ */
+
+import { valueAt } from '../../base/foundation/maps.ts';
+import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
+import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
+import type { WorkloadRef } from '../cluster/pod.ts';
+import type { TotalName } from '../inputs/incidents/hour-totals.ts';
+import type { KillStep } from '../inputs/incidents/kill-series.ts';
+import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
+import { createNodeWeek, type NodeWeek } from './node-week.ts';
+
+/** Undefined = it has none, or that is unknown. */
+export interface TemplateContainer {
+  readonly name: string;
+  readonly kind: 'container' | 'sidecar' | 'init';
+  /** Undefined if the container is known only from its request or limit. */
+  readonly image?: string | undefined;
+  readonly requestBytes?: number | undefined;
+  readonly limitBytes?: number | undefined;
+}
+
+/** What the pods of a template have in common. The whole spec is the key, so a resized pod moves to another template. */
+export interface TemplateSpec {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  /** Their controller with their role or group. The runs of a CronJob share one. */
+  readonly creator: WorkloadRef;
+  /** What the names of an operator's pods say about their role. */
+  readonly stem?: string | undefined;
+  /** By name. */
+  readonly containers: readonly TemplateContainer[];
+  readonly overheadBytes?: number | undefined;
+  /** From a window file of format 1, which has only the peaks of whole workloads. */
+  readonly isSummary?: true;
+}
+
+export interface Template {
+  readonly spec: TemplateSpec;
+  /** When it had pods. The first hour may be before the window. */
+  firstHour: number;
+  lastHour: number;
+  /** The node of its last pod, which gives a workload without pods its pool. Earlier versions didn't store it. */
+  lastSeen?: { readonly node: string; readonly hour: number } | undefined;
+  /** Counts the writes to it, so that what was computed from it can be kept until the next. Never stored. */
+  writes: number;
+  /** The highest hourly peaks among its pods. Undefined until one is measured. */
+  podPeaks?: HourRow | undefined;
+  /** The highest hourly peaks of each container, by name. */
+  readonly containerPeaks: Map<string, HourRow>;
+  /** By `ColumnName`. */
+  readonly columns: Map<string, HourRow>;
+  /** The `specs` of its pod that was read last. Others share them if they are equal, which saves memory. */
+  newestSpecs?: Life['specs'] | undefined;
+}
+
+/** The lifetime of one pod. If series have no uids, all pods of a name are one life. */
+export interface Life {
+  readonly uid: string | undefined;
+  /** Empty if pods without a uid ran on several nodes. */
+  node?: string | undefined;
+  /** Only read if another pod may have had the same name in the hour of its creation. */
+  createdAtMs?: number | undefined;
+  /** Its own peaks in the hours around its creation, without those of an earlier pod of the name. By hour; NaN = no samples. */
+  firstPeaks?: Record<number, number> | undefined;
+  /** Oldest first. */
+  specs: readonly { readonly fromHour: number; readonly template: Template }[];
+  lastHour: number;
+  /** Its last hour with usage. A pod that has finished can be listed for longer. Never stored. */
+  lastMeasuredHour?: number;
+  /** True once its containers have added up to the pod's request. If they no longer do, a resize is unread. Never stored. */
+  hasAddedUp?: true | undefined;
+}
+
+/** The pods of one name. Series of usage have no uid, so peaks are kept by name. */
+export interface NamedPods {
+  lives: readonly Life[];
+  /** Undefined for a pod that was already gone when it was read, and whose name can't be reused. */
+  peaks?: HourRow | undefined;
+  /** Whether a later pod can have this name. */
+  mayReturn: boolean;
+  /** At the last refresh, to notice a resize. Never stored. */
+  requestBytes?: number | undefined;
+  /** The hour in which a refresh last noticed a resize. Never stored. */
+  resizedHour?: number;
+}
+
+/** `peaks` are those of running pods alone. `usage` includes them, with the specs and peaks of all templates. */
+export type CursorName = 'peaks' | 'usage' | 'kills';
+
+/** How far something has been read. */
+export interface Cursor {
+  /** Complete hours that were read in full. */
+  readonly hours: Set<number>;
+  /** The hours that are not complete were read until this time. */
+  untilMs: number;
+}
+
+/** Both lists are oldest first. */
+interface KilledContainerSteps {
+  /** What scrapes showed. One kill can show in several steps. */
+  readonly steps: readonly KillStep[];
+  /** The steps with new kills. Their `count` is the number of those. */
+  readonly kills: readonly KillStep[];
+}
+
+interface ExaminedKill {
+  readonly evidence: KillEvidence;
+  readonly examinedAtMs: number;
+}
+
+/** A pod with usage that kube-state-metrics has not listed. */
+interface UnlistedPod {
+  readonly cluster: string | undefined;
+  readonly namespace: string;
+  readonly name: string;
+  readonly firstHour: number;
+  readonly lastHour: number;
+  readonly peakBytes: number;
+}
+
+export interface Ledger {
+  readonly rows: RowPool;
+  readonly nodeWeek: NodeWeek;
+  /** By `templateKey`. */
+  readonly templates: Map<string, Template>;
+  /** By cluster, namespace and name. */
+  readonly pods: Map<string, NamedPods>;
+  /** The owners of ReplicaSets, ReplicationControllers and Jobs, by the `workloadText` of those. */
+  readonly owners: Map<string, WorkloadRef>;
+  /** One copy of each name, for all the lives on that node. */
+  readonly nodeNames: Map<string, string>;
+  /** By pod and container. Change it with `recordKills`. */
+  readonly killed: Map<string, KilledContainerSteps>;
+  /** By `killKey`. */
+  readonly examinedKills: Map<string, ExaminedKill>;
+  readonly cursors: Readonly<Record<CursorName, Cursor>>;
+  /** For each complete hour, the totals of what was read. Absent = unknown, as in the file of an older version. */
+  readonly totals: Map<number, Partial<Record<TotalName, number>>>;
+  /** By the same key as `pods`. */
+  readonly unlistedPods: Map<string, UnlistedPod>;
+  /** Hours whose peaks come from a window file of format 1. They count as covered, but are read again. */
+  readonly summaryHours: Set<number>;
+  /** Hours of `usage` that lack the peaks of containers or a column, because that query failed. They are stored as unread. */
+  readonly partialHours: Set<number>;
+}
+
+export function createLedger(windowMs: number): Ledger {
+  return {
+    // The complete hours and the running one.
+    rows: createRowPool(Math.max(1, Math.ceil(windowMs / hourMs)) + 1),
+    nodeWeek: createNodeWeek(),
+    templates: new Map(),
+    pods: new Map(),
+    owners: new Map(),
+    nodeNames: new Map(),
+    killed: new Map(),
+    examinedKills: new Map(),
+    cursors: {
+      peaks: { hours: new Set(), untilMs: 0 },
+      usage: { hours: new Set(), untilMs: 0 },
+      kills: { hours: new Set(), untilMs: 0 },
+    },
+    totals: new Map(),
+    unlistedPods: new Map(),
+    summaryHours: new Set(),
+    partialHours: new Set(),
+  };
+}
+
+/** The hours of the window at a time. The last is the running one. */
+export function windowAt({ rows }: Ledger, timeMs: number): HourRange {
+  return { first: hourAt(timeMs) - rows.hoursKept + 1, last: hourAt(timeMs) };
+}
+
+/** The samples of other targets may be this much behind the newest (one scrape interval). */
+export const lateMs = 2 * 60_000;
+
+/**
+ * The last hour that will get no more samples.
+ * @param sampledUntilMs the time of the store's newest samples.
+ */
+export function lastCompleteHour(sampledUntilMs: number): number {
+  return hourAt(sampledUntilMs - lateMs) - 1;
+}
+
+/** How many hours before the window are searched for the revision that a release was rolled back to. */
+export const earlierHours = 72;
+
+const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
+
+/** Whether its pods are meant to keep running. Others may do all their work in a short run. */
+export function isService({ spec }: Template): boolean {
+  return serviceKinds.includes(spec.creator.kind);
+}
+
+function templateKey(spec: TemplateSpec): string {
+  return JSON.stringify(spec);
+}
+
+/** Notes that a template had pods in these hours, and adds it if it is new. */
+export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }: HourRange): Template {
+  const template = valueAt(ledger.templates, templateKey(spec), () => ({
+    // A filtered list reserves room for 16 more, and its copy doesn't.
+    spec: { ...spec, containers: spec.containers.slice() },
+    firstHour: first,
+    lastHour: last,
+    writes: 0,
+    podPeaks: undefined,
+    containerPeaks: new Map(),
+    columns: new Map(),
+    newestSpecs: undefined,
+  }));
+  template.writes++;
+  template.firstHour = Math.min(template.firstHour, first);
+  template.lastHour = Math.max(template.lastHour, last);
+  return template;
+}
+
+/** Adds the name if it is new. */
+export function podsNamed(ledger: Ledger, key: string): NamedPods {
+  return valueAt(ledger.pods, key, () => ({
+    lives: [],
+    peaks: undefined,
+    mayReturn: false,
+    requestBytes: undefined,
+  }));
+}
+
+/** The pod with this uid. If the caller or the ledger knows no uid, the newest pod of the name. */
+export function findLife(named: NamedPods | undefined, uid: string | undefined): Life | undefined {
+  return named?.lives.findLast((life) => uid === undefined || (life.uid ?? uid) === uid);
+}
+
+/** Adds the life if it is new. */
+export function lifeOf(named: NamedPods, uid: string | undefined): Life {
+  const known = findLife(named, uid);
+  if (known !== undefined) return known;
+  const life = { uid, node: undefined, specs: [], lastHour: 0, lastMeasuredHour: 0, hasAddedUp: undefined };
+  // Unlike a spread, `concat` allocates no spare capacity, which saves memory.
+  named.lives = named.lives.concat(life);
+  return life;
+}
+
+/** A pod in its third hour has run for at least one. The column `age` is exact up to this value. */
+export const minAgeHours = 2;
+
+export function firstHourOf({ specs }: Life): number {
+  return specs[0]?.fromHour ?? Infinity;
+}
+
+/** The template of a pod in an hour. Before its first known hour, its first known template is assumed. */
+export function templateAt({ specs }: Life, hour: number): Template | undefined {
+  if (specs.length < 2) return specs[0]?.template;
+  return (specs.findLast(({ fromHour }) => fromHour <= hour) ?? specs[0])?.template;
+}
+
+/** Within an hour, the name decides, so that the order of reading doesn't matter. */
+export function noteLastNode(template: Template, node: string, hour: number): void {
+  const { lastSeen } = template;
+  if (lastSeen === undefined || hour > lastSeen.hour || (hour === lastSeen.hour && node > lastSeen.node))
+    template.lastSeen = { node, hour };
+}

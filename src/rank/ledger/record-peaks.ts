@@ -1,0 +1,243 @@
+/** Adds usage to the pods of each name, and to the templates that they had in that hour. */
+
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import type { Steps } from '../../base/foundation/steps.ts';
+import { hourAt, hourMs } from '../../base/foundation/time.ts';
+import { clusterOf, podKey } from '../cluster/keys.ts';
+import type { ColumnName } from '../inputs/ledger/ledger-columns.ts';
+import type { PeaksOfSlice, Slice } from '../inputs/ledger/peak-inputs.ts';
+import type { HourlySeries } from '../inputs/queries/hours.ts';
+import type { LabelKeys } from '../inputs/queries/scope.ts';
+import { raise } from './hour-rows.ts';
+import {
+  firstHourOf,
+  isService,
+  type Ledger,
+  type Life,
+  lastCompleteHour,
+  minAgeHours,
+  type NamedPods,
+  podsNamed,
+  type Template,
+  templateAt,
+} from './ledger.ts';
+import type { RunningKeys } from './running-keys.ts';
+
+export interface PeakAnswers {
+  readonly keys: LabelKeys;
+  readonly timeMs: number;
+  readonly podPeaks: readonly HourlySeries[];
+  readonly containerPeaks: readonly HourlySeries[];
+  /** False if the specs of these pods were not asked for. */
+  readonly hasSpecs: boolean;
+}
+
+/** The part of an hour that belongs to one life. */
+export interface LifeSlice extends Slice {
+  readonly life: Life;
+  readonly hour: number;
+  /** Whether it replaces the peaks of the whole hour, because the name had several pods in it. */
+  readonly isShared: boolean;
+}
+
+/** A deleted pod's last sample stays current for this long. */
+export const lookBackMs = 5 * 60_000;
+
+/** The hours that may have samples of a predecessor. */
+export function hoursAroundCreation(createdAtMs: number): number[] {
+  const [first, last] = [hourAt(createdAtMs), hourAt(createdAtMs + lookBackMs)];
+  return first === last ? [first] : [first, last];
+}
+
+function listedIn({ lives }: NamedPods, hour: number): Life[] {
+  return lives.filter((life) => firstHourOf(life) <= hour && hour <= life.lastHour);
+}
+
+/** In an hour without kube-state-metrics, a name still belongs to its last pod. */
+function livesIn(named: NamedPods, hour: number): readonly Life[] {
+  if (named.lives.length < 2) return named.lives;
+  const listed = listedIn(named, hour);
+  if (listed.length > 0) return listed;
+  const oldestFirst = named.lives.toSorted((a, b) => firstHourOf(a) - firstHourOf(b));
+  return [oldestFirst.findLast((life) => firstHourOf(life) <= hour) ?? (oldestFirst[0] as Life)];
+}
+
+/** The names that several pods had within one hour, and whose creation times are still needed to tell those pods apart. */
+export function namesWithoutCreation({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
+  const needy = podPeaks.filter((series) => {
+    const named = pods.get(podKey(series, keys) ?? '');
+    if (named === undefined || named.lives.length < 2) return false;
+    const shared = series.hours.map((hour) => listedIn(named, hour)).filter(({ length }) => length > 1);
+    return shared.flat().some(({ createdAtMs }) => createdAtMs === undefined);
+  });
+  return [...new Set(needy.map(({ labels }) => labels[keys.pod] ?? ''))];
+}
+
+/** The parts of hours that must be queried again, to separate the peaks of pods that had the same name. */
+export function slicesOf({ pods }: Ledger, { keys, podPeaks, timeMs }: PeakAnswers): LifeSlice[] {
+  return podPeaks.flatMap((series) => {
+    const named = pods.get(podKey(series, keys) ?? '');
+    if (!named?.lives.some(({ createdAtMs }) => createdAtMs !== undefined)) return [];
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
+    const pod = { cluster: clusterOf(series, keys), namespace, name };
+    return series.hours.flatMap((hour) =>
+      slicesOfHour(named, hour, timeMs).map((one) => ({ ...pod, ...one })),
+    );
+  });
+}
+
+type Period = Omit<LifeSlice, 'cluster' | 'namespace' | 'name'>;
+
+function slicesOfHour(named: NamedPods, hour: number, timeMs: number): Period[] {
+  const createdAt = ({ createdAtMs = 0 }: Life): number => createdAtMs;
+  const listed = listedIn(named, hour).sort((a, b) => createdAt(a) - createdAt(b));
+  const isShared = listed.length > 1 && listed.slice(1).every(createdAt);
+  const lives = isShared
+    ? listed
+    : named.lives.filter((life) => hoursAroundCreation(createdAt(life)).includes(hour));
+  return lives
+    .map((life, i) => {
+      const next = isShared ? lives[i + 1] : undefined;
+      const afterMs = Math.max((hour - 1) * hourMs, createdAt(life));
+      return {
+        life,
+        hour,
+        isShared,
+        afterMs,
+        untilMs: Math.min(timeMs, hour * hourMs, (next?.createdAtMs ?? Infinity) - 1),
+      };
+    })
+    .filter(({ afterMs, untilMs }) => afterMs < untilMs);
+}
+
+interface SlicePeaks extends PeaksOfSlice {
+  readonly slice: LifeSlice;
+}
+
+/** Series per step, about 20 ms. */
+const seriesAtOnce = 2_000;
+
+/** @param running the keys of the pods that run now. */
+export function* recordPeaks(
+  ledger: Ledger,
+  { keys, podPeaks, containerPeaks, timeMs, hasSpecs }: PeakAnswers,
+  { slices, running }: { readonly slices: readonly SlicePeaks[]; readonly running: RunningKeys },
+): Steps<void> {
+  for (const { slice, samples, podBytes } of slices) {
+    const { life, hour, isShared, afterMs } = slice;
+    if (afterMs < (life.createdAtMs ?? 0) + lookBackMs)
+      life.firstPeaks = { ...life.firstPeaks, [hour]: podBytes };
+    for (const { labels, value } of isShared ? samples : [])
+      raiseTemplate(ledger, life, labels[keys.container], hour, value);
+  }
+  // If no slice of an hour has samples, as in downsampled data, each of its pods gets the peak of the whole hour.
+  const sliced = groupBy(slices, ({ slice, samples }) =>
+    slice.isShared && samples.length > 0 ? slice.name : '',
+  );
+  for (const [index, series] of podPeaks.concat(containerPeaks).entries()) {
+    if (index % seriesAtOnce === 0) yield;
+    const key = podKey(series, keys);
+    if (key === undefined) continue;
+    const { hours, values, labels } = series;
+    const container = index < podPeaks.length ? undefined : (labels[keys.container] ?? '');
+    const named = podsNamed(ledger, key);
+    const mayRun = named.mayReturn || (hours.at(-1) ?? 0) >= lastCompleteHour(timeMs);
+    if (container === undefined && named.peaks === undefined && (mayRun || running.has(key)))
+      named.peaks = ledger.rows.take();
+    if (container === undefined && hasSpecs && named.lives.every(({ specs }) => specs.length === 0))
+      noteUnlisted(ledger, key, series, keys);
+    const own = sliced.get(labels[keys.pod] ?? '');
+    for (let i = 0; i < hours.length; i++) {
+      const hour = hours[i] as number;
+      const bytes = values[i] ?? Number.NaN;
+      if (container === undefined && named.peaks !== undefined) raise(named.peaks, hour, bytes);
+      if (own?.some(({ slice }) => slice.hour === hour && named.lives.includes(slice.life))) continue;
+      for (const life of livesIn(named, hour)) raiseTemplate(ledger, life, container, hour, bytes);
+    }
+  }
+}
+
+function noteUnlisted({ unlistedPods }: Ledger, key: string, series: HourlySeries, keys: LabelKeys): void {
+  const { labels, hours, values } = series;
+  const { firstHour = Infinity, lastHour = 0, peakBytes = 0 } = unlistedPods.get(key) ?? {};
+  unlistedPods.set(key, {
+    cluster: clusterOf(series, keys),
+    namespace: labels[keys.namespace] ?? '',
+    name: labels[keys.pod] ?? '',
+    firstHour: Math.min(firstHour, ...hours),
+    lastHour: Math.max(lastHour, ...hours),
+    peakBytes: Math.max(peakBytes, ...values),
+  });
+}
+
+/** @param container undefined = the whole pod. */
+function raiseTemplate(
+  { rows }: Ledger,
+  life: Life,
+  container: string | undefined,
+  hour: number,
+  bytes: number,
+): void {
+  const template = templateAt(life, hour);
+  if (template === undefined) return;
+  template.writes++;
+  template.lastHour = Math.max(template.lastHour, hour);
+  if (container !== undefined) {
+    raise(valueAt(template.containerPeaks, container, rows.take), hour, bytes);
+    return;
+  }
+  template.podPeaks ??= rows.take();
+  raise(template.podPeaks, hour, bytes);
+  raiseAges(rows, life, hour);
+}
+
+/** Newer hours are read first, when the pod seemed to start with them. So each hour also corrects the ages of the next ones. */
+function raiseAges(rows: Ledger['rows'], life: Life, measuredHour: number): void {
+  life.lastMeasuredHour = Math.max(life.lastMeasuredHour ?? 0, measuredHour);
+  const lastHour = Math.min(measuredHour + minAgeHours, life.lastMeasuredHour);
+  for (let hour = measuredHour; hour <= lastHour; hour++) {
+    const template = templateAt(life, hour);
+    if (template === undefined) return;
+    template.writes++;
+    raise(valueAt(template.columns, 'age' satisfies ColumnName, rows.take), hour, hour - firstHourOf(life));
+  }
+}
+
+interface ColumnAnswer {
+  readonly name: string;
+  readonly keys: LabelKeys;
+  readonly series: readonly HourlySeries[];
+}
+
+export function recordColumn({ pods, rows }: Ledger, { name, keys, series }: ColumnAnswer): void {
+  for (const one of series) {
+    const named = pods.get(podKey(one, keys) ?? '');
+    for (const [i, hour] of one.hours.entries()) {
+      for (const life of named === undefined ? [] : livesIn(named, hour)) {
+        const template = templateAt(life, hour);
+        if (template === undefined) continue;
+        template.writes++;
+        raise(valueAt(template.columns, name, rows.take), hour, one.values[i] ?? Number.NaN);
+      }
+    }
+  }
+}
+
+/** How many short runs of a template are examined. A CronJob may have thousands, and a few show what they are like. */
+const maxShortRuns = 20;
+
+/** The names of each template's newest pods that were measured in at most two hours. Long-running services are excluded. */
+export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): string[] {
+  const byTemplate = new Map<Template, HourlySeries[]>();
+  for (const series of podPeaks) {
+    const named = pods.get(podKey(series, keys) ?? '');
+    const hour = series.hours[0] ?? 0;
+    const [life] = named === undefined ? [] : livesIn(named, hour);
+    const template =
+      life && hour - firstHourOf(life) < 2 && series.hours.length <= 2 && templateAt(life, hour);
+    if (template && !isService(template)) valueAt(byTemplate, template, () => []).push(series);
+  }
+  return [...byTemplate.values()]
+    .flatMap((own) => own.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, maxShortRuns))
+    .map(({ labels }) => labels[keys.pod] ?? '');
+}

@@ -1,0 +1,91 @@
+/**
+ * The order in which the kernel kills the pods of a node that runs out of memory. Computed on demand.
+ *
+ * The order is an estimate. A score uses anonymous and shared memory, or else the working set. The kernel counts shared
+ * memory and files only if they are mapped. Without the input `pod_mapped`, evictrank counts all shared memory. If the first
+ * pod depends on that assumption, it names both candidates. A pod that causes a spike moves up as it grows.
+ */
+
+import { valueAt } from '../../base/foundation/maps.ts';
+import { add } from '../../base/kubelet/headroom.ts';
+import { soleOomScoreAdj } from '../../base/kubelet/kernel-memory.ts';
+import { type KubeletRules, rulesOfKubelet } from '../../base/kubelet/kubelet-version.ts';
+import { scoredSharedMemory } from '../../base/kubelet/memory-kinds.ts';
+import { oomScoreBytes, scoredTotalBytes } from '../../base/kubelet/oom-score.ts';
+import type { Pod } from '../cluster/pod.ts';
+import type { RankedNode } from './snapshot.ts';
+
+export interface KernelPlace {
+  readonly pod: Pod;
+  /** 1 is killed first. Tied pods share a rank. */
+  readonly rank: number;
+}
+
+/** How much shared memory counts for the score of a pod. */
+type MappedBytes = (pod: Pod) => number;
+
+const likelyMapped: MappedBytes = (pod) => scoredSharedMemory(pod).likelyBytes;
+
+/** Running pods whose score is known, including those that are never evicted. Each container counts as one process. */
+export function kernelOrder(
+  { node, pods, complete }: RankedNode,
+  mappedBytes: MappedBytes = likelyMapped,
+): readonly KernelPlace[] {
+  const { capacityBytes, platform, kubeletVersion } = node;
+  if (!complete || platform !== undefined || !capacityBytes) return [];
+  const rules = rulesOfKubelet(kubeletVersion);
+  const totalBytes = scoredTotalBytes(capacityBytes, node);
+  const scored = pods
+    .map(({ pod }) => ({
+      pod,
+      score: add(scoreOf(pod, { capacityBytes, totalBytes, rules }), mappedBytes(pod)),
+    }))
+    .filter((one): one is { pod: Pod; score: number } => one.score !== undefined)
+    .sort((a, b) => b.score - a.score);
+  let rank = 0;
+  return scored.map(({ pod, score }, i) => {
+    if (score !== scored[i - 1]?.score) rank = i + 1;
+    return { pod, rank };
+  });
+}
+
+interface ScoringNode {
+  readonly capacityBytes: number;
+  readonly totalBytes: number;
+  readonly rules: KubeletRules;
+}
+
+function scoreOf(pod: Pod, { capacityBytes, totalBytes, rules }: ScoringNode): number | undefined {
+  if (pod.usageBytes === undefined) return undefined;
+  if (pod.oomScoreBytes !== undefined) return pod.oomScoreBytes;
+  const oomScoreAdj = soleOomScoreAdj(pod, capacityBytes, rules);
+  if (oomScoreAdj === undefined) return undefined;
+  // No running process has 0 bytes, so its series is missing.
+  return oomScoreBytes({ memoryBytes: pod.rssBytes || pod.usageBytes, oomScoreAdj }, totalBytes);
+}
+
+/** Undefined if a running pod has no score, because that may be the one. */
+export function firstKilled(ranked: RankedNode): Pod | undefined {
+  const order = kernelOrder(ranked);
+  const running = ranked.pods.filter(({ pod }) => pod.usageBytes !== undefined);
+  return order.length === running.length ? order[0]?.pod : undefined;
+}
+
+/** The pod that is killed instead of `first` if more or less shared memory is mapped than assumed. */
+export function otherVictim(ranked: RankedNode, first: Pod): Pod | undefined {
+  const [other] = kernelOrder(
+    ranked,
+    (pod) => scoredSharedMemory(pod)[pod === first ? 'leastBytes' : 'mostBytes'],
+  );
+  return other?.pod === first ? undefined : other?.pod;
+}
+
+type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;
+
+/** For the pods of one answer. Orders each node once. */
+export function kernelRankLookup(): KernelRankOf {
+  const byNode = new Map<RankedNode, ReadonlyMap<Pod, number>>();
+  const ranksOn = (node: RankedNode): ReadonlyMap<Pod, number> =>
+    new Map(kernelOrder(node).map(({ pod, rank }) => [pod, rank]));
+  return (node, pod) => valueAt(byNode, node, () => ranksOn(node)).get(pod);
+}

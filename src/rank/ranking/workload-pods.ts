@@ -1,0 +1,11 @@
+import { groupBy } from '../../base/foundation/maps.ts';
+import { ownerText } from '../cluster/workload.ts';
+import type { RankedNode, RankedPod } from './snapshot.ts';
+
+/** By `workloadText`. */
+export function groupPods(nodes: readonly RankedNode[]): ReadonlyMap<string, readonly RankedPod[]> {
+  return groupBy(
+    nodes.flatMap(({ pods }) => pods),
+    ({ pod }) => ownerText(pod),
+  );
+}

@@ -1,0 +1,64 @@
+/** Descriptions of the alerts about workloads. */
+import { largeMebibytes } from '../../base/foundation/byte-text.ts';
+import { type MetricFamily, metrics } from '../service/metrics/catalogue.ts';
+import { workloadKey } from './promql.ts';
+import { bytes, gibibytes, lookUp, manyBytes, nameIn, run, subjectBy } from './wording.ts';
+
+const subject = '{{ $labels.namespace }}/{{ $labels.workload }}';
+const own = ({ name }: MetricFamily): string => `${name}{%s}`;
+/** `urlquery` would spoil the names of roles and groups. */
+const explain = run(
+  `kubectl evictrank ${nameIn('namespace')}/{{ reReplaceAll "[^\\\\w.:=+-]" "" $labels.workload }}`,
+);
+
+/** Writes a result in MiB, or in GiB if it is large. A template can't divide by itself. */
+const inGibibytesFrom = (mebibytes: number): string =>
+  `{{ range printf "(vector(%f) >= ${mebibytes}) / 1024" .Value | query }}${gibibytes}{{ else }}{{ .Value }}Mi{{ end }}`;
+/** Defines a template that writes amounts as `formatAmount` does. */
+const amountTemplate = `{{ define "size" }}${inGibibytesFrom(largeMebibytes)}{{ end }}`;
+const amount = '{{ template "size" . }}';
+const inMebibytes = (metric: MetricFamily, text: string): string =>
+  lookUp(`round(${own(metric)} / 2^20)`, text);
+
+const request = `${metrics.workloadMemoryRequest.name}{%[1]s}`;
+const amounts = `${inMebibytes(metrics.workloadMemoryPeak, amount)}${inMebibytes(metrics.workloadMemoryRequest, ` of ${amount}`)}`;
+const duration = lookUp(
+  `round(100 * ${own(metrics.workloadExcessTime)})`,
+  ', and was over it {{ or .Value "<1" }}% of the time',
+);
+
+const ratio = `round(100 * ${own(metrics.workloadMemoryPeak)} / (${request} > 0))`;
+const peaked = ` peaked at {{ .Value }}% of its request (${amounts})`;
+
+export const overRequestText = [
+  amountTemplate,
+  subjectBy(workloadKey),
+  subject,
+  lookUp(ratio, `${peaked}${duration}.`, ` was up to ${bytes} over its request.`),
+  lookUp(`${own(metrics.workloadExcessPriority)} >= @priority@`, ' It risks eviction despite its priority.'),
+  inMebibytes(
+    metrics.workloadNodeHeadroom,
+    ` Evicted {{ .Labels.place }} on its fullest node, if that runs out of memory (${inGibibytesFrom(1024)} left).`,
+  ),
+  // This amount is pasted into a manifest, so it keeps its unit.
+  inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to {{ .Value }}Mi.'),
+  lookUp(own(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
+  explain,
+].join('');
+
+export const belowRequestText = [
+  `${subject} could free ${manyBytes}.`,
+  subjectBy(workloadKey),
+  lookUp(own(metrics.workloadCutNote), ' {{ .Labels.note }}'),
+  explain,
+].join('');
+
+export const killedText = [
+  `${subject} was OOM-killed`,
+  subjectBy(workloadKey),
+  lookUp(
+    own(metrics.workloadRecentKills),
+    `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }}${run('{{ . }}')}{{ end }}`,
+    `.${run(`kubectl evictrank evictions --kills -n ${nameIn('namespace')}`)}`,
+  ),
+].join('');

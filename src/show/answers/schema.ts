@@ -1,0 +1,82 @@
+/** Parts shared by several answers and requests. All of this appears in /openapi.json. */
+import { z } from 'zod';
+import { nullForUnknown } from '../../base/foundation/json.ts';
+import { parseQuantity, wholeValue } from '../../base/foundation/quantity.ts';
+
+/** Schemas with a name in the OpenAPI document. */
+export const answerSchemas = z.registry<{ readonly id: string }>();
+export const requestSchemas = z.registry<{ readonly id: string }>();
+
+/** Kubernetes names have at most 253 characters (DNS subdomain), but labels in Prometheus may contain anything. */
+export const name = z.string().min(1).max(253);
+/** Names in paths must be valid in Kubernetes (RFC 1123 subdomains), because they are put into queries. */
+const kubernetesName = z
+  .string()
+  .max(253)
+  .regex(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/, 'is not a name that Kubernetes allows');
+export const podPath = z.strictObject({ namespace: kubernetesName, pod: kubernetesName });
+/** See `snapshotAt` in operation.ts. */
+export const at = z.string().max(40).optional().describe('Time in the past: 03:10 (UTC), -6h, or RFC 3339.');
+export const clusterParameter = z.strictObject({ cluster: name.optional() });
+export const clusterAndTime = z.strictObject({ cluster: name.optional(), at });
+
+export const basis = z.enum(['now', 'peak']);
+export const qosClass = z.enum(['Guaranteed', 'Burstable', 'BestEffort']);
+export const group = z.enum(['no_stats', 'exceeds_request', 'within_request', 'protected']);
+export const decidedBy = z.enum(['no_stats', 'exceeds_request', 'priority', 'over_request', 'tie']);
+export const memorySignal = z.enum(['memory.available', 'allocatableMemory.available']);
+export const cluster = z.string().optional().describe('Only if a cluster label is configured.');
+export const workload = z.object({ kind: z.string(), name: z.string() });
+export const time = z.iso.datetime();
+export const bytes = z.number();
+/** Absent numbers are null, never 0. */
+export const bytesOrNull = bytes.nullable();
+export const sentences = z.array(z.string());
+
+export const problem = z
+  .object({ title: z.string(), detail: z.string(), status: z.int() })
+  .describe('RFC 9457 problem details.')
+  .register(answerSchemas, { id: 'Problem' });
+/** RFC 9457 problem details. */
+export type ProblemDetails = z.infer<typeof problem>;
+
+/** Bytes as a number or as a Kubernetes quantity (`1408Mi`); a fraction of a byte is rounded up. */
+export function bytesInput({ min }: { readonly min: number }) {
+  return z
+    .union(
+      [z.int().min(min), z.string().min(1).max(64)],
+      `must be whole bytes${min === 0 ? ' from 0' : ''} or a quantity such as 512Mi`,
+    )
+    .transform((given, context) => {
+      try {
+        const value = typeof given === 'number' ? given : Number(wholeValue(parseQuantity(given)));
+        if (value >= min && value <= Number.MAX_SAFE_INTEGER) return value;
+        context.addIssue(
+          `"${given}" is ${value < 0 && min === 0 ? 'less than 0' : 'more than 8Pi'}. Write an amount like 500Mi or 2Gi.`,
+        );
+      } catch {
+        context.addIssue(`"${given}" is not a quantity. Write it like 500Mi or 2Gi.`);
+      }
+      return z.NEVER;
+    })
+    .describe('Bytes as a whole number, or a Kubernetes quantity such as 1408Mi.');
+}
+
+/** An answer before it is serialized. Fields that are null in its schema may be undefined. */
+export type Unwritten<Answer> = Answer extends null
+  ? null | undefined
+  : Answer extends readonly (infer Item)[]
+    ? readonly Unwritten<Item>[]
+    : Answer extends object
+      ? { readonly [Key in keyof Answer]: Unwritten<Answer[Key]> }
+      : Answer;
+
+/** An answer as clients get it. */
+export function written<Answer>(answer: Unwritten<Answer>): Answer {
+  return JSON.parse(JSON.stringify(answer, nullForUnknown)) as Answer;
+}
+
+/** `cluster` exists only if a cluster label is configured. */
+export function clusterField(cluster: string | undefined): { cluster?: string } {
+  return cluster === undefined ? {} : { cluster };
+}

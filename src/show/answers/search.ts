@@ -1,0 +1,62 @@
+/** Nodes, workloads and pods by a part of their name. */
+import { z } from 'zod';
+import { searchMatcher } from '../../rank/cluster/workload-name.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { answerSchemas, cluster, clusterField, type Unwritten } from './schema.ts';
+
+const maxMatchesPerType = 5;
+
+const match = z.object({
+  type: z.enum(['node', 'workload', 'pod']),
+  cluster,
+  namespace: z.string().nullable(),
+  name: z.string(),
+});
+export type Match = z.infer<typeof match>;
+
+export const matchList = z
+  .object({
+    matches: z
+      .array(match)
+      .describe(`Nodes, workloads, then pods: the ${maxMatchesPerType} nearest names of each.`),
+  })
+  .register(answerSchemas, { id: 'MatchList' });
+export type MatchList = z.infer<typeof matchList>;
+
+interface Named {
+  readonly cluster?: string | undefined;
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+export function matchListOf(
+  { nodes, workloads }: Snapshot,
+  text: string,
+  inCluster?: string,
+): Unwritten<MatchList> {
+  const part = text.trim().toLowerCase();
+  const isSearched = searchMatcher(text);
+  // In this order, an exact name is never crowded out.
+  const nearest = (type: Match['type'], found: readonly Named[]): Unwritten<Match>[] =>
+    found
+      .filter((one) => one.cluster === (inCluster ?? one.cluster))
+      .sort(
+        (a, b) =>
+          Number(b.name.startsWith(part)) - Number(a.name.startsWith(part)) || a.name.length - b.name.length,
+      )
+      .slice(0, maxMatchesPerType)
+      .map((one) => ({ type, ...clusterField(one.cluster), namespace: one.namespace, name: one.name }));
+  const foundNodes = nodes.map(({ node }) => node).filter(({ name }) => name.toLowerCase().includes(part));
+  // Bare and static pods are found as pods.
+  const foundWorkloads = workloads
+    .map(({ workload }) => workload)
+    .filter((workload) => !['Pod', 'Node'].includes(workload.kind) && isSearched({ ...workload, workload }));
+  const foundPods = nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod).filter(isSearched));
+  return {
+    matches: [
+      ...nearest('node', foundNodes),
+      ...nearest('workload', foundWorkloads),
+      ...nearest('pod', foundPods),
+    ],
+  };
+}

@@ -1,0 +1,126 @@
+import { usualClusterLabels } from '../../base/config/cluster-selector.ts';
+import { gapTexts } from '../../explain/incidents/history-wording.ts';
+import { counterMetric, findHistoryGaps, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
+import { oomEventsMetric } from '../../rank/inputs/ledger/sizing-inputs.ts';
+import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { cgroupLimitMetric, mappedMetric, workingSetMetric } from '../../rank/inputs/queries/memory-kinds.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
+import type { Collector } from './collectors.ts';
+import type { Finding, Probing } from './findings.ts';
+import { notChecked } from './not-checked.ts';
+
+/** Each is missing if it has no series although `expectedWith` has a value above 0. */
+const reviewMetrics = [
+  {
+    subject: 'oom_events',
+    metric: oomEventsMetric,
+    expectedWith: 'container_memory_working_set_bytes',
+    cost: 'OOM kills that do not restart a container are not found.',
+  },
+  {
+    subject: 'oom_kills',
+    metric: 'kube_pod_container_status_last_terminated_reason',
+    expectedWith: 'kube_pod_container_status_restarts_total',
+    cost: 'Containers that restarted after an OOM kill are not found.',
+  },
+  ...['info', 'spec_target_metric'].map((name) => ({
+    subject: 'autoscalers',
+    metric: `kube_horizontalpodautoscaler_${name}`,
+    expectedWith: 'kube_horizontalpodautoscaler_spec_max_replicas',
+    cost: 'Recommendations do not warn about workloads that scale on memory.',
+  })),
+];
+
+/** Reported only for a collector that is known to drop them, because not every runtime exports them. */
+const droppedMetrics = [
+  {
+    subject: 'cgroup_limits',
+    metric: cgroupLimitMetric,
+    cost: 'Pods near a pod-level limit, or near a limit with a pending resize, are not listed as dangers.',
+  },
+  {
+    subject: 'pod_mapped',
+    metric: mappedMetric,
+    cost: "The kernel's order can be wrong for pods with shared memory.",
+  },
+  {
+    subject: 'high_water_marks',
+    metric: 'container_memory_max_usage_bytes',
+    cost: 'The cause of an OOM kill after a sudden spike stays unknown.',
+  },
+].map((row) => ({ ...row, expectedWith: workingSetMetric }));
+
+/** What the history of evictions, the review and the alerts can miss. */
+export async function findHistoryLimits(
+  probing: Probing,
+  collector: Collector | undefined,
+): Promise<Finding[]> {
+  const found = await Promise.all([
+    evictionGaps(probing).catch(notChecked('evictions', 'the series for evictions')),
+    reviewGaps(probing, collector).catch(notChecked('oom_kills', 'the series for OOM kills and autoscalers')),
+    unknownClusterLabel(probing).catch(notChecked('cluster', 'cluster labels')),
+  ]);
+  return found.flat();
+}
+
+async function evictionGaps(probing: Probing): Promise<Finding[]> {
+  const metrics = {
+    reason: [reasonMetric],
+    counter: [counterMetric],
+    counter_node: [],
+    uid: ['kube_pod_created'],
+  };
+  const gaps = await findHistoryGaps({ ...probing, timeMs: probing.evaluatedAtMs });
+  return gaps.map((gap) => ({
+    severity: 'note',
+    subject: 'evictions',
+    ...gapTexts[gap],
+    missingMetrics: metrics[gap],
+  }));
+}
+
+async function reviewGaps(
+  { client, scope, evaluatedAtMs: timeMs }: Probing,
+  collector: Collector | undefined,
+): Promise<Finding[]> {
+  const dropped = droppedMetrics.filter(({ metric }) => collector?.leavesOut.test(metric));
+  const found = [...reviewMetrics, ...dropped].map(
+    async ({ subject, metric, expectedWith, cost }): Promise<Finding[]> => {
+      const query = `max(${series(scope, expectedWith)}) > 0 unless group(${series(scope, metric)})`;
+      if ((await askSamples('check', query, { client, scope, timeMs })).length === 0) return [];
+      return [
+        {
+          severity: 'note',
+          subject,
+          message: `no series of ${metric}. ${cost}`,
+          remedy: `keep ${metric}`,
+          missingMetrics: [metric],
+        },
+      ];
+    },
+  );
+  return (await Promise.all(found)).flat();
+}
+
+async function unknownClusterLabel({ client, scope, evaluatedAtMs: timeMs }: Probing): Promise<Finding[]> {
+  if (scope.labels.ksm.cluster !== undefined) return [];
+  const query = `group by (${usualClusterLabels.join(', ')}) (${series(scope, 'kube_pod_info')})`;
+  const found = await askSamples('check', query, { client, scope, timeMs });
+  return usualClusterLabels.flatMap((label): Finding[] => {
+    const { size } = new Set(found.flatMap(({ labels }) => labels[label] ?? []));
+    // `findMixedClusters` reports several values of `cluster`. One value of another label does no harm.
+    if (label === 'cluster' ? size !== 1 : size < 2) return [];
+    const cost =
+      size === 1
+        ? 'Unless the scrape of evictrank adds the same label, alerts and dashboards cannot name evicted or OOM-killed pods.'
+        : `It has ${size} values, so nodes and pods with the same name may be mixed up.`;
+    return [
+      {
+        severity: 'note',
+        subject: 'cluster',
+        message: `kube_pod_info has the label ${label}, which evictrank does not use. ${cost}`,
+        remedy: `set --labels.cluster=${label}`,
+      },
+    ];
+  });
+}

@@ -1,0 +1,241 @@
+import type { MemoryThreshold } from '../../base/config/schemas.ts';
+import { allowListFlag, type LabelSettings } from '../../rank/cluster/allow-list.ts';
+import { buildCluster, type JoinSettings } from '../../rank/cluster/build.ts';
+import { clockProblems } from '../../rank/cluster/clock-problems.ts';
+import type { Node } from '../../rank/cluster/cluster.ts';
+import { clusterNames } from '../../rank/cluster/names.ts';
+import { hasNoPods } from '../../rank/cluster/nodes.ts';
+import { podSpecsRemedy } from '../../rank/cluster/order-doubts.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import type { InputProblem, ProblemKind } from '../../rank/cluster/problem.ts';
+import { evaluationTime, lagProblems, lagSeconds } from '../../rank/cluster/store-lag.ts';
+import { renamingProblems } from '../../rank/cluster/store-problems.ts';
+import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
+import { type InputId, inputCatalogue, inputIds } from '../../rank/inputs/catalogue/catalogue.ts';
+import { askNewestState } from '../../rank/inputs/ledger/store-time.ts';
+import type { InputSpec } from '../../rank/inputs/queries/source.ts';
+import {
+  type CollectedInput,
+  type CollectedInputs,
+  collectInputs,
+} from '../../rank/inputs/refresh/collect.ts';
+import { evictionProblems } from '../../rank/ranking/eviction-problems.ts';
+import { thresholdLookup, thresholdProblems } from '../../rank/ranking/node-thresholds.ts';
+import { measureLag, type RefreshParts } from '../../sources/refresh.ts';
+import { countIfRead } from './counts.ts';
+import {
+  type Finding,
+  findCollector,
+  findMissingJobs,
+  findMissingMetrics,
+  isProblem,
+  metricsOf,
+  type Probing,
+} from './findings.ts';
+import { findHistoryLimits } from './history.ts';
+import { findNewerKubelets } from './kubelet-versions.ts';
+import { notChecked } from './not-checked.ts';
+import { countCovered, reportSources } from './sources.ts';
+import { checkLabels, findUnexportedLabels } from './workload-labels.ts';
+
+export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
+export type InputReport = CheckReport['inputs'][number];
+
+/**
+ * Reads every input and lists what is missing, and the remedies.
+ * @param listsSources also queries the sources that are not used.
+ * @throws PrometheusError
+ */
+export async function checkInputs(
+  given: Probing,
+  settings: JoinSettings & Pick<RefreshParts, 'kubeletThresholds'> & Pick<LabelSettings, 'teamLabel'>,
+  threshold: MemoryThreshold,
+  listsSources = false,
+) {
+  const nowMs = given.evaluatedAtMs;
+  const lagFailures: unknown[] = [];
+  const onFailure = (error: unknown): void => void lagFailures.push(error);
+  const newest = await askNewestState({ ...given, timeMs: nowMs, onFailure });
+  const timeMs = evaluationTime(nowMs, newest);
+  const collected = await withEvidence((question) => collectInputs(inputIds, question))({ ...given, timeMs });
+  const probing = { ...given, evaluatedAtMs: timeMs, scope: collected.scope };
+  const cluster = buildCluster(collected, settings);
+  const kubelets = await settings.kubeletThresholds?.read(
+    cluster.nodes.map(({ name }) => name),
+    probing.evaluatedAtMs,
+  );
+  const running = cluster.nodes.flatMap(({ pods }) => pods.filter(({ isRunning }) => isRunning));
+  const usageMetric = collected.rows.pod_usage.source?.metric;
+  const lag = await measureLag(
+    { ...probing, timeMs, onFailure },
+    { nowMs, newest, pods: running, usageMetric },
+  );
+  const knownPods = running.length > 0 || listsPods(collected) ? running : undefined;
+  const knownNodes = listsNodes(collected) ? cluster.nodes : undefined;
+  const sources = listsSources
+    ? await Promise.all(inputIds.map((id) => reportSources(id, collected, knownPods, probing)))
+    : [];
+  const inputs = inputIds.map((id, i) => {
+    const { outcome, source, samples } = collected.rows[id];
+    const { cost, remedy, whenEmpty } = inputCatalogue[id];
+    return {
+      id,
+      outcome,
+      source: source?.metric,
+      series: countIfRead(outcome, samples.length),
+      /** Undefined for inputs that only some pods or nodes have. */
+      coverage: coverageOf(collected.rows[id], running, knownNodes ?? []),
+      sources: sources[i],
+      /** Whether every cluster has it. */
+      isRequired: whenEmpty === 'problem',
+      cost,
+      remedy,
+    };
+  });
+  const [{ collector, unchecked }, missingJobs, labels] = await Promise.all([
+    findCollector(probing).then(
+      (found) => ({ collector: found, unchecked: [] }),
+      (error: unknown) => ({
+        collector: undefined,
+        unchecked: notChecked('collector', 'scrape jobs')(error),
+      }),
+    ),
+    findMissingJobs(probing, collected),
+    checkLabels(settings.teamLabel, probing),
+  ]);
+  // If one of these is found, the other findings are only consequences, except for a wrong clock and failed queries.
+  const causes = [
+    ...cluster.problems.filter(({ kind }) => rootCauses.includes(kind)).map(problemFinding),
+    ...missingJobs,
+  ];
+  const isWorthSearching = running.length > 0 && causes.length === 0;
+  const missing = isWorthSearching
+    ? await Promise.all([
+        findMissingMetrics(probing, collected, collector).catch(notChecked('metrics', 'optional metrics')),
+        findHistoryLimits(probing, collector),
+        findUnexportedLabels(probing).catch(notChecked('labels', 'pod labels')),
+      ])
+    : [];
+  // Without any samples, other findings say more.
+  const late = newest.size === 0 ? [] : lagProblems(lag);
+  const independent = [
+    ...clockProblems(collected),
+    ...late,
+    ...cluster.problems.filter(({ kind }) => kind === 'input_failed' || kind === 'clusters_mixed'),
+  ];
+  const consequences = [
+    ...[...late, ...cluster.problems].map(problemFinding),
+    ...evictionProblems(cluster.nodes, thresholdLookup(threshold, kubelets)).map(problemFinding),
+    ...findNewerKubelets(cluster.nodes),
+    ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes).map(problemFinding)),
+    ...missing.flat(),
+  ];
+  const canBring = ({ missingMetrics = [] }: Finding): boolean =>
+    missingMetrics.some((metric) => collector?.leavesOut.test(metric));
+  const found = [
+    ...(causes.length > 0 ? [...independent.map(problemFinding), ...causes] : consequences),
+    ...renamingProblems(collected, 'scheduler').map(problemFinding),
+    ...unchecked,
+    ...labels.findings,
+    ...lagFailures.flatMap(notChecked('store', 'the times of the newest samples')),
+  ];
+  const findings = found.map((finding) =>
+    canBring(finding) ? { ...finding, remedy: 'add the settings below' } : finding,
+  );
+  return {
+    /** Empty without a cluster label. */
+    clusters: clusterNames(cluster.nodes),
+    runningPods: knownPods?.length,
+    nodes: knownNodes?.length,
+    collector: collector?.name,
+    /** The age of the store's newest samples; undefined = unknown. */
+    storeLagSeconds: lagSeconds(lag),
+    /** What even complete inputs cannot show. */
+    blindSpot: settings.podSpecs === undefined ? withoutPodSpecs : undefined,
+    inputs,
+    findings: [...findings.filter(isProblem), ...findings.filter((finding) => !isProblem(finding))],
+    /** Settings for the collector that add missing metrics. */
+    settings:
+      collector !== undefined && found.some(canBring)
+        ? { place: collector.place, text: collector.settings(labels.allowList) }
+        : undefined,
+    /** The option with which kube-state-metrics exports the labels of pools, teams and opt-outs. */
+    labelAllowList: allowListFlag(labels.allowList),
+  };
+}
+
+const rootCauses: readonly ProblemKind[] = ['labels_renamed', 'names_unsupported'];
+
+const withoutPodSpecs = `Series do not show every pending resize or pod-level request, so the order can be wrong without a warning. If pods use them, ${podSpecsRemedy}.`;
+
+/** Whether the inputs would show a running pod if there were one. */
+function listsPods(collected: CollectedInputs): boolean {
+  const { pods, pod_phase } = collected.rows;
+  return hasNoPods(collected) || (pods.outcome === 'ok' && pod_phase.outcome === 'ok');
+}
+
+/** Without any of these inputs, only the nodes that have pods are known. */
+function listsNodes({ rows }: CollectedInputs): boolean {
+  return [rows.node_info, rows.node_capacity, rows.node_allocatable].some(({ outcome }) => outcome === 'ok');
+}
+
+/** Inputs that every running pod has. */
+const podInputs: ReadonlySet<InputId> = new Set(['pods', 'pod_phase', 'pod_qos', 'pod_usage']);
+const nodeInputs: Partial<Record<InputId, keyof Node>> = {
+  node_capacity: 'capacityBytes',
+  node_allocatable: 'allocatableBytes',
+  node_working_set: 'workingSetBytes',
+};
+
+/** How many of the running pods, or of the nodes, have an input that all of them should have. */
+function coverageOf(
+  { id, outcome, samples, keys }: CollectedInput,
+  running: readonly Pod[],
+  nodes: readonly Node[],
+) {
+  const fact = nodeInputs[id];
+  if (fact === undefined && !podInputs.has(id)) return undefined;
+  const total = fact === undefined ? running.length : nodes.length;
+  if (total === 0) return undefined;
+  return {
+    of: fact === undefined ? 'pods' : 'nodes',
+    covered: countIfRead(
+      outcome,
+      fact === undefined
+        ? countCovered(samples, keys, running)
+        : nodes.filter((node) => node[fact] !== undefined).length,
+    ),
+    total,
+    isExpectedFull: true,
+  };
+}
+
+/** Problems that make ranks wrong or missing. For empty inputs, it depends on the input. */
+const wrongRanks: readonly ProblemKind[] = [
+  'priority_class_unmapped',
+  'pod_request_unknown',
+  'order_uncertain',
+  'pod_specs_unread',
+  'node_without_usage',
+  'label_missing',
+  'sources_disagree',
+  'clusters_mixed',
+  'store_lags',
+  ...rootCauses,
+];
+
+export function problemFinding({ kind, subject, message, remedy }: InputProblem): Finding {
+  const spec: InputSpec | undefined = (inputCatalogue as Readonly<Record<string, InputSpec>>)[subject];
+  const isInput = kind === 'input_empty' || kind === 'input_failed';
+  const matters = isInput ? spec?.onFailure === 'abort' : wrongRanks.includes(kind);
+  return {
+    // kube-state-metrics has requests, too.
+    severity: matters && subject !== 'scheduler' ? 'problem' : 'note',
+    subject,
+    message,
+    remedy,
+    // The series of kube-scheduler would solve it.
+    ...(kind === 'pod_request_unknown' && { missingMetrics: ['kube_pod_resource_request'] }),
+    ...(kind === 'input_empty' && spec !== undefined && { missingMetrics: metricsOf(spec) }),
+  };
+}

@@ -1,0 +1,100 @@
+import type { Command } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { enumerate } from '../../../base/foundation/words.ts';
+import { readPodSpecs } from '../../../sources/pod-specs.ts';
+import { refreshParts } from '../../../sources/prometheus.ts';
+import { checkCluster } from '../../check/cluster.ts';
+import { isProblem } from '../../check/findings.ts';
+import { type CheckReport, checkInputs } from '../../check/report.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { sourceContext } from '../load-source.ts';
+import { withBackend } from '../prometheus-source.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  fileFlags,
+  prometheusSource,
+  type SourceOptions,
+} from '../source-options.ts';
+import { withClusterHead } from '../terminal/cluster-head.ts';
+import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
+import { reportCsv, reportText } from '../views/check.ts';
+
+type CheckOptions = SourceOptions & OutputOptions;
+
+/** `evictrank check`: whether the cluster, or a Prometheus, provides everything that ranking needs. */
+export function define(command: Command, context: CommandContext): void {
+  command.option('--team-label <LABEL>', 'also check that Prometheus has this label of pods or namespaces');
+  addSourceOptions(command.addOption(outputOption('csv')));
+  command.addHelpText(
+    'after',
+    `
+Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer, 2 bad usage.`,
+  );
+  addExamples(command, [
+    'evictrank check',
+    'evictrank check --prometheus.url=http://localhost:9090',
+    'evictrank check --prometheus.url=http://localhost:9090 --labels.ksm.pod=exported_pod',
+  ]);
+  command.action(async (given: CheckOptions) => {
+    refuseFiles(given);
+    const source = chooseSource(given, context);
+    const report =
+      source.kind === 'live'
+        ? {
+            clusters: [],
+            ...(await checkCluster(
+              source.flags,
+              source.config.kubeletMemoryThreshold,
+              sourceContext(context),
+            )),
+          }
+        : await checkMetrics(given, context);
+    const { clusters } = report;
+    const unmeasured =
+      source.kind === 'live'
+        ? undefined
+        : 'Process IDs are not measured through Prometheus. A shortage shows once its node reports PIDPressure.';
+    print(
+      context.terminal,
+      given.output,
+      withClusterHead(clusters.join(', '), {
+        table: (layout) => reportText({ ...report, unmeasured }, layout),
+        ...dataFormats(report),
+        csv: () => reportCsv(report, clusters),
+      }),
+    );
+    // CSV has no place for the reason of exit code 1.
+    if (given.output === 'csv')
+      for (const { message } of report.findings.filter(isProblem)) context.note(message);
+    if (report.findings.some(isProblem)) context.markFailed();
+  });
+}
+
+/** @throws UsageError before `chooseSource` can ask for more files. */
+function refuseFiles(given: CheckOptions): void {
+  const flags = fileFlags(given);
+  if (flags.length === 0) return;
+  throw new UsageError('check reads a running cluster or a Prometheus, not files', {
+    remedy: `omit ${enumerate(flags, flags.length)}; to see problems in files, pass them to evictrank nodes`,
+  });
+}
+
+async function checkMetrics(given: CheckOptions, context: CommandContext): Promise<CheckReport> {
+  const { clock } = context;
+  const source = prometheusSource(given, context);
+  const podSpecs = await readPodSpecs(source, sourceContext(context));
+  // The settings of the service can be checked outside its pod, without its service account. Only a flag asks Kubernetes.
+  const kubernetesPriorityClasses = given['kubernetes.priorityClasses'] === 'true';
+  const config = { ...source.config, kubernetesPriorityClasses, kubernetesKubeletThresholds: false };
+  return withBackend(source, context, async (backend) => {
+    const parts = await refreshParts({ ...source, config }, backend);
+    const { priorityClasses, priorityClassFailure, kubeletThresholds } = parts;
+    return checkInputs(
+      { ...backend, evaluatedAtMs: clock() },
+      { priorityClasses, priorityClassFailure, kubeletThresholds, podSpecs, teamLabel: config.teamLabel },
+      source.config.kubeletMemoryThreshold,
+      given.output === 'json' || given.output === 'yaml',
+    );
+  });
+}

@@ -1,0 +1,77 @@
+import type { Command } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { listEvictions } from '../../../sources/incidents/eviction-list.ts';
+import { listKills } from '../../../sources/incidents/kill-list.ts';
+import { type KillList, killListOf } from '../../answers/kills.ts';
+import { written } from '../../answers/schema.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../explain-end.ts';
+import { suggestNamespace } from '../known-namespace.ts';
+import { historyContext } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { asScreen, outputOption, print, verboseOption } from '../terminal/output.ts';
+import { killListFormats } from '../views/kills.ts';
+
+interface EvictionsOptions extends SourceOptions, EndOptions {
+  readonly node?: string;
+  readonly kills?: true;
+}
+
+/** `evictrank evictions`: which pods were evicted, and why one of them was. */
+export function define(command: Command, context: CommandContext): void {
+  const { terminal } = context;
+  command
+    .argument(
+      '[NAME]',
+      'explain the eviction of this pod, as NAME or NAMESPACE/NAME, or the last one of a workload such as deploy/api',
+    )
+    .option('-n, --namespace <NAME>', 'only pods in this namespace')
+    .option('--node <NAME>', 'list only what happened on this node')
+    .option('--since <DURATION>', 'how far back, at most 31d; default: 7d', '7d')
+    .option('--kills', 'list OOM kills and their causes instead of evictions')
+    .addOption(verboseOption())
+    .addOption(outputOption('csv', 'markdown'));
+  addSourceOptions(command);
+  addExamples(command, [
+    'evictrank evictions -n shop',
+    'evictrank evictions --kills -n shop',
+    'evictrank evictions --since 12h --prometheus.url=http://localhost:9090',
+    'evictrank evictions shop/api-7d9f --output markdown --prometheus.url=http://localhost:9090 > postmortem.md',
+  ]);
+  command.action(async (wanted: string | undefined, given: EvictionsOptions) => {
+    const source = chooseSource(given, context, { needsUsage: false });
+    if (source.kind === 'snapshot') {
+      throw new UsageError('a snapshot has no evictions', {
+        remedy: 'use the running cluster, --pods with --events, or --prometheus.url',
+      });
+    }
+    const { name, ...search } = searchOf(wanted, given, context.clock());
+    const { namespace } = search;
+    const { node } = given;
+    if (node !== undefined && name !== undefined && !given.kills) {
+      throw new UsageError('--node filters the list, and does not work with a name', {
+        remedy: 'leave out one of them',
+      });
+    }
+    if (given.kills) {
+      const { kills, caveats } = await listKills(source, { ...search, name }, historyContext(context));
+      const list = written<KillList>(killListOf(kills.filter(isOn(node)), caveats));
+      list.caveats.forEach(context.note);
+      await suggestNamespace(namespace, kills, source, context);
+      print(terminal, given.output, asScreen(given.verbose, killListFormats(list)));
+      return;
+    }
+    if (wanted === undefined) {
+      const found = await listEvictions(source, search, historyContext(context));
+      await suggestNamespace(namespace, found.seen, source, context);
+      print(
+        terminal,
+        given.output,
+        listAnswer(found, { namespace, node, output: given.output, verbose: given.verbose }, context),
+      );
+      return;
+    }
+    const { isOnlyKilled } = await explainEnd(wanted, given, source, context);
+    if (isOnlyKilled) context.markFailed();
+  });
+}

@@ -1,0 +1,73 @@
+import { type Command, Option } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
+import { isOfNow } from '../../../sources/source.ts';
+import { signalNamed } from '../../answers/signal-choice.ts';
+import { addExamples, bareName, type CommandContext } from '../command-context.ts';
+import { explainNodes, type OrderOptions } from '../explain-node.ts';
+import { load, requireHistory } from '../load-source.ts';
+import { signalOption } from '../signal-option.ts';
+import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
+import { addTableOptions, verboseOption } from '../terminal/output.ts';
+import { limitHelp } from '../views/nodes.ts';
+import { distanceHelp } from '../views/pods.ts';
+
+interface NodeOptions extends SourceOptions, OrderOptions {
+  readonly node?: string;
+  readonly history?: true;
+}
+
+/** `evictrank node`: the order in which the kubelet evicts the pods of each node. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument('[NODE]', 'default: all nodes, those in danger first', bareName)
+    .addOption(new Option('--node <NAME>').argParser(bareName).hideHelp())
+    .option('--history', 'use Prometheus, which adds what grew on NODE and its last 7 days')
+    .addOption(signalOption('memory, and any other in danger'))
+    .addOption(
+      new Option('--basis <BASIS>', 'usage to rank by, current or highest of the window')
+        .choices(['now', 'peak'])
+        .default('now'),
+    )
+    .addOption(
+      new Option(
+        '--image-filesystem <LAYOUT>',
+        'for disk signals: whether images are on the filesystem of the node (single), or on their own with the writable layers (dedicated) or without them (split)',
+      )
+        .choices(['auto', 'single', 'dedicated', 'split'])
+        .default('auto'),
+    );
+  addSourceOptions(addTableOptions(command.addOption(verboseOption())));
+  command.addHelpText(
+    'after',
+    `
+Pods that share a rank are marked "=". OVER is usage minus request.
+AHEAD BY is what the kubelet compares to put a pod before the next one: group (pods over their request are evicted \
+first), priority (lower first), amount (higher OVER first).
+KERNEL is the rank in the kernel's order, on nodes without a memory threshold.
+${distanceHelp}
+${limitHelp}`,
+  );
+  addExamples(command, [
+    'evictrank node node-7',
+    'evictrank node node-7 --signal disk',
+    'evictrank node --prometheus.url=http://localhost:9090 --basis peak --output json',
+  ]);
+  command.action(async (name: string | undefined, given: NodeOptions) => {
+    const signal = signalNamed(given.signal);
+    const { basis } = given;
+    const needsHistory = given.history ?? basis === 'peak';
+    const source = chooseSource(given, context, { needsHistory });
+    if (basis === 'peak' && isDiskOrPidSignal(signal)) {
+      throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
+    }
+    if (needsHistory && isOfNow(source)) throw new UsageError(noPrometheus);
+    const node = name ?? given.node;
+    // The history of a named node is read separately.
+    const needsNodeDays = given.history === true && node === undefined;
+    const wanted = { needsWindow: basis === 'peak' || needsNodeDays, needsNodeDays, scope: { node } };
+    const loaded = await load(source, context, wanted);
+    if (basis === 'peak') requireHistory(loaded.snapshot);
+    await explainNodes(node, given, { source, loaded }, context);
+  });
+}

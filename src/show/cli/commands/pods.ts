@@ -1,0 +1,310 @@
+import type { Command } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { enumerate } from '../../../base/foundation/words.ts';
+import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { readSelector } from '../../../base/kubernetes/label-selector.ts';
+import { namesWorkload, requireWorkload } from '../../../explain/advice/names/named-workload.ts';
+import { nearestLimitDanger, soonestFirst } from '../../../explain/advice/threats/near-limit.ts';
+import { type LimitUse, nearLimits } from '../../../explain/advice/threats/own-limits.ts';
+import { shortHistoryHours } from '../../../explain/advice/words/ratio-wording.ts';
+import { type Pod, podFilter } from '../../../rank/cluster/pod.ts';
+import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
+import { arePeaksKnown, type FoundPod, type RankedNode } from '../../../rank/ranking/snapshot.ts';
+import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
+import { objectLabels } from '../../../sources/pods/object-labels.ts';
+import type { Loaded, Needs, Source } from '../../../sources/source.ts';
+import { evictableRows } from '../../answers/disk-and-pids.ts';
+import { type PodDangerFacts, podDangerFacts } from '../../answers/nearest-threat.ts';
+import { type PodHistory, podHistoryOf } from '../../answers/pod-history.ts';
+import { written } from '../../answers/schema.ts';
+import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { explainPod } from '../explain-pod.ts';
+import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
+import { loadOwnPrometheus, loadWorkloadPeaks, oldPods, podsWithPeaks } from '../load-pods.ts';
+import { type LoadedSource, noteProblems, requireHistory } from '../load-source.ts';
+import { addPodChoice, choiceFilter, chosenTeam, type PodChoice, teamFilter } from '../pod-choice.ts';
+import { labelFilter } from '../pod-labels.ts';
+import { type PodOrder, sortByDanger, sortOption, sortPlaceRows, sortPods } from '../pod-order.ts';
+import { withBackend } from '../prometheus-source.ts';
+import { addSelection, noteNamespace } from '../selection.ts';
+import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { type Answer, addTableOptions, dataFormats, print, type TableOptions } from '../terminal/output.ts';
+import { limitDangerLines } from '../views/containers.ts';
+import { limitHelp } from '../views/nodes.ts';
+import { distanceHelp, type PodTableOptions, podFormats, podRow } from '../views/pods.ts';
+import { type RatioScreenOptions, ratioScreen } from '../views/ratio-screen.ts';
+import { nearLimitLines } from '../views/signal-cells.ts';
+import { placeFormats } from '../views/signal-pods.ts';
+import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
+import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
+
+interface PodsOptions extends SourceOptions, TableOptions, PodChoice, SignalOptions, WatchOptions {
+  readonly selector?: string;
+  readonly sortBy?: PodOrder;
+  readonly peaks?: true;
+}
+
+/** `evictrank pods`, and `evictrank -n NAMESPACE`: the ratio, class, group and rank of the pods on all nodes. */
+export function define(command: Command, context: CommandContext): void {
+  addPodChoice(addSelection(command, 'pods'))
+    .argument('[KIND/NAME]', 'the same as --workload')
+    .option('--workload <NAME>', workloadHelp)
+    .option('-l, --selector <LABELS>', 'only pods with these labels, such as app=payments,tier!=web')
+    .addOption(sortOption())
+    .option('--peaks', 'add the peaks of the window to any format, as -o wide does')
+    .addOption(signalOption('the nearest danger of each pod'))
+    .option('-w, --watch', watchHelp);
+  addTableOptions(command);
+  addSourceOptions(command);
+  command.addHelpText(
+    'after',
+    `
+PEAK/REQUEST is the highest working set in the window, 7 days by default, divided by the memory request. \
+A terminal has a row for each workload, whose peak includes replaced pods; --sort-by lists each pod with its own. \
+GROUP says whether the pod is over or within its request now. RANK is its place in the order in which its node evicts \
+for memory; = marks a tie.
+${distanceHelp}
+HOURS OVER (in a pipe, TIME-OVER) is the share of its hours with a peak above the request. PEAK-RANK is the rank if \
+every pod is at its peak. Peaks need a Prometheus.
+
+A pipe gets other columns: add -o wide for the ratio, QoS class and group. ${limitHelp}
+If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and DISTANCE refer to it.`,
+  );
+  addExamples(command, [
+    'evictrank pods -n prod',
+    'evictrank pods --node node-7 --qos Burstable',
+    'evictrank pods -o wide | grep ingress',
+    'evictrank pods -n prod deploy/api',
+    'evictrank pods -l app=api --sort-by ratio --prometheus.url=http://localhost:9090',
+  ]);
+  command.action((named: string | undefined, given: PodsOptions) => listPods(named, given, context));
+}
+
+async function listPods(
+  named: string | undefined,
+  given: PodsOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { namespace } = given;
+  const workload = chosenWorkload(named, given.workload);
+  const labels = readSelector(given.selector);
+  const isScreen =
+    context.terminal.isOutputTerminal &&
+    given.output === 'table' &&
+    given.headers &&
+    diskOrPidName(given) === undefined;
+  const peaks = peakDemand(given, isScreen);
+  const source = chooseSource(given, context, {
+    needsHistory: peaks === 'required' || given.team !== undefined,
+  });
+  const rows = {
+    choice: { ...given, workload },
+    team: chosenTeam(given, source),
+    hasPeakRanks: given.peaks === true || given.sortBy?.column === 'peakRank',
+  };
+  const listsPods = (workload ?? given.node ?? given.sortBy ?? given.peaks) !== undefined;
+  const shownPods: Needs['shownPods'] = listsPods
+    ? (present, backend) => podsWithPeaks(rows, present, backend)
+    : oldPods;
+  const needs: Needs = {
+    scope: { pod: namespace && `${namespace}/` },
+    needsWindow: peaks !== 'none',
+    isAbout: isScreen && namespace !== undefined ? podFilter({ namespace }) : undefined,
+    subject: 'all',
+    shownPods: isScreen ? shownPods : undefined,
+    isCoreOnly: isScreen,
+    extras: [],
+  };
+  for await (const { loaded, source: read } of readings(source, needs, given, context)) {
+    if (named !== undefined && namespace === undefined && !namesWorkload(loaded.snapshot, named))
+      return explainPod(named, given, context);
+    await printPods(loaded, { given, source: read, workload, labels, peaks, isScreen, listsPods }, context);
+  }
+}
+
+/** The screen prefers the cluster's Prometheus, but not with `--selector`: a Prometheus rarely has the labels of pods. */
+async function* readings(
+  source: Source,
+  needs: Needs,
+  given: PodsOptions,
+  context: CommandContext,
+): AsyncGenerator<LoadedSource> {
+  const prefersPrometheus = needs.shownPods !== undefined && !given.watch && given.selector === undefined;
+  const found = prefersPrometheus ? await loadOwnPrometheus(source, context, needs) : undefined;
+  if (found !== undefined) yield found;
+  else for await (const loaded of loadRounds(source, context, needs, given)) yield { source, loaded };
+}
+
+interface PodQuestion {
+  readonly given: PodsOptions;
+  readonly source: Source;
+  readonly workload: string | undefined;
+  readonly labels: ReturnType<typeof readSelector>;
+  readonly peaks: PeakDemand;
+  /** A person reads the table, so it has ratio, class, group and rank instead of the released columns. */
+  readonly isScreen: boolean;
+  /** On a screen, each pod has a row, instead of each workload. */
+  readonly listsPods: boolean;
+}
+
+/** In these formats, the released fields are about memory, and so is the order of the pods. */
+const programFormats: readonly string[] = ['json', 'yaml', 'csv'];
+
+async function printPods(
+  loaded: Loaded,
+  { given, source, workload, labels, peaks, isScreen, listsPods }: PodQuestion,
+  context: CommandContext,
+): Promise<void> {
+  const { snapshot } = loaded;
+  const { namespace, sortBy: order } = given;
+  const signalName = diskOrPidName(given);
+  const signalOn = signalName && signalChoice(signalName);
+  // The sorted column is always shown.
+  const output = given.output === 'table' && order?.isWide && !isScreen ? 'wide' : given.output;
+  await suggestNamespace(namespace, workloadsIn(snapshot), source, context);
+  if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
+  const withHistory = peaks !== 'none' && arePeaksKnown(snapshot);
+  if (peaks === 'required') requireHistory(snapshot);
+  if (!withHistory && isScreen)
+    context.note(`the ratio is that of current usage; ${peakRemedy(source, given)}`);
+  else if (!withHistory && peaks === 'optional')
+    context.note(
+      'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
+    );
+
+  const hasLabels = await labelFilter(labels, { source, context, labelsOf: objectLabels(loaded) });
+  const isChosen = choiceFilter({ ...given, workload }, snapshot);
+  const team = chosenTeam(given, source);
+  const isInTeam =
+    team && (await withBackend(team.source, context, (backend) => teamFilter(team, snapshot, backend)));
+  const isSelected = (pod: Pod): boolean => isChosen(pod) && hasLabels(pod) && (isInTeam?.(pod) ?? true);
+  const nodes = snapshot.nodes.filter(({ pods }) => pods.length > 0);
+  const selected = nodes.flatMap((node) =>
+    node.pods.filter(({ pod }) => isSelected(pod)).map((ranked) => ({ node, ranked })),
+  );
+  const evictable = selected.filter(({ ranked }) => !isCriticalPod(ranked.pod));
+  const limits = nearLimits(nodes, isSelected);
+
+  if (signalOn !== undefined) for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
+  const placeRows = signalOn && nodes.flatMap((node) => evictableRows(node, signalOn(node), isSelected));
+  const showsDanger = !isScreen && given.signal === undefined && !programFormats.includes(output);
+  const sorted = order?.column;
+  // In a list of pods, only the young ones get the ratio of their workload.
+  const rated = (listsPods ? evictable : selected)
+    .map(({ ranked }) => ranked)
+    .filter(({ observedHours }) => !listsPods || shortHistoryHours(observedHours, snapshot.windowSeconds));
+  const read =
+    isScreen && withHistory
+      ? await loadWorkloadPeaks({ source, loaded }, rated, !listsPods, context)
+      : undefined;
+  const screen: RatioScreenOptions = {
+    ...read,
+    snapshot,
+    selected,
+    listsPods,
+    windowSeconds: withHistory && (listsPods || read) ? snapshot.windowSeconds : undefined,
+    required: [...(given.peaks ? (['peak'] as const) : []), ...(sorted ? [sorted] : [])],
+    optional: [
+      ...(given.peaks ? (['hoursOver', 'peakRank'] as const) : []),
+      ...(given.node === undefined ? (['node'] as const) : []),
+      'distance',
+    ],
+    sortsByRatio: order === undefined ? given.node === undefined : order.isByRatio === true,
+  };
+  const options = { withHistory, showsDanger, screen, isPast: snapshot.isPast };
+  const formats =
+    placeRows === undefined
+      ? listFormats((showsDanger ? sortByDanger : sortPods)(evictable, order), limits, options)
+      : placeFormats(sortPlaceRows(placeRows, order), limits);
+  print(context.terminal, output, formats, !given.headers);
+  if (evictable.length === 0) noteEmptyList(selected, given, context);
+  else if (!isScreen && output === 'table' && given.headers && signalName === undefined)
+    context.note('-o wide adds the ratio, QoS class and group');
+  const ownNodes = [...new Set(selected.map(({ node }) => node))];
+  if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
+  noteNamespace(snapshot, given, context);
+  noteProblems({ snapshot, source, nodes: ownNodes }, context);
+}
+
+type PeakDemand = 'required' | 'optional' | 'none';
+
+/**
+ * Programs and `--watch` get the history only on demand, because it costs Prometheus far more than the present.
+ * @throws UsageError
+ */
+function peakDemand(given: PodsOptions, isScreen: boolean): PeakDemand {
+  const isMemory = diskOrPidName(given) === undefined;
+  if (!given.peaks && !given.sortBy?.needsPeaks)
+    return (isMemory && given.output === 'wide') || (isScreen && !given.watch) ? 'optional' : 'none';
+  if (!isMemory) throw new UsageError('only memory has peaks', { remedy: 'omit --signal' });
+  return 'required';
+}
+
+function peakRemedy({ kind }: Source, { watch, selector }: PodsOptions): string {
+  const isSkipped = kind === 'live' ? watch || selector !== undefined : kind === 'prometheus' && watch;
+  if (isSkipped) return 'add --peaks to read the peaks from Prometheus';
+  return kind === 'prometheus'
+    ? 'the history could not be read (see evictrank check)'
+    : 'peaks need a Prometheus (--prometheus.url)';
+}
+
+function noteEmptyList(
+  selected: readonly FoundPod[],
+  { selector, node, qos, team }: PodsOptions,
+  { note }: CommandContext,
+): void {
+  if (selected.length > 0)
+    note('the chosen pods are never evicted: they are static or have a system priority');
+  else if (selector !== undefined) note(`no pods found with the labels ${selector}`);
+  else if ((node ?? qos ?? team) !== undefined) note('no pods match these options');
+}
+
+function listFormats(
+  found: readonly FoundPod[],
+  limits: readonly LimitUse[],
+  options: PodTableOptions & { readonly isPast: boolean | undefined; readonly screen: RatioScreenOptions },
+): Answer {
+  const kernelRankOf = kernelRankLookup();
+  const pods = found.map(({ node, ranked }) => {
+    const danger = podDangerFacts({ node, ranked });
+    return {
+      ...podRow(node, ranked),
+      ...(options.withHistory && written<PodHistory>(podHistoryOf(ranked))),
+      kernelRank: kernelRankOf(node, ranked.pod) ?? null,
+      danger: danger === undefined ? null : written<PodDangerFacts>(danger),
+    };
+  });
+  const dangers = found.flatMap((pod) => nearestLimitDanger(pod, options.isPast) ?? []).sort(soonestFirst);
+  const formats = podFormats(pods, options);
+  return {
+    ...formats,
+    table(layout) {
+      const near = {
+        memory: dangers.length,
+        storage: new Set(limits.map(({ namespace, pod }) => `${namespace}/${pod}`)).size,
+      };
+      if (layout.isFolded) return [...ratioScreen(found, near, options.screen, layout), ''].join('\n');
+      const lines = [...limitDangerLines(dangers, layout), ...nearLimitLines(limits, layout), ''];
+      return `${formats.table?.(layout)}${lines.join('\n')}`;
+    },
+    ...dataFormats({ pods, nearLimits: limits, nearMemoryLimits: dangers }),
+  };
+}
+
+function noteWorseSignals(
+  nodes: readonly RankedNode[],
+  showsDanger: boolean,
+  { note }: CommandContext,
+): void {
+  for (const [signal, affected] of groupBy(nodes, (node) => worstSignal(node).signal)) {
+    if (signal === 'memory.available') continue;
+    const names = enumerate(affected.map(({ node }) => node.name));
+    const gap = showsDanger
+      ? `to see what the pods use on ${names}`
+      : `this order is for memory, but another signal is worse on ${names}`;
+    note(`${gap}: add --signal ${signal}`);
+  }
+}

@@ -1,0 +1,254 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { requireWorkload } from '../../../explain/advice/names/named-workload.ts';
+import { canReview, kubectl } from '../../../explain/advice/remedies/commands.ts';
+import { unusedExceptionText } from '../../../explain/sizing/exceptions.ts';
+import { withLargeRaises } from '../../../explain/sizing/large-raise.ts';
+import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../../plan/review/choice.ts';
+import { reviewCapacity } from '../../../plan/review/review.ts';
+import { workloadFindings } from '../../../plan/review/workload-findings.ts';
+import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
+import { clustersIn, type RankedNode, type Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { readTemplates } from '../../../sources/review/workload-templates.ts';
+import { isOfNow } from '../../../sources/source.ts';
+import { reviewHtml } from '../../report/html.tsx';
+import { reviewPatches } from '../../report/patch.ts';
+import { killFixesOf } from '../../report/plan-section.ts';
+import type { Report } from '../../report/report.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { requireNamespace, workloadsIn } from '../known-namespace.ts';
+import { loadPools } from '../load-pools.ts';
+import { loadReview } from '../load-review.ts';
+import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
+import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
+import { reviewCsv, reviewDocument } from '../review/document.ts';
+import {
+  addReportOptions,
+  loadReport,
+  loadTeams,
+  type ReportOptions,
+  reportWishes,
+} from '../review/report-options.ts';
+import { type ReviewPart, reviewMarkdown, reviewText } from '../review/text.ts';
+import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
+import { noteNamespace } from '../selection.ts';
+import {
+  addSourceOptions,
+  chooseSource,
+  givenExceptions,
+  noPrometheus,
+  repeatable,
+  type SourceOptions,
+} from '../source-options.ts';
+import {
+  asScreen,
+  dataFormats,
+  type OutputOptions,
+  outputOption,
+  print,
+  verboseOption,
+} from '../terminal/output.ts';
+
+interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
+  readonly patch?: true;
+  readonly verbose?: true;
+  readonly limits?: true;
+  readonly keepLimits?: true;
+  readonly includeLeaks?: true;
+  readonly includeLarge?: true;
+  readonly includeSmall?: true;
+  readonly raiseLimits?: true;
+  readonly includeMemoryAutoscaled?: true;
+}
+
+/** `evictrank review`: what each workload should request. */
+export function define(command: Command, context: CommandContext): void {
+  const findings = Object.keys(workloadFindings);
+  command
+    .argument('[WORKLOAD...]', 'only these workloads, such as deploy/api')
+    .addOption(outputOption('wide', 'csv', 'markdown', 'html'))
+    .addOption(verboseOption())
+    .option('--patch', 'print patches for kustomize')
+    .option('--limits', 'also change limits if a new request needs it')
+    .addOption(new Option('--raise-limits', 'like --limits, but lower none').conflicts('limits'))
+    .addOption(
+      new Option(
+        '--keep-limits',
+        'lower a request below its equal limit, unless the pod is Guaranteed',
+      ).conflicts('limits'),
+    )
+    .addOption(new Option('--include-leaks').hideHelp())
+    .option('--include-large', 'also patch large raises of workloads without a limit')
+    .option('--include-small', 'also patch changes too small to be worth a restart')
+    .addOption(
+      new Option('--sort <KEY>', 'order of the workloads')
+        .choices(Object.keys(mainSortKeys))
+        .argParser(sortKey)
+        .default('danger'),
+    )
+    .addOption(new Option('--include-memory-autoscaled').hideHelp())
+    .option('--top <N>', 'only the first N; sorted by danger, N in danger and N others', wholeNumber)
+    .addOption(repeatable('-n, --namespace <NAME>', 'only this namespace; may be repeated'))
+    .addOption(repeatable('--kind <KIND>', 'only this kind of workload, such as Deployment; may be repeated'))
+    .addOption(
+      repeatable(
+        '--finding <ID>',
+        `only workloads with this finding (${findings.join(', ')}); may be repeated`,
+      ),
+    );
+  addReportOptions(command);
+  addWriteOptions(command);
+  addSourceOptions(command);
+  addExamples(command, [
+    'evictrank review --sort freed --top 10',
+    'evictrank review --prometheus.url=http://localhost:9090 --output html > review.html',
+    'evictrank review --prometheus.url=http://localhost:9090 --namespace shop --patch > patches.yaml',
+  ]);
+  command.addHelpText(
+    'after',
+    `
+More options:
+  --include-leaks              also raise a leak's request if that helps no pod
+  --include-memory-autoscaled  also size workloads that are scaled on memory
+
+Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
+  );
+  command.action(async (names: readonly string[], given: ReviewOptions) => {
+    const source = chooseSource(given, context, { needsHistory: true });
+    if (isOfNow(source)) throw new UsageError(noPrometheus);
+    const isWriting = writesFiles(given, source);
+    const choice = choiceOf({ ...given, workload: names });
+    const wishes = await reportWishes(given, context);
+    const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
+    const loaded = await loadReview(source, context, {
+      needsNodeDays: isReport,
+      needsWeek: isReport,
+      needsMarks: true,
+    });
+    const { facts, week } = loaded;
+    const snapshot = given.includeLarge ? withLargeRaises(loaded.snapshot) : loaded.snapshot;
+    const seen = [...workloadsIn(snapshot), ...facts.scaledToZeroWorkloads];
+    for (const namespace of choice.namespaces) await requireNamespace(namespace, seen, source, context);
+    const families = snapshot.workloads.flatMap(({ family }) => family ?? []);
+    const scaledToZero = [...facts.scaledToZeroWorkloads, ...families].map((workload) => ({
+      namespace: workload.namespace,
+      workload,
+    }));
+    for (const name of names) if (!scaledToZero.some(workloadMatcher(name))) requireWorkload(snapshot, name);
+    requireHistory(snapshot, 'workloads');
+    const exceptions =
+      source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;
+    const templateOf = await readTemplates(source, sourceContext(context));
+    const review = reviewCapacity(
+      { ...snapshot, exceptions },
+      { ...facts, templateOf },
+      {
+        margin: snapshot.requestMargin,
+        changesLimits: given.limits === true || given.raiseLimits === true,
+        keepsLimits: given.keepLimits,
+        onlyRaisesLimits: given.raiseLimits,
+        includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
+      },
+    );
+    const reading = { snapshot, week, source, context };
+    const byTeam = { ...choice, teams: wishes.teams, teamOf: await loadTeams(wishes, reading) };
+    const chosen = {
+      ...chooseWorkloads(review, byTeam, facts.waitingPods),
+      includesLeaks: given.includeLeaks === true,
+      includesSmall: given.includeSmall === true,
+    };
+    const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
+    const pools = given.output === 'csv' ? await loadPools(reading) : [];
+    const { evaluatedAtMs, hasClusterLabel } = snapshot;
+    if (isWriting) await writeFiles(given, { source, snapshot, review, chosen, facts }, context);
+    else
+      print(
+        context.terminal,
+        given.patch === true ? 'patch' : given.output,
+        asScreen(given.verbose, {
+          table: (layout) =>
+            reviewText(
+              report,
+              {
+                command: writeCommand(names, withKillFixes(given, report), snapshot),
+                asked: partsAskedFor(given),
+              },
+              layout,
+            ),
+          ...dataFormats(reviewDocument(report, evaluatedAtMs)),
+          csv: () => reviewCsv(chosen, hasClusterLabel, pools),
+          markdown: () => reviewMarkdown(report, evaluatedAtMs),
+          html: () => reviewHtml(report, evaluatedAtMs),
+          patch: () => reviewPatches(chosen),
+        }),
+      );
+    if (given.output === 'csv')
+      for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
+    for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
+    const nodes = nodesOfNamespaces(snapshot, choice.namespaces);
+    noteProblems({ snapshot, source, nodes, isOfWorkloads: true }, context);
+  });
+}
+
+function partsAskedFor({ compare, teamLabel, top, sort, finding }: ReviewOptions): readonly ReviewPart[] {
+  const asked: readonly (ReviewPart | false)[] = [
+    compare !== undefined && 'trend',
+    teamLabel !== undefined && 'groups',
+    (top !== undefined || sort !== 'danger') && 'workloads',
+    finding !== undefined && 'findings',
+  ];
+  return asked.filter((part) => part !== false);
+}
+
+/** Without `--raise-limits`, a patch would restart OOM-killed pods with the limit that kills them. */
+function withKillFixes(given: ReviewOptions, report: Report): ReviewOptions {
+  return killFixesOf(report).length > 0 ? { ...given, raiseLimits: true } : given;
+}
+
+/** Repeats the options that decide which changes are made. Returns undefined for a snapshot or several clusters, which `--write` refuses. */
+function writeCommand(
+  names: readonly string[],
+  given: ReviewOptions,
+  snapshot: Snapshot,
+): string | undefined {
+  if (clustersIn(snapshot.nodes).length > 1 || !canReview(snapshot)) return undefined;
+  const flags = sentences(
+    given.limits && '--limits',
+    given.raiseLimits && '--raise-limits',
+    given.keepLimits && '--keep-limits',
+    given.includeLeaks && '--include-leaks',
+    given.includeLarge && '--include-large',
+    given.includeSmall && '--include-small',
+    given.includeMemoryAutoscaled && '--include-memory-autoscaled',
+  );
+  const filters = [
+    ...(given.namespace ?? []).flatMap((namespace) => ['-n', namespace]),
+    ...(given.kind ?? []).flatMap((kind) => ['--kind', kind]),
+    ...(given.finding ?? []).flatMap((finding) => ['--finding', finding]),
+    ...(given.team ?? []).flatMap((team) => ['--team', team]),
+    ...(given.team ? ['--team-label', given.teamLabel ?? ''] : []),
+    ...(given.top === undefined ? [] : ['--top', String(given.top), '--sort', given.sort ?? 'danger']),
+  ];
+  return kubectl(['evictrank', 'review', ...filters, ...names, ...flags, '--write', 'FOLDER'], snapshot);
+}
+
+/** Keeps only the pods of these namespaces, because other pods don't change their recommendations. */
+function nodesOfNamespaces({ nodes }: Snapshot, namespaces: readonly string[]): readonly RankedNode[] {
+  if (namespaces.length === 0) return nodes;
+  return nodes
+    .map((node) => ({ ...node, pods: node.pods.filter(({ pod }) => namespaces.includes(pod.namespace)) }))
+    .filter(({ pods }) => pods.length > 0);
+}
+
+/** Accepts more keys than the help lists next to the option. */
+function sortKey(text: string): string {
+  if (Object.hasOwn(sortKeys, text)) return text;
+  throw new InvalidArgumentError(`Allowed choices are ${Object.keys(sortKeys).join(', ')}.`);
+}
+
+function wholeNumber(text: string): number {
+  const value = Number(text);
+  if (Number.isInteger(value) && value >= 1) return value;
+  throw new InvalidArgumentError('must be a whole number of at least 1');
+}

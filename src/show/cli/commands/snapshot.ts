@@ -1,0 +1,49 @@
+import type { Command } from 'commander';
+import packageFile from '../../../../package.json' with { type: 'json' };
+import { count } from '../../../base/foundation/words.ts';
+import { withScheduling } from '../../../rank/ranking/kept-scheduling.ts';
+import { redactSnapshot } from '../../../sources/redact.ts';
+import { readScheduling } from '../../../sources/review/scheduling.ts';
+import { serializeSnapshot, writeSnapshotFile } from '../../../sources/snapshot-file/file.ts';
+import { addExamples, type CommandContext } from '../command-context.ts';
+import { load, noteProblems, sourceContext } from '../load-source.ts';
+import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+
+interface SnapshotOptions extends SourceOptions {
+  readonly redact?: true;
+}
+
+/** `evictrank snapshot`: saves a cluster to a file that other commands read. */
+export function define(command: Command, context: CommandContext): void {
+  command
+    .argument('<FILE>', 'compressed if it ends in .gz; - is standard output')
+    .option('--redact', 'replace all names, for a bug report');
+  addSourceOptions(command);
+  addExamples(command, [
+    'evictrank snapshot cluster.json.gz --prometheus.url=http://localhost:9090',
+    'evictrank node node-7 --snapshot cluster.json.gz',
+    'evictrank snapshot for-a-bug-report.json --snapshot cluster.json.gz --redact',
+  ]);
+  command.action(async (file: string, given: SnapshotOptions) => {
+    const source = chooseSource(given, context);
+    const loaded = await load(source, context, { needsWindow: true, needsNodeDays: true });
+    const scheduling = await readScheduling(source, loaded, sourceContext(context));
+    // The file is shared with others, so it has no local paths or user names.
+    const {
+      kubectlFlags: _local,
+      ownFlags: _settings,
+      sourceKind: _sourceKind,
+      ...snapshot
+    } = withScheduling(loaded.snapshot, scheduling);
+    noteProblems({ snapshot, source }, context);
+    const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
+    const text = serializeSnapshot(written, packageFile.version);
+    if (file === '-') {
+      context.terminal.write(text);
+      return;
+    }
+    await writeSnapshotFile(file, text);
+    const pods = snapshot.nodes.reduce((sum, node) => sum + node.pods.length, 0);
+    context.note(`wrote ${file}: ${count(snapshot.nodes.length, 'node')}, ${count(pods, 'pod')}`);
+  });
+}

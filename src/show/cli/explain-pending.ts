@@ -1,0 +1,72 @@
+/** `evictrank NAME` for a pod that has no node, and so is in no snapshot. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { ifValid, kubectl } from '../../explain/advice/remedies/commands.ts';
+import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
+import { asPodName } from '../../rank/cluster/workload-name.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { ifPrometheusIsFound } from '../../sources/incidents/records.ts';
+import { readPendingPods } from '../../sources/pods/pending-pods.ts';
+import type { PrometheusSource } from '../../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { type LoadedSource, sourceContext } from './load-source.ts';
+import { withBackend } from './prometheus-source.ts';
+import { withClusterHead } from './terminal/cluster-head.ts';
+import { asScreen, print } from './terminal/output.ts';
+import { screenText, stepLines, verdictLines } from './terminal/screen.ts';
+import type { Layout } from './terminal/terminal.ts';
+
+interface PendingName {
+  readonly name: string;
+  readonly namespace: string | undefined;
+  /** True if it names a workload, whose first Pending pod then stands for all. */
+  readonly isOwner: boolean;
+}
+
+/** Prints what each such pod requests. Returns false if Prometheus knows none of this name. */
+export async function explainPending(
+  { name, namespace, isOwner }: PendingName,
+  { source, loaded: { snapshot } }: LoadedSource,
+  context: CommandContext,
+): Promise<boolean> {
+  const read = (prometheus: PrometheusSource): Promise<readonly WaitingPod[]> =>
+    withBackend(prometheus, context, (backend) =>
+      readPendingPods(asPodName(name, namespace), isOwner, { ...backend, timeMs: snapshot.evaluatedAtMs }),
+    ).catch((error: unknown) => {
+      // The search for pods that ended reports a Prometheus that fails.
+      if (error instanceof PrometheusError) return [];
+      throw error;
+    });
+  let pods: readonly WaitingPod[] = [];
+  if (source.kind === 'prometheus') pods = await read(source);
+  if (source.kind === 'live') pods = (await ifPrometheusIsFound(source, sourceContext(context), read)) ?? [];
+  for (const pod of isOwner ? pods.slice(0, 1) : pods) {
+    const formats = withClusterHead(pod.cluster, { table: (layout) => pendingText(pod, snapshot, layout) });
+    print(context.terminal, 'table', asScreen(undefined, formats));
+  }
+  return pods.length > 0;
+}
+
+function pendingText(
+  { cluster, namespace, name, requestBytes }: WaitingPod,
+  snapshot: Snapshot,
+  layout: Layout,
+): string {
+  const largestBytes = snapshot.nodes
+    .filter(({ node }) => node.cluster === cluster)
+    .reduce((most, { node }) => Math.max(most, node.allocatableBytes ?? Infinity), 0);
+  const request = requestBytes ? `requests ${readableBytes(requestBytes)}` : 'has no known memory request';
+  const obstacle =
+    largestBytes > 0 && requestBytes > largestBytes
+      ? `the largest node has ${readableBytes(largestBytes)}`
+      : 'waits for a node';
+  const steps = ifValid([namespace, name], {
+    command: kubectl(['describe', 'pod', '-n', namespace, name], snapshot),
+    effect: "shows the scheduler's reason among its events",
+  });
+  return screenText(
+    verdictLines('PENDING', `: ${namespace}/${name} ${request}, and ${obstacle}.`, 'yellow', layout),
+    steps.flatMap((step) => stepLines('do', step, layout)),
+  );
+}

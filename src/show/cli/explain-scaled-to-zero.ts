@@ -1,0 +1,52 @@
+/** `evictrank NAMESPACE/NAME` for a workload without pods, such as a CronJob between runs. Ratio alerts name this command. */
+
+import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { readWorkloadName, workloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { pageCache } from '../../sources/extras/page-cache.ts';
+import { scaledToZeroPlan } from '../../sources/extras/plan.ts';
+import { timeOver } from '../../sources/extras/time-over.ts';
+import type { Needs, Source } from '../../sources/source.ts';
+import type { CommandContext } from './command-context.ts';
+import { loadOwnPrometheus } from './load-pods.ts';
+import { load } from './load-source.ts';
+import { withClusterHead } from './terminal/cluster-head.ts';
+import { asScreen, print } from './terminal/output.ts';
+import { scaledToZeroText } from './views/workload-screen.ts';
+
+interface NameInNamespace {
+  /** The name is as the user wrote it, and may include the namespace and the kind. */
+  readonly name: string;
+  readonly namespace: string;
+}
+
+/** Prints the week and the advice of each such workload. Returns false if the name has none. */
+export async function explainScaledToZero(
+  { name, namespace }: NameInNamespace,
+  source: Source,
+  context: CommandContext,
+): Promise<boolean> {
+  const needs: Needs = {
+    needsWindow: true,
+    subject: { namespaces: [namespace], podPrefix: ownerNameOf(readWorkloadName(name).name) },
+    isAbout: () => false,
+    extras: [timeOver, pageCache, scaledToZeroPlan],
+  };
+  const loaded =
+    source.kind === 'prometheus'
+      ? await load(source, context, needs)
+      : (await loadOwnPrometheus(source, context, needs))?.loaded;
+  if (loaded === undefined) return false;
+  const { snapshot, history } = loaded;
+  const isNamed = workloadMatcher(name);
+  const found = snapshot.scaledToZero?.filter(({ workload }) => isNamed({ namespace, workload })) ?? [];
+  for (const summary of found) {
+    const hours = history?.ofWorkload(summary.workload, []).measuredHours;
+    const facts = { summary, snapshot, hours };
+    const formats = withClusterHead(summary.workload.cluster, {
+      table: (layout) => scaledToZeroText(facts, layout),
+    });
+    if (summary !== found[0]) context.terminal.write('\n');
+    print(context.terminal, 'table', asScreen(undefined, formats));
+  }
+  return found.length > 0;
+}

@@ -1,0 +1,111 @@
+/** What `pods` reads on a terminal: the present of all pods, and the peaks of its rows. */
+
+import { describeError } from '../../base/foundation/errors.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
+import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { allWorkloads, type RankedPod, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
+import { ifPrometheusIsFound } from '../../sources/incidents/records.ts';
+import { UnusableInputsError } from '../../sources/refresh.ts';
+import type { Needs, Source } from '../../sources/source.ts';
+import { readWorkloadPeaks } from '../../sources/workloads/peaks.ts';
+import type { CommandContext } from './command-context.ts';
+import { type LoadedSource, load, sourceContext } from './load-source.ts';
+import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod-choice.ts';
+import { withBackend } from './prometheus-source.ts';
+import { workloadRows } from './views/workload-rows.ts';
+
+interface ScreenRows {
+  readonly choice: PodChoice;
+  readonly team: ChosenTeam | undefined;
+  /** The rank at the peaks depends on all pods of a node. */
+  readonly hasPeakRanks: boolean;
+}
+
+/** @throws CommandError, NotFoundError, PrometheusError */
+export async function podsWithPeaks(
+  { choice, team, hasPeakRanks }: ScreenRows,
+  present: Snapshot,
+  backend: Backend,
+): Promise<readonly Pod[]> {
+  const isChosen = choiceFilter(choice, present);
+  const isInTeam = team && (await teamFilter(team, present, backend));
+  const hasRow = (pod: Pod): boolean => isChosen(pod) && !isCriticalPod(pod) && (isInTeam?.(pod) ?? true);
+  return present.nodes.flatMap((node) => {
+    const pods = node.pods.map(({ pod }) => pod);
+    return hasPeakRanks && pods.some(hasRow) ? pods : pods.filter(hasRow);
+  });
+}
+
+/** A table of workloads needs no peaks of single pods, but those of a few old ones show whether the store has gaps. */
+export async function oldPods(present: Snapshot): Promise<readonly Pod[]> {
+  const pods = present.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
+  return sortBy(pods, ({ workload }) => ['DaemonSet', 'StatefulSet'].indexOf(workload.kind), {
+    isDescending: true,
+  }).slice(0, 3);
+}
+
+interface LoadedPeaks {
+  readonly peaks: readonly WorkloadPeak[];
+  /** True if only the workloads with the highest current usage were read. */
+  readonly isPartial: boolean;
+}
+
+/** The week of this many pods costs Prometheus about 15 seconds of CPU time. */
+const maxPodsAtOnce = 2_000;
+
+/**
+ * The peaks of the workloads of these pods. Undefined if a query fails.
+ * @param isShortened true if the table keeps only the rows of `workloadRows`.
+ */
+export async function loadWorkloadPeaks(
+  { source, loaded: { snapshot, fallback } }: LoadedSource,
+  chosen: readonly RankedPod[],
+  isShortened: boolean,
+  context: CommandContext,
+): Promise<LoadedPeaks | undefined> {
+  const read = fallback ?? source;
+  if (read.kind !== 'prometheus') return { peaks: allWorkloads(snapshot), isPartial: false };
+  const withRatio = chosen.map(({ pod }) => pod).filter(({ requestBytes }) => requestBytes);
+  const isPartial = withRatio.length > maxPodsAtOnce;
+  const shownWith = (peaks: readonly WorkloadPeak[] | undefined): string[] =>
+    workloadRows(chosen, peaks, isPartial).shown.map(({ workload }) => workloadText(workload));
+  const busiest = isPartial ? new Set(shownWith(undefined)) : undefined;
+  const pods = withRatio.filter((pod) => busiest?.has(ownerText(pod)) ?? true);
+  const question = { snapshot, pods, shownWith: isShortened ? shownWith : undefined };
+  if (pods.length === 0) return { peaks: [], isPartial };
+  try {
+    const { peaks, failure } = await withBackend(read, context, (backend) =>
+      readWorkloadPeaks(question, backend),
+    );
+    if (failure !== undefined) context.note(`a ratio may include a rollback or a fixed leak: ${failure}`);
+    return { peaks, isPartial };
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    context.note(`the peaks of workloads could not be read: ${describeError(error)}`);
+    return undefined;
+  }
+}
+
+/** Reads the Prometheus of a running cluster. Undefined if there is none that works, so that the kubelets can still be read. */
+export async function loadOwnPrometheus(
+  source: Source,
+  context: CommandContext,
+  needs: Needs,
+): Promise<LoadedSource | undefined> {
+  if (source.kind !== 'live') return undefined;
+  try {
+    return await ifPrometheusIsFound(source, sourceContext(context), async (prometheus) => ({
+      source: prometheus,
+      loaded: await load(prometheus, context, needs),
+    }));
+  } catch (error) {
+    if (!(error instanceof PrometheusError || error instanceof UnusableInputsError)) throw error;
+    context.note(`the cluster's Prometheus could not be read: ${describeError(error)}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,35 @@
+import { type NodePool, nodePools } from '../../plan/placement/node-pools.ts';
+import { extraProblems } from '../../rank/cluster/extra-problems.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { poolNames } from '../../sources/extras/pool-facts.ts';
+import { applyExtrasOnce } from '../../sources/extras/snapshot-extra.ts';
+import type { Source, SourceOfNow } from '../../sources/source.ts';
+import type { PoolNames } from '../answers/pool-rows.ts';
+import type { CommandContext } from './command-context.ts';
+import { withBackend } from './prometheus-source.ts';
+
+interface LoadedSource {
+  readonly snapshot: Snapshot;
+  readonly source: Exclude<Source, SourceOfNow>;
+  readonly context: CommandContext;
+}
+
+/** Empty if they are unknown. A snapshot has no labels of nodes. */
+export async function loadPools({ snapshot, source, context }: LoadedSource): Promise<readonly NodePool[]> {
+  if (source.kind === 'snapshot') return [];
+  const { runner } = await withBackend(source, context, (backend) =>
+    applyExtrasOnce([poolNames], backend, { snapshot }),
+  );
+  const read = runner.resultOf(poolNames);
+  for (const { message } of extraProblems(runner.states())) context.note(message);
+  return read ? nodePools(snapshot.nodes, read.traits) : [];
+}
+
+export async function loadPoolNames(source: LoadedSource): Promise<PoolNames> {
+  return new Map(
+    (await loadPools(source)).flatMap(({ name, nodes }) =>
+      nodes.map(({ node }) => [joinKey(node.cluster, node.name), name] as const),
+    ),
+  );
+}

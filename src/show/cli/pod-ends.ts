@@ -1,0 +1,93 @@
+import { describeError } from '../../base/foundation/errors.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
+import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { listWorkloadEvictions } from '../../sources/incidents/eviction-list.ts';
+import { findKills } from '../../sources/incidents/kill-list.ts';
+import type { CommandContext } from './command-context.ts';
+import { historyContext, type LoadedSource } from './load-source.ts';
+import { withBackend } from './prometheus-source.ts';
+
+const searchedMs = 7 * 86_400_000;
+
+/** The last kill of each of these containers. One that no record has is of unknown time and cause. */
+export async function readLastKills(
+  pod: Pod,
+  containers: readonly string[],
+  { source, loaded }: LoadedSource,
+  context: CommandContext,
+): Promise<readonly PodEnd[]> {
+  if (containers.length === 0) return [];
+  const { cluster, namespace, name } = pod;
+  const isWanted = (end: PodEnd): boolean => mayBeSamePod(end, { cluster, namespace, name });
+  const nowMs = context.clock();
+  const search = { namespace, name, sinceMs: nowMs - searchedMs, nowMs };
+  const ends: readonly PodEnd[] =
+    source.kind === 'prometheus'
+      ? await withBackend(source, context, (backend) =>
+          findKills(backend, search, { isWanted }).then(
+            ({ kills }) => kills,
+            (error: unknown) => {
+              // The cause is then left open.
+              if (error instanceof PrometheusError) return [];
+              throw error;
+            },
+          ),
+        )
+      : (loaded.kills ?? []).filter(isWanted);
+  const { uid, node, workload } = pod;
+  const unrecorded = { cluster, namespace, name, uid, node, afterMs: undefined, beforeMs: undefined };
+  return containers.map((container) => ({
+    ...(ends.find((one) => one.container === container) ?? {
+      ...unrecorded,
+      container,
+      cause: 'oom_killed',
+      evidence: 'status',
+    }),
+    workload,
+  }));
+}
+
+/** The last kill of any pod of its workload, if the history has it. */
+export async function readWorkloadKill(
+  { cluster, namespace, workload }: Pod,
+  { source }: LoadedSource,
+  context: CommandContext,
+): Promise<readonly PodEnd[]> {
+  if (source.kind !== 'prometheus') return [];
+  const nowMs = context.clock();
+  const name = `${workload.kind}/${ownerNameOf(workload.name)}`;
+  const search = { namespace, name, sinceMs: nowMs - searchedMs, nowMs };
+  const records = { isWanted: (end: PodEnd) => end.cluster === cluster, isOnlyLast: true };
+  try {
+    return (await withBackend(source, context, (backend) => findKills(backend, search, records))).kills;
+  } catch (error) {
+    if (error instanceof PrometheusError) return [];
+    throw error;
+  }
+}
+
+/** Those of the pod's workload, newest first. Undefined if they cannot be read. */
+export async function readEvictions(
+  pod: Pod,
+  { source, loaded }: LoadedSource,
+  context: CommandContext,
+): Promise<readonly PodEnd[] | undefined> {
+  const { cluster, namespace, workload } = pod;
+  const isOwn = (end: PodEnd): boolean =>
+    (end.cluster ?? cluster) === cluster &&
+    end.namespace === namespace &&
+    ownerNameOf(end.workload?.name ?? '') === ownerNameOf(workload.name);
+  if (source.kind !== 'prometheus') return loaded.ends?.filter(isEviction).filter(isOwn);
+  const nowMs = context.clock();
+  try {
+    const search = { namespace, pod, sinceMs: nowMs - searchedMs, nowMs };
+    const evictions = await listWorkloadEvictions(source, search, historyContext(context));
+    return evictions.filter(isOwn).sort(newestFirst);
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    context.note(`its evictions are unknown: ${describeError(error)}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,143 @@
+/** The review as JSON, YAML and CSV. */
+
+import { compareText } from '../../../base/foundation/text.ts';
+import { exceptionText } from '../../../explain/sizing/exceptions.ts';
+import { abstentions } from '../../../explain/sizing/recommendation.ts';
+import type { NodePool } from '../../../plan/placement/node-pools.ts';
+import type { ScopedReview } from '../../../plan/review/choice.ts';
+import { entryOf } from '../../../plan/review/plan.ts';
+import { boundsExceededByReview } from '../../../plan/review/raises.ts';
+import type { WorkloadReview } from '../../../plan/review/review.ts';
+import { limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
+import { planFields } from '../../answers/plan.ts';
+import { capacityRows } from '../../answers/pool-rows.ts';
+import { clusterField } from '../../answers/schema.ts';
+import { firstChanges } from '../../report/first-changes.ts';
+import { costsOf, groupTotals, plannedAmounts } from '../../report/group-totals.ts';
+import type { Report } from '../../report/report.ts';
+import { reviewTotals } from '../../report/scope.ts';
+import { findingsOf } from '../../report/text.ts';
+import { windowEventsOf } from '../../report/window-events.ts';
+import { csvText } from '../terminal/output.ts';
+import { floorOf, spareNodesOf } from './older-names.ts';
+
+/** A workload in JSON and CSV. */
+const fields = {
+  namespace: ({ workload }) => workload.namespace,
+  workloadKind: ({ workload }) => workload.kind,
+  workload: ({ workload }) => workload.name,
+  replicas: ({ replicas }) => replicas,
+  requestBytes: ({ requestBytes }) => requestBytes ?? null,
+  peakBytes: ({ hourly }) => hourly?.peakBytes ?? null,
+  p99Bytes: ({ hourly }) => hourly?.p99Bytes ?? null,
+  p95Bytes: ({ hourly }) => hourly?.p95Bytes ?? null,
+  timeOverRequestRatio: ({ hourly }) => hourly?.timeOverRequestRatio ?? null,
+  oomKills: ({ oomKills }) => oomKills ?? null,
+  recommendedRequestBytes: ({ recommendation }) => recommendation.requestBytes ?? null,
+  margin: ({ recommendation: one }) => (one.abstention === undefined ? one.margin : null),
+  setBy: ({ recommendation: one }) => (one.abstention === undefined ? (one.setBy ?? null) : null),
+  confidence: ({ confidence }) => confidence ?? null,
+  observedHours: ({ hourly }) => hourly?.observedHours ?? 0,
+  noRecommendation: ({ recommendation: { abstention } }) =>
+    abstention === undefined ? null : abstentions[abstention],
+  /** Of all replicas together; negative = freed. */
+  changeBytes: ({ effect }) => effect?.changeBytes ?? null,
+  evictedAfterBytes: ({ evictedAfterBytes }) => evictedAfterBytes ?? null,
+  podsLeavingFirstGroup: ({ effect }) => effect?.podsLeavingFirstGroup ?? null,
+  qosBefore: ({ effect, pods }) => effect?.qosBefore ?? pods[0]?.pod.qosClass ?? null,
+  qosAfter: ({ effect }) => effect?.qosAfter ?? null,
+} as const satisfies Record<string, (review: WorkloadReview) => string | number | null>;
+
+type ReviewRow = { readonly [Name in keyof typeof fields]: ReturnType<(typeof fields)[Name]> };
+
+function reviewRow(review: WorkloadReview): ReviewRow & { readonly cluster?: string } {
+  const row = Object.entries(fields).map(([name, read]) => [name, read(review)]);
+  return { ...clusterField(review.workload.cluster), ...(Object.fromEntries(row) as ReviewRow) };
+}
+
+export function reviewDocument(review: Report, evaluatedAtMs: number) {
+  const { source, workloads, nodes, cluster, gaps, findingGaps, failures = [], price, teamOf } = review;
+  const totals = reviewTotals(review);
+  const { memory, ...sums } = cluster;
+  return {
+    evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+    source,
+    filters: review.filters ?? null,
+    totals,
+    plan: plannedAmounts(review),
+    gaps: [...gaps, ...findingGaps, ...failures],
+    exceededBounds: boundsExceededByReview(review),
+    unusedExceptions: review.unusedExceptions,
+    cluster: { ...memory, ...sums },
+    changeFirst: firstChanges(review),
+    window: windowEventsOf(review),
+    spareNodes: spareNodesOf(review),
+    capacity: review.capacity ? capacityRows(review.capacity, review.windowSeconds ?? 0) : null,
+    teamLabel: review.teamLabel ?? null,
+    groups: groupTotals(review),
+    costs: price === undefined ? null : { ...price, ...costsOf(totals, price, review) },
+    tradeOff: review.tradeOff ?? null,
+    trend: review.trend ?? null,
+    nodes: nodes.map(({ cluster: ofNode, name, ...node }) => ({
+      ...clusterField(ofNode),
+      node: name,
+      ...node,
+    })),
+    workloads: workloads.map((one) => ({
+      ...reviewRow(one),
+      floor: floorOf(one),
+      limitToRaiseBytes: limitToRaiseOf(one) ?? null,
+      patchedRequestBytes: one.patchedRequestBytes ?? null,
+      exception: exceptionText(one) ?? null,
+      peakRevisions: one.revisions?.peakRevisions ?? [],
+      rolledBack: one.revisions?.rolledBack ?? [],
+      ...(teamOf && { team: teamOf(one.workload) ?? null }),
+      ...planFields(entryOf(one, review)),
+      containers: one.containers,
+      findings: findingsOf(one, review),
+      killFixRequestBytes: entryOf(one, review)?.killFix?.requestBytes ?? null,
+    })),
+  };
+}
+
+/** Every line has the source, because it shows which data is missing. */
+export function reviewCsv(
+  review: ScopedReview,
+  hasClusterLabel: boolean,
+  pools: readonly NodePool[] = [],
+): string {
+  const { source, workloads, teamOf } = review;
+  const poolOf = new Map(
+    pools.flatMap(({ name, nodes }) => nodes.flatMap(({ pods }) => pods.map((one) => [one, name] as const))),
+  );
+  return csvText(
+    [
+      'source',
+      ...(hasClusterLabel ? ['cluster'] : []),
+      ...Object.keys(fields),
+      'findings',
+      'floor',
+      'limitToRaiseBytes',
+      'exception',
+      ...Object.keys(planFields(undefined)),
+      'peakRequestRatio',
+      'rank',
+      'team',
+      'pool',
+    ],
+    workloads.map((one) => ({
+      source,
+      ...reviewRow(one),
+      findings: one.findings.map(({ id }) => id).join(' '),
+      limitToRaiseBytes: limitToRaiseOf(one) ?? null,
+      floor: floorOf(one),
+      exception: exceptionText(one) ?? null,
+      ...planFields(entryOf(one, review)),
+      peakRequestRatio:
+        one.hourly && one.requestBytes ? Number((one.hourly.peakBytes / one.requestBytes).toFixed(3)) : null,
+      rank: one.pods.flatMap(({ now }) => now.rank ?? []).sort((a, b) => a - b)[0] ?? null,
+      team: teamOf?.(one.workload) ?? null,
+      pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
+    })),
+  );
+}

@@ -1,0 +1,96 @@
+/** What `review --write` tells the user about the workloads that are not in the pull request. */
+
+import { enumerate, sentences } from '../../../base/foundation/words.ts';
+import { memoryList } from '../../../explain/sizing/workload-patch.ts';
+import { nameOf } from '../../../plan/review/review.ts';
+import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { OtherResource } from '../../../sources/pods/other-resources.ts';
+import type { Section } from '../../report/report.ts';
+import { changeText, sidecarNote } from './change-text.ts';
+import type { Proposal } from './pull-request.ts';
+
+interface Remainder {
+  readonly proposals: readonly Proposal[];
+  /** What can't be rendered. */
+  readonly failures: readonly string[];
+  /** Of the pods that `podToCopy` names. Undefined if unknown. */
+  readonly otherResources: readonly OtherResource[] | undefined;
+}
+
+/** A pod of a workload that is left and has no line to change, so that it needs a whole `resources` block. */
+export function podToCopy({ status, pointers, change }: Proposal): Pod | undefined {
+  return status === 'left' && !pointers.some(({ hasAmount }) => hasAmount) ? change.pods[0]?.pod : undefined;
+}
+
+/** By what is left to do. */
+export function notEditedGroups({ proposals, failures, otherResources }: Remainder): readonly Section[] {
+  const withStatus = (status: Proposal['status']): Proposal[] =>
+    proposals.filter((one) => one.status === status);
+  const namesOf = (all: readonly Proposal[]): string[] =>
+    sentences(all.length > 0 && all.map(({ change }) => nameOf(change.review)).join(', '));
+  const [present, absent, left] = [withStatus('present'), withStatus('absent'), withStatus('left')];
+  const unread = absent.length + left.length > 0 ? failures : [];
+  return [
+    {
+      title: 'Change by hand',
+      lines: [
+        ...left.map((one) => leftNote(one, otherResources)),
+        ...proposals.flatMap((one) =>
+          one.leftChanges?.length ? `${nameOf(one.change.review)}: ${sidecarNote(one)}` : [],
+        ),
+      ],
+    },
+    { title: 'Deploy what is already in the repository', lines: namesOf(present) },
+    {
+      title: `Not found${failures.length > 0 ? ' in what could be read' : ''}, so try another folder`,
+      lines: namesOf(absent),
+    },
+    {
+      title: 'Not read',
+      lines: sentences(
+        ...unread.slice(0, maxUnreadFiles),
+        unread.length > maxUnreadFiles && `and ${unread.length - maxUnreadFiles} more`,
+      ),
+    },
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+const maxUnreadFiles = 3;
+
+function leftNote(proposal: Proposal, otherResources: Remainder['otherResources']): string {
+  const { change, wanted, reason, pointers } = proposal;
+  const lines = pointers.map(({ file, line }) => `${file}:${line}`).join(' or ');
+  const blocks = resourceBlocks(proposal, otherResources);
+  const step =
+    blocks.length > 0
+      ? `Set ${blocks.join('; ')}`
+      : `Change ${enumerate(wanted.changes.map(changeText), Infinity)}`;
+  return `${nameOf(change.review)}: ${reason}. ${step}${lines && `, probably at ${lines}`}.`;
+}
+
+/** Complete or not at all, because some charts drop all their defaults as soon as `resources` is set. */
+function resourceBlocks(proposal: Proposal, otherResources: Remainder['otherResources']): string[] {
+  const { containers, changes } = proposal.wanted;
+  const pod = podToCopy(proposal);
+  if (pod === undefined || otherResources === undefined) return [];
+  return containers.flatMap(({ name, requestBytes, limitBytes }) => {
+    const own = changes.filter(({ container }) => container === name);
+    const others = otherResources.filter(
+      (one) => one.namespace === pod.namespace && one.pod === pod.name && one.container === name,
+    );
+    const fields = (
+      [
+        ['requests', requestBytes],
+        ['limits', limitBytes],
+      ] as const
+    ).flatMap(([field, current]) => {
+      const bytes = own.find((one) => one.field === field)?.toBytes ?? current;
+      const amounts = sentences(
+        ...others.filter((one) => one.field === field).map((one) => `${one.name}: ${one.quantity}`),
+        bytes !== undefined && `memory: ${memoryList(bytes).memory}`,
+      );
+      return amounts.length === 0 ? [] : `${field}: {${amounts.join(', ')}}`;
+    });
+    return own.length === 0 ? [] : `the resources of ${name} to {${fields.join(', ')}}`;
+  });
+}

@@ -1,0 +1,32 @@
+/** Fields of earlier releases, computed from today's review. */
+
+import type { WorkloadReview } from '../../../plan/review/review.ts';
+import { isAddedOnDemand } from '../../../rank/cluster/node-supply.ts';
+import { clusterField } from '../../answers/schema.ts';
+import type { Report } from '../../report/report.ts';
+
+type Floor = 'minimum' | 'init_container';
+
+/** `setBy`, if it is a lower bound of the request. */
+export function floorOf({ recommendation }: WorkloadReview): Floor | null {
+  if (recommendation.abstention !== undefined) return null;
+  const { setBy } = recommendation;
+  return setBy === 'minimum' || setBy === 'init_container' ? setBy : null;
+}
+
+interface SpareNodes {
+  readonly cluster?: string;
+  readonly nodes: number;
+  readonly spareNodes: number | undefined;
+  readonly addsNodes?: true;
+}
+
+/** The field `spareNodes`, which `capacity` includes. */
+export function spareNodesOf({ capacity, rankedNodes }: Report): readonly SpareNodes[] | null {
+  if (capacity === undefined) return null;
+  return capacity.map(({ cluster, spareNodes, isAutoscaled }) => {
+    const own = rankedNodes.filter(({ node }) => node.cluster === cluster);
+    const addsNodes = isAutoscaled || own.every(({ node }) => isAddedOnDemand(node));
+    return { ...clusterField(cluster), nodes: own.length, spareNodes, ...(addsNodes && { addsNodes }) };
+  });
+}

@@ -1,0 +1,94 @@
+/** The opening of a review in a terminal: the answer, the table of pools, and what each pool needs. */
+
+import { printable } from '../../../base/foundation/text.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { maxNames } from '../../answers/pool-summary.ts';
+import {
+  clusterTable,
+  legendOf,
+  type PoolRow,
+  poolTable,
+  tableNotes,
+  widePoolTable,
+} from '../../answers/pool-table.ts';
+import { summaryLines } from '../../answers/pool-wording.ts';
+import { openingCapacity, type Report, removalNotes } from '../../report/report.ts';
+import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
+import { foldedLines, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+
+/** More would push the plan off the screen. */
+const maxRows = 8;
+/** A longer name gets its own line. */
+const longestName = 20;
+
+export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
+  const clusters = openingCapacity(report);
+  if (clusters.length === 0) return [];
+  const all = poolTable(clusters);
+  const wrapped = (lines: readonly string[]): string[] => lines.flatMap((line) => wrap(line, layout));
+  const commandText = (command: string): string => layout.colors.cyan(printable(command));
+  const summary = summaryLines(clusters).flatMap(({ text, command }) =>
+    command ? `${text} ${commandText(command)}` : wrap(text, layout).map(layout.colors.bold),
+  );
+  const waiting = clusters.flatMap(({ waitingPods }) => waitingPods ?? []);
+  if (showsDetails(layout) && waiting.length > maxNames)
+    summary.push(...wrap(`These pods wait for a node: ${waiting.join(', ')}.`, layout));
+  const steps = [
+    ...wrapped(removalNotes(clusters)),
+    ...clusters.flatMap(({ drainCommands }) => drainCommands.map((command) => `  ${commandText(command)}`)),
+  ];
+  // Programs find the released table by its header, and a row by its first word.
+  if (!layout.isFolded) {
+    const ofPools = wrapped(all.rows.flatMap(({ name, advice }) => (advice ? `- ${name}: ${advice}` : [])));
+    const notes = wrapped(tableNotes({ ...all, columns: [] }));
+    return [poolDetails(report, layout), [...summary, ...ofPools, ...steps, ...notes]];
+  }
+  const isCut = !showsDetails(layout) && all.rows.length > maxRows;
+  const isByCluster = isCut && clusters.length > 1;
+  const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
+  const shown = rows.filter(
+    ({ spareNodes, pools }, i) =>
+      !isCut ||
+      i < maxRows ||
+      (!isByCluster && (spareNodes === 0 || pools[0]?.removableNodesAfterPlan.length)),
+  );
+  const notes = sentences(
+    shown.length < rows.length && `${rows.length - shown.length} more with --verbose.`,
+    ...tableNotes({ columns, rows: shown }),
+  );
+  const advice = adviceLines(
+    shown.filter((row) => row.advice),
+    layout,
+  );
+  const gap = advice.length > 0 ? [''] : [];
+  return [
+    isByCluster ? [] : summary,
+    [
+      ...screenTable(columns, shown, layout),
+      ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : gap),
+      ...advice,
+    ],
+    steps,
+  ];
+}
+
+/** The requests of now and of the plan, and the verdicts. */
+export function poolDetails(report: Report, layout: Layout): Block {
+  const { columns, rows } = widePoolTable(openingCapacity(report), report.windowSeconds ?? 0);
+  return [
+    ...screenTable(columns, rows, layout),
+    ...legendOf({ columns, rows }).flatMap((text) => foldedLines(text, layout)),
+  ];
+}
+
+function adviceLines(rows: readonly PoolRow[], layout: Layout): Block {
+  const indent =
+    2 + Math.max(0, ...rows.map(({ name }) => name.length).filter((length) => length <= longestName));
+  return rows.flatMap((row) => {
+    const { name } = row;
+    const label = layout.colors.cyan(printable(name));
+    const [first = '', ...more] = wrap(row.advice ?? '', layout, { indent });
+    return name.length > longestName ? [label, first, ...more] : [label + first.slice(name.length), ...more];
+  });
+}

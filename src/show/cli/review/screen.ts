@@ -1,0 +1,177 @@
+/** The review on one screen: its pools, and the most important changes. */
+
+import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
+import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
+import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
+import { entryOf, planOf } from '../../../plan/review/plan.ts';
+import { needsHigherLimit } from '../../../plan/review/plan-notes.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import {
+  type Change,
+  type ChangeGroup,
+  changeGroups,
+  hiddenText,
+  isQuietAddOn,
+  noRequestReason,
+  ownerlessRemarks,
+  reasonText,
+  rolloutRemarks,
+} from '../../report/change-list.ts';
+import { headlineOf, killFixesOf } from '../../report/plan-section.ts';
+import type { Report } from '../../report/report.ts';
+import { bindingText, priceOfRequests } from '../../report/savings.ts';
+import { plannedTotals, reviewTotals } from '../../report/scope.ts';
+import { shortNameOf, shortRatioText } from '../../report/text.ts';
+import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
+import { bar, fills } from '../terminal/charts.ts';
+import { type Block, commandField, field } from '../terminal/screen.ts';
+import { type Column, tableParts, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { withUnits } from '../terminal/typography.ts';
+import { poolBlocks } from './pools.ts';
+
+/** @param command applies the changes. Undefined if none can. */
+export function reviewBlocks(report: Report, command: string | undefined, layout: Layout): readonly Block[] {
+  const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
+  const { requestedBytes } = reviewTotals(report);
+  const isWhole = listsAllChanges(report, layout);
+  const groups = changeGroups(report, { isWhole });
+  const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
+  const pools = poolBlocks(report, layout);
+  // The pools say what fills their nodes. Otherwise it matters only for a price.
+  const isBindingAsked =
+    freed > 0 &&
+    ((report.filters === undefined && pools.length === 0) || priceOfRequests(report) !== undefined);
+  return [
+    ...pools,
+    [
+      ...wrap(headlineOf(report), layout).map(layout.colors.bold),
+      ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),
+      ...(requestedBytes && patched > 0 && pools.length === 0 && killFixesOf(report).length === 0
+        ? barLines(requestedBytes, requestedBytes + added - freed, layout)
+        : []),
+      ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
+    ],
+    [...planLines(groups, report, layout), ...(rest === '' ? [] : wrap(rest, layout))],
+    [
+      ...remarksOn(report, hiddenText(groups) === undefined).flatMap((text) => field('note', text, layout)),
+      ...(command === undefined ? [] : applyLines(report, command, layout)),
+    ],
+  ];
+}
+
+/** A pipe and the wide output have a table of all workloads instead. */
+export function listsAllChanges({ source }: Report, { isFolded, isVerbose, isWide }: Layout): boolean {
+  return source !== 'snapshot' && isFolded === true && isVerbose === true && !isWide;
+}
+
+/** The flag that ends OOM kills also applies to other workloads, whose rows don't show that. */
+function applyLines(report: Report, command: string, layout: Layout): Block {
+  if (killFixesOf(report).length === 0)
+    return plannedTotals(report)?.patched ? commandField('apply', command, layout) : [];
+  const others = report.workloads.filter((review) => {
+    const entry = entryOf(review, report);
+    return (
+      (entry?.status === 'ready' || entry?.status === 'needs_decision') &&
+      !entry.killFix &&
+      needsHigherLimit(review)
+    );
+  });
+  const effect =
+    others.length > 0 &&
+    `The flag also raises the limit and the request of ${enumerate(others.map(shortNameOf), 2)}.`;
+  return [...commandField('apply', command, layout), ...field('', effect, layout)];
+}
+
+/** A reason gets its own line if it would have fewer characters next to its row. */
+const minReasonWidth = 22;
+/** A reason that would take more lines next to its row goes below it, where it has the whole width. */
+const maxReasonLines = 3;
+
+/** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
+function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layout): Block {
+  const { width = Number.POSITIVE_INFINITY, colors } = layout;
+  const shown = groups.flatMap(({ title, shown: changes }) =>
+    changes.map((change, i) => ({ ...change, heading: i === 0 ? title : undefined })),
+  );
+  const room = Math.min(width, 100) - minReasonWidth;
+  if (shown.length === 0) return [];
+  const { titles, rowLines } = tableParts(columnsFor(layout), shown, { typography: withUnits, ...layout });
+  const indent = 2 + Math.max(titles.length, ...rowLines.flat().map(({ length }) => length));
+  const isOnSameLine = indent <= room || layout.width === undefined;
+  const withReason = (own: Block, reason: string): Block => {
+    const [first = '', ...more] = isOnSameLine ? wrap(reason, layout, { indent }) : [];
+    // The row already shows that there is no request.
+    if (!isOnSameLine || more.length >= maxReasonLines)
+      return reason === noRequestReason ? own : [...own, ...wrap(reason, layout, { indent: 6 })];
+    const [cells = ''] = own;
+    return [cells + first.slice(cells.length), ...more];
+  };
+  const lines = shown.flatMap((row, i) => [
+    ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
+    ...withReason(rowLines[i] ?? [], reasonText(row, report)),
+  ]);
+  return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
+}
+
+function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {
+  const line = (label: string, bytes: number): string[] =>
+    field(
+      label,
+      `${bar([[bytes, fills.solid]], Math.max(nowBytes, afterBytes))}  ${readableBytes(bytes)} requested`,
+      layout,
+    );
+  return [...line('now', nowBytes), ...line('after', afterBytes)];
+}
+
+/** The amount is exact, because it goes into a manifest. */
+const requestText = (bytes: number | undefined): string => (bytes ? formatMebibytes(bytes) : 'none');
+
+/** A pipe keeps the released titles, and has the peak in place of the ratio. */
+function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
+  return [
+    { title: 'WORKLOAD', isName: true, text: ({ review }) => `  ${shortNameOf(review)}` },
+    { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
+    {
+      title: isFolded ? '  NEW' : '',
+      text: ({ entry, cut }) => {
+        const { requestBytes = cut?.requestBytes } = advisedChange(entry);
+        return requestBytes ? `→ ${requestText(requestBytes)}` : '  stays';
+      },
+    },
+    isFolded
+      ? { title: 'RATIO', align: 'right', text: ({ review }) => shortRatioText(review) }
+      : {
+          title: 'PEAK',
+          align: 'right',
+          text: ({ review: { hourly } }) => (hourly ? readableBytes(hourly.peakBytes) : '?'),
+        },
+  ];
+}
+
+/** What the changes leave out. A shortened list already ends with a line about the rest. */
+function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
+  const plan = report.source === 'snapshot' ? undefined : planOf(report);
+  const own = report.workloads.filter((review) => !isQuietAddOn(review, report));
+  const addOns = report.workloads.length - own.length;
+  const small = own.filter((review) => plan?.get(review)?.obstacle?.kind === 'small').length;
+  const systemUseOf = findSystemUse(report.rankedNodes);
+  // The answer about the pools names these nodes.
+  const nodes =
+    report.filters || report.capacity?.length
+      ? []
+      : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
+  const unsized = own.filter(({ recommendation }) => recommendation.abstention !== undefined);
+  const leftOut = sentences(
+    small > 0 && `${small} not worth a restart`,
+    unsized.length > 0 && `${unsized.length} without a recommendation`,
+    addOns > 0 && `${count(addOns, 'add-on')} of the provider`,
+  );
+  return sentences(
+    nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
+    isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
+    ...ownerlessRemarks(report),
+    ...rolloutRemarks(report),
+  );
+}

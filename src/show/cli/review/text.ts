@@ -1,0 +1,178 @@
+/** The review in a terminal and in Markdown. */
+
+import { printable } from '../../../base/foundation/text.ts';
+import { count, sentences } from '../../../base/foundation/words.ts';
+import { entryOf } from '../../../plan/review/plan.ts';
+import type { WorkloadReview } from '../../../plan/review/review.ts';
+import { poolTable, tableNotes } from '../../answers/pool-table.ts';
+import { summaryLines } from '../../answers/pool-wording.ts';
+import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
+import {
+  findingList,
+  firstChangesTitle,
+  type ListedSubject,
+  noChangeText,
+  otherFindingsTitle,
+} from '../../report/finding-list.ts';
+import { groupTable } from '../../report/group-totals.ts';
+import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
+import { periodText, reviewTitle } from '../../report/heading.ts';
+import { notReadySection } from '../../report/plan-section.ts';
+import { openingCapacity, type Report, removalNotes, type Section } from '../../report/report.ts';
+import { bindingText } from '../../report/savings.ts';
+import { columnsOf, foundIn, listedNameOf, remedyText } from '../../report/text.ts';
+import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
+import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { poolDetails } from './pools.ts';
+import { listsAllChanges, reviewBlocks } from './screen.ts';
+
+/** More would push the workloads off the second screen. */
+const maxGroups = 8;
+
+/** A part that an option asks for, and that therefore follows the screen without `--verbose`. */
+export type ReviewPart = 'trend' | 'groups' | 'workloads' | 'findings';
+
+interface ReviewQuestion {
+  /** Applies the changes. Undefined if no command can. */
+  readonly command?: string | undefined;
+  readonly asked?: readonly ReviewPart[];
+}
+
+/** The screen of the plan, then the parts that were asked for, then the other details. */
+export function reviewText(report: Report, { command, asked = [] }: ReviewQuestion, layout: Layout): string {
+  const { state, sections } = reviewHead(report);
+  const listsAll = layout.isWide === true || report.filters?.workloads !== undefined;
+  const isWhole = listsAllChanges(report, layout);
+  const withRow = new Set(
+    report.workloads.filter((review) => isWhole && entryOf(review, report)).map(listedNameOf),
+  );
+  // After the whole list of changes, the table only adds why the other workloads have no amount.
+  const isRest = isWhole && !asked.includes('workloads');
+  const rest = report.workloads.filter((review) => !isRest || !withRow.has(listedNameOf(review)));
+  const listed = rest.filter(
+    (review) => listsAll || (isRest ? review.recommendation.abstention : !isUnchanged(review)),
+  );
+  const unchanged = rest.length - listed.length;
+  const groups = groupTable(report, layout.isWide ? undefined : maxGroups, !layout.isFolded);
+  const addOns = new Set(
+    report.workloads.filter((review) => isWhole && isQuietAddOn(review, report)).map(listedNameOf),
+  );
+  const found = foundIn(report).filter(
+    ([subject, { id }]) =>
+      asked.includes('findings') || !(addOns.has(subject) || (withRow.has(subject) && saidByRow.has(id))),
+  );
+  const trend = trendSection(report);
+  const notes = sentences(
+    ...state.filter((line) => line !== bindingText(report)),
+    unchanged > 0 &&
+      `Not listed: ${count(unchanged, 'workload')} whose request can stay. --output wide lists all.`,
+    ...reviewNotes(report),
+  );
+  const sectionLines = ({ title, lines }: Section): Block =>
+    titled(
+      title,
+      lines.flatMap((line) => wrap(line, layout, { indent: 2, hang: 2 })),
+      layout,
+    );
+  const parts: Readonly<Record<ReviewPart, Block>> = {
+    trend: sectionLines(trend),
+    groups: groups === undefined ? [] : table(groups.columns, groups.rows, layout),
+    workloads:
+      isRest && listed.length === 0 ? [] : table(columnsOf(report, !layout.isFolded), listed, layout),
+    findings: titled(
+      `Findings: ${found.length}${layout.isFolded ? inWindow(report) : ''}`,
+      found.flatMap(([subject, finding]) => [
+        `${layout.colors.cyan(finding.title)}: ${printable(subject)}`,
+        ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),
+        ...wrap(`→ ${remedyText(finding)}`, layout, { indent: 4, hang: 2 }),
+      ]),
+      layout,
+    ),
+  };
+  // A snapshot has no plan to show. In a pipe, the tables keep their released order.
+  const first = layout.isFolded
+    ? partNames.filter(
+        (name) => asked.includes(name) || (name === 'workloads' && report.source === 'snapshot'),
+      )
+    : [];
+  const blocks = (): readonly Block[] => [
+    ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
+    layout.isFolded ? poolDetails(report, layout) : [],
+    ...(isWhole ? sections : [notReadySection(report), ...sections])
+      .filter(({ title }) => title !== trend.title)
+      .map(sectionLines),
+    titled('Notes', bullets(notes, layout), layout),
+  ];
+  return withDetails(
+    [...reviewBlocks(report, command, layout), ...first.map((name) => parts[name])],
+    {
+      about: first.length === 0 && found.length > 0 ? 'every change and finding' : 'all details',
+      blocks,
+    },
+    layout,
+  );
+}
+
+/** These findings say no more than the row of their change. */
+const saidByRow: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'over_requested']);
+
+const partNames: readonly ReviewPart[] = ['trend', 'groups', 'workloads', 'findings'];
+
+function isUnchanged({ recommendation, requestBytes, effect, isInDanger }: WorkloadReview): boolean {
+  return !isInDanger && effect?.changeBytes === 0 && recommendation.requestBytes === requestBytes;
+}
+
+const codeLine = (command: string): string => `    ${printable(command)}`;
+
+/** Writes the review for a ticket, a merge request or a chat. */
+export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
+  const { gain, state, gaps, sections } = reviewHead(report);
+  const groups = groupTable(report);
+  const clusters = openingCapacity(report);
+  const pools = poolTable(clusters);
+  const { first, others } = findingList(report);
+  const subjectLines = ({ name, statements }: ListedSubject, marker: string): readonly string[] => [
+    `${marker} **${escapeMarkdown(name)}**`,
+    ...statements.map(({ title, text }) => `   - ${escapeMarkdown(`${title}: ${text}`)}`),
+  ];
+  const headed = (title: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : [`## ${escapeMarkdown(title)}`, '', ...lines];
+  const items = (lines: readonly string[]): readonly string[] =>
+    lines.map((line) => `- ${escapeMarkdown(line)}`);
+  return screenText(
+    [`# ${escapeMarkdown(reviewTitle(report))}`],
+    [`${periodText(report, evaluatedAtMs)}.`],
+    ...summaryLines(clusters).map(({ text, command }) =>
+      command ? [text, '', codeLine(command)] : [`**${escapeMarkdown(text)}**`],
+    ),
+    pools.rows.length === 0 ? [] : markdownTable(pools.columns, pools.rows),
+    tableNotes(pools).map(escapeMarkdown),
+    items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
+    removalNotes(clusters).map(escapeMarkdown),
+    clusters.flatMap(({ drainCommands }) => drainCommands.map(codeLine)),
+    [`**${escapeMarkdown(gain)}**`],
+    items(state),
+    ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
+    headed(
+      firstChangesTitle,
+      first.length === 0 ? [noChangeText] : first.flatMap((subject, i) => subjectLines(subject, `${i + 1}.`)),
+    ),
+    groups === undefined
+      ? []
+      : headed(
+          groups.title,
+          markdownTable(
+            groups.columns.map((column) => ({ ...column, title: column.plainTitle ?? column.title })),
+            groups.rows,
+          ),
+        ),
+    headed(
+      otherFindingsTitle,
+      others.flatMap((subject) => subjectLines(subject, '-')),
+    ),
+    ...sections.map(({ title, lines }) => headed(title, items(lines))),
+    headed('Workloads', markdownTable(columnsOf(report), report.workloads)),
+    headed('Notes', items(reviewNotes(report))),
+  );
+}

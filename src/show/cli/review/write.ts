@@ -1,0 +1,292 @@
+/** `review --write` and `review --patch-dir`: the recommendations as files. */
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Command, Option } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { describeFileFailure } from '../../../base/foundation/files.ts';
+import { withCleanup } from '../../../base/foundation/scratch-folder.ts';
+import { printable } from '../../../base/foundation/text.ts';
+import { count, enumerate } from '../../../base/foundation/words.ts';
+import { PrometheusError } from '../../../base/prometheus/failures.ts';
+import { listDownloadedCharts } from '../../../plan/repository/charts.ts';
+import { type EditedRepository, editRepository } from '../../../plan/repository/edit.ts';
+import { findHeapsAboveHeldLimits } from '../../../plan/repository/held-limits.ts';
+import { Programs } from '../../../plan/repository/programs.ts';
+import { diffOf, saveEdits } from '../../../plan/repository/save.ts';
+import { openWorkingTree } from '../../../plan/repository/working-tree.ts';
+import { runningWorkload } from '../../../plan/repository/workload.ts';
+import type { ScopedReview } from '../../../plan/review/choice.ts';
+import { type PatchSet, planPatchSet } from '../../../plan/review/patch-set.ts';
+import { entryOf } from '../../../plan/review/plan.ts';
+import { nameOf, type Review, type WorkloadReview } from '../../../plan/review/review.ts';
+import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
+import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { withPrometheus } from '../../../sources/backend.ts';
+import { findEndHistory } from '../../../sources/incidents/series-ends.ts';
+import { readOtherResources } from '../../../sources/pods/other-resources.ts';
+import type { Source } from '../../../sources/source.ts';
+import { cautionNotes, patchSections } from '../../report/patch.ts';
+import { patchFolder } from '../../report/patch-folder.ts';
+import { notReadyGroups } from '../../report/plan-section.ts';
+import { type CommandContext, CommandError, requireOneCluster } from '../command-context.ts';
+import { sourceContext } from '../load-source.ts';
+import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
+import { bullets } from '../terminal/table.ts';
+import { layoutOf } from '../terminal/terminal.ts';
+import { notEditedGroups, podToCopy } from './not-edited.ts';
+import { isEdited, type Proposal, pullRequestText, summaryOf } from './pull-request.ts';
+
+export interface WriteOptions extends OutputOptions {
+  readonly write?: string;
+  readonly charts?: string;
+  readonly dryRun?: true;
+  readonly patchDir?: string;
+}
+
+interface Reviewed {
+  readonly source: Source;
+  readonly snapshot: Snapshot;
+  /** Of the whole cluster. */
+  readonly review: Review;
+  readonly chosen: ScopedReview;
+  readonly facts: Pick<ReviewFacts, 'defaultRequestsBytes'>;
+}
+
+export function addWriteOptions(command: Command): void {
+  command
+    .option('--patch-dir <DIR>', 'write the patches as a kustomize component, one file per workload')
+    .addOption(
+      new Option(
+        '--write <DIR>',
+        'edit the requests in a Git working tree, and print the text of a pull request',
+      ).conflicts(['patch', 'patchDir']),
+    )
+    .option('--dry-run', 'with --write, print the diff and change no file')
+    .option('--charts <DIR>', 'with --write, a folder of downloaded Helm charts');
+}
+
+/** Call it before the review, which can take minutes. @throws UsageError */
+export function writesFiles(
+  { write, patchDir, dryRun, charts, output }: WriteOptions,
+  source: Source,
+): boolean {
+  if (write === undefined && (dryRun || charts !== undefined))
+    throw new UsageError(`${dryRun ? '--dry-run' : '--charts'} only works with --write`);
+  if (write === undefined && patchDir === undefined) return false;
+  if (write === '' || patchDir === '') throw new UsageError('the name of the folder is empty');
+  if (source.kind === 'snapshot')
+    throw new UsageError('a snapshot has no containers, so no file can be written', {
+      remedy: 'use a Prometheus',
+    });
+  if (!['table', 'markdown', 'json', 'yaml'].includes(output))
+    throw new UsageError(`--output ${output} does not work with ${write ? '--write' : '--patch-dir'}`);
+  return true;
+}
+
+/** @throws RepositoryError, CommandError, UsageError */
+export async function writeFiles(
+  given: WriteOptions,
+  reviewed: Reviewed,
+  context: CommandContext,
+): Promise<void> {
+  if (given.patchDir === undefined) await writeEdits(given, reviewed, planPatchSet(reviewed.chosen), context);
+  else await writePatches(given.patchDir, reviewed, context);
+}
+
+async function writePatches(
+  folder: string,
+  { review, chosen }: Reviewed,
+  context: CommandContext,
+): Promise<void> {
+  const workloads = review.workloads.map(({ workload }) => workload);
+  const { files, needNamespace } = patchFolder(patchSections(chosen), workloads);
+  await writeFolder(folder, files);
+  context.note(
+    `Wrote ${count(files.size - 1, 'patch file')}. List ${folder} under components in your kustomization.yaml.`,
+  );
+  if (needNamespace.length > 0)
+    context.note(
+      `These apply only to manifests with a namespace, because another namespace has a workload of the same name: ${enumerate(needNamespace)}.`,
+    );
+}
+
+async function writeEdits(
+  given: WriteOptions,
+  reviewed: Reviewed,
+  set: PatchSet,
+  context: CommandContext,
+): Promise<void> {
+  const { snapshot, chosen } = reviewed;
+  const { terminal } = context;
+  requireOneCluster(snapshot);
+  const programs = new Programs(terminal.environment);
+  const { tree, proposals, failures, heaps } = await propose(given, reviewed, set, programs);
+  const finish = async (announce: () => void): Promise<void> =>
+    given.dryRun ? announce() : await saveEdits(tree, announce);
+  if (given.output === 'json' || given.output === 'yaml') {
+    const data = {
+      files: [...tree.edits.keys()],
+      workloads: proposals.map(rowOf),
+      notRendered: failures,
+      open: openRows(chosen),
+    };
+    return await finish(() => print(terminal, given.output, dataFormats(data)));
+  }
+  const edited = proposals.filter(isEdited);
+  const nowMs = snapshot.evaluatedAtMs;
+  const pods = proposals.flatMap((one) => podToCopy(one) ?? []);
+  const otherResources =
+    pods.length === 0
+      ? undefined
+      : await askOptionally(reviewed, context, (backend) =>
+          readOtherResources(pods, { ...backend, timeMs: nowMs }),
+        );
+  const showsDiff = given.dryRun === true && given.output === 'table';
+  if (showsDiff) {
+    const diff = await diffOf(tree, programs);
+    // Git must get the exact bytes, but a terminal no control characters.
+    terminal.write(terminal.isOutputTerminal ? diff.split(/\r?\n/).map(printable).join('\n') : diff);
+  } else {
+    const range = { sinceMs: nowMs - 1000 * snapshot.windowSeconds, nowMs };
+    const evictions =
+      edited.length === 0
+        ? undefined
+        : await askOptionally(reviewed, context, (backend) => findEndHistory(backend, range));
+    const text = pullRequestText({ snapshot, review: chosen, edited, evictions });
+    await finish(() => terminal.write(text));
+  }
+  const risky = set.risky.filter((one) => edited.some(({ change }) => change === one));
+  const unproven = edited.flatMap(({ change, reason }) =>
+    showsDiff && reason ? `${nameOf(change.review)}: ${reason}` : [],
+  );
+  const isSetElsewhere = (one: WorkloadReview): boolean => entryOf(one, chosen)?.status === 'set_elsewhere';
+  const isSetThere = (one: WorkloadReview): boolean =>
+    isSetElsewhere(one) && edited.some(({ change }) => change.review === one);
+  // Their own group says where to set the amount.
+  const sought = proposals.filter(
+    ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
+  );
+  context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(sought)}`);
+  context.tellNotes();
+  const groups = [
+    { title: 'Unproven, so check the edit', lines: unproven },
+    ...notEditedGroups({ proposals: sought, failures, otherResources }),
+    { title: 'Lower the heap first', lines: [...heaps].map(([one, heap]) => `${nameOf(one)}: ${heap}`) },
+    ...notReadyGroups(
+      chosen,
+      chosen.workloads.filter((one) => !isSetThere(one) && !heaps.has(one)),
+    ),
+  ];
+  const layout = layoutOf(terminal);
+  for (const { title, lines } of groups)
+    if (lines.length > 0) terminal.note(`${[`${title}:`, ...bullets(lines, layout)].join('\n')}\n`);
+  cautionNotes(chosen, { ...set, risky }).forEach(context.note);
+}
+
+interface Proposed extends Omit<EditedRepository, 'outcomes'> {
+  readonly proposals: readonly Proposal[];
+  /** Why a limit that the review holds is too low for a heap in the repository. */
+  readonly heaps: ReadonlyMap<WorkloadReview, string>;
+}
+
+async function propose(
+  given: WriteOptions,
+  { source, review, chosen, facts }: Reviewed,
+  set: PatchSet,
+  programs: Programs,
+): Promise<Proposed> {
+  const opened = await openWorkingTree(given.write ?? '.', programs);
+  const charts = given.charts === undefined ? [] : listDownloadedCharts(given.charts);
+  const releases = source.kind === 'prometheus' ? source.config.reviewReleases : [];
+  // An operator's resource may be in the repository. What an autoscaler or a provider sets is not.
+  const editable = set.accepted.filter(
+    ({ patch, review: { reach } }) =>
+      patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator',
+  );
+  const changes = new Map(editable.map((one) => [workloadText(one.review.workload), one]));
+  const running = review.workloads.map((one) =>
+    runningWorkload(one, changes.get(workloadText(one.workload)), facts.defaultRequestsBytes(one.workload)),
+  );
+  const tools = { programs, charts, releases };
+  const heaps = await findHeapsAboveHeldLimits(opened, { running, chosen: chosen.workloads }, tools);
+  const { outcomes, ...rest } = await editRepository(opened, running, tools);
+  const proposals = outcomes.flatMap((outcome): Proposal[] => {
+    const change = changes.get(workloadText(outcome.wanted.workload));
+    return change === undefined ? [] : [{ ...outcome, change }];
+  });
+  return { ...rest, proposals, heaps };
+}
+
+function rowOf({
+  wanted: { workload, changes },
+  status,
+  reason,
+  files,
+  pointers,
+  leftChanges = [],
+}: Proposal): object {
+  const { namespace, kind, name } = workload;
+  return {
+    namespace,
+    kind,
+    workload: name,
+    status,
+    reason,
+    files,
+    changes,
+    pointers,
+    ...(leftChanges.length > 0 && { leftChanges }),
+  };
+}
+
+/** The workloads that need more than an edit. */
+function openRows(review: ScopedReview): readonly object[] {
+  return review.workloads.flatMap((one) => {
+    const { status = 'ready', note } = entryOf(one, review) ?? {};
+    const { namespace, kind, name } = one.workload;
+    return status === 'ready' ? [] : { namespace, kind, workload: name, status, reason: note };
+  });
+}
+
+/** Undefined if the query fails. */
+async function askOptionally<Answer>(
+  { source }: Reviewed,
+  context: CommandContext,
+  ask: (backend: Backend) => Promise<Answer>,
+): Promise<Answer | undefined> {
+  if (source.kind !== 'prometheus') return undefined;
+  try {
+    return await withPrometheus(source, sourceContext(context), ask);
+  } catch (error) {
+    if (error instanceof PrometheusError) return undefined;
+    throw error;
+  }
+}
+
+/** Replaces nothing: once a patch is deployed, its workload needs no change, but would lose its request without the patch. */
+async function writeFolder(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+  const unfinished: string[] = [];
+  const removeUnfinished = (): void => {
+    for (const path of unfinished) rmSync(path, { recursive: true, force: true });
+  };
+  try {
+    await withCleanup(removeUnfinished, () => {
+      const created = mkdirSync(folder, { recursive: true });
+      if (created !== undefined) unfinished.push(created);
+      if (readdirSync(folder).length > 0)
+        throw new CommandError(`${folder} is not empty`, {
+          remedy: 'name a new folder, or update its patches with --write',
+        });
+      for (const [name, text] of files) {
+        if (created === undefined) unfinished.push(join(folder, name));
+        writeFileSync(join(folder, name), text);
+      }
+      unfinished.length = 0;
+    });
+  } catch (error) {
+    if (error instanceof CommandError) throw error;
+    throw new CommandError(`cannot write to ${folder}: ${describeFileFailure(error)}`);
+  }
+}

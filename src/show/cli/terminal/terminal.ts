@@ -1,0 +1,82 @@
+import { styleText } from 'node:util';
+import { printable } from '../../../base/foundation/text.ts';
+import { type Progress, processProgress } from './progress.ts';
+import { typographyFor } from './typography.ts';
+
+/** Input and output of a command: those of the process, or of a test. */
+export interface Terminal {
+  /** Data: standard output. */
+  write(text: string): void;
+  /** Everything else: standard error. */
+  note(text: string): void;
+  readonly isOutputTerminal: boolean;
+  /** Only if standard error is a terminal. Any output clears it. */
+  readonly progress?: Progress | undefined;
+  /** Width of the terminal; undefined if the output goes elsewhere. */
+  readonly columns: number | undefined;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+const styles = ['bold', 'dim', 'red', 'green', 'yellow', 'cyan'] as const;
+
+export type Color = (typeof styles)[number];
+
+/** How text for people is laid out. */
+export interface Layout {
+  /** Undefined = unlimited. */
+  readonly width: number | undefined;
+  /** With all columns. */
+  readonly isWide?: boolean;
+  /** Without column titles, for other programs. */
+  readonly isBare?: boolean;
+  /** A person reads it on a terminal, so it fits on one screen. */
+  readonly isFolded?: boolean;
+  /** Details follow the screen, on a terminal too. */
+  readonly isVerbose?: boolean;
+  /** The text is a screen, which has the same units in a pipe. Released tables keep theirs. */
+  readonly isScreen?: boolean;
+  readonly colors: Readonly<Record<Color, (text: string) => string>>;
+  /** Only on a terminal. It applies before text is wrapped or aligned. */
+  readonly typography?: (text: string) => string;
+}
+
+/** Colors only on a terminal, and not with NO_COLOR (https://no-color.org). */
+export function layoutOf({
+  isOutputTerminal,
+  environment,
+  columns,
+}: Pick<Terminal, 'isOutputTerminal' | 'environment' | 'columns'>): Layout {
+  const isColored = isOutputTerminal && !environment.NO_COLOR && environment.TERM !== 'dumb';
+  // styleText would check the output of the process instead of this terminal.
+  const paint = (style: (typeof styles)[number]) => (text: string) =>
+    isColored ? styleText(style, printable(text), { validateStream: false }) : printable(text);
+  const colors = Object.fromEntries(styles.map((style) => [style, paint(style)])) as Layout['colors'];
+  return { width: columns, colors, ...(isOutputTerminal && { typography: typographyFor(environment) }) };
+}
+
+/** The terminal of this process. If its reader ends early, as `head` does, the process ends without an error. */
+export function processTerminal(): Terminal {
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE')
+      process.stderr.write(`evictrank: cannot write (${error.code ?? error.message})\n`);
+    process.exit(error.code === 'EPIPE' ? 0 : 1);
+  });
+  process.stderr.on('error', () => undefined);
+  const progress = process.stderr.isTTY && process.env.TERM !== 'dumb' ? processProgress() : undefined;
+  return {
+    write(text) {
+      progress?.clear();
+      process.stdout.write(text);
+    },
+    note(text) {
+      progress?.clear();
+      process.stderr.write(text);
+    },
+    isOutputTerminal: process.stdout.isTTY === true,
+    progress,
+    columns: process.stdout.isTTY === true ? process.stdout.columns : undefined,
+    environment: process.env,
+  };
+}
+
+export { printable };

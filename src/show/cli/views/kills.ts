@@ -1,0 +1,96 @@
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { count, enumerate } from '../../../base/foundation/words.ts';
+import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
+import { explainEnding } from '../../../explain/incidents/ending-wording.ts';
+import type { Kill } from '../../../explain/incidents/kills.ts';
+import type { PodEnd } from '../../../explain/incidents/pod-end.ts';
+import { joinKey } from '../../../rank/cluster/keys.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import type { FoundKills } from '../../../sources/incidents/kill-list.ts';
+import { endingRow } from '../../answers/endings.ts';
+import { type KillList, type KillRow, killRowOf } from '../../answers/kills.ts';
+import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { withDetails } from '../terminal/screen.ts';
+import { type Column, foldedLines, markdownTable, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { endingFormats } from './endings.ts';
+import type { KillFacts } from './kill-screen.ts';
+import { nodeColumn } from './nodes.ts';
+
+const amount = (bytes: number | null): string => (bytes === null ? '-' : readableBytes(bytes));
+
+const columns: readonly Column<KillRow>[] = [
+  {
+    title: 'WHEN (UTC)',
+    shortText: ({ time }) => time?.slice(5, 16).replace('T', ' ') ?? '?',
+    text: ({ time }) => time?.slice(0, 19).replace('T', ' ') ?? '?',
+  },
+  { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { title: 'CONTAINER', isName: true, text: ({ container }) => container },
+  {
+    title: 'NODE',
+    isName: true,
+    dropOrder: 3,
+    text: (row) => nodeColumn.text({ ...row, node: row.node ?? '?' }),
+  },
+  { title: 'CAUSE', text: ({ cause }) => killCauseNames[cause] },
+  { title: 'USED', align: 'right', dropOrder: 1, text: ({ usedBytes }) => amount(usedBytes) },
+  { title: 'LIMIT', align: 'right', dropOrder: 2, text: ({ limitBytes }) => amount(limitBytes) },
+];
+
+const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'usedBytes', 'limitBytes'];
+
+const maxListedRows = 15;
+
+/** A crash loop is one row. @param kills newest first. */
+function foldedKills(kills: readonly KillRow[], layout: Layout): string {
+  const nameOf = ({ namespace, pod, workload }: KillRow): string => `${namespace}/${workload?.name ?? pod}`;
+  const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
+  const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
+  const folded: readonly Column<(typeof lasts)[number]>[] = [
+    { title: 'WORKLOAD', isName: true, text: (row) => fullName({ cluster: row.cluster, name: nameOf(row) }) },
+    { title: 'KILLS', align: 'right', text: (row) => String(row.kills) },
+    { title: 'LAST (UTC)', text: ({ time }) => time?.slice(0, 16).replace('T', ' ') ?? '?' },
+    ...columns.filter(({ title }) => ['CONTAINER', 'CAUSE', 'LIMIT'].includes(title)),
+  ];
+  const details = { about: 'each kill', blocks: () => [table(columns, kills, layout)] };
+  const step = foldedLines('For the amount to set, run evictrank WORKLOAD.', layout);
+  return withDetails([[...table(folded, lasts, layout), ...step]], details, layout);
+}
+
+export function killListFormats(list: KillList): Answer {
+  const { kills } = list;
+  const text = (lines: () => readonly string[]): string =>
+    `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
+  return {
+    table: (layout) =>
+      layout.isFolded && kills.length > maxListedRows
+        ? foldedKills(kills, layout)
+        : text(() => table(columns, kills, layout)),
+    markdown: () => text(() => markdownTable(columns, kills)),
+    csv: () => csvText([...csvColumns, 'cluster'], kills),
+    ...dataFormats(list),
+  };
+}
+
+/** The last kill of a pod or workload that was not evicted, and how often it was killed. */
+export function lastKillFormats(last: PodEnd, facts: KillFacts & Pick<FoundKills, 'kills'>): Answer {
+  return {
+    ...endingFormats(last, facts),
+    ...dataFormats({
+      ...endingRow(last),
+      ...explainEnding(last, facts.sizing),
+      kills: facts.kills.map(killRowOf),
+    }),
+  };
+}
+
+/** For the list of evictions, which has no kills. */
+export function killsNote(kills: readonly Kill[]): string | undefined {
+  if (kills.length === 0) return undefined;
+  const names = new Set(
+    kills.map(({ namespace, name, workload }) => `${namespace}/${workload?.name ?? name}`),
+  );
+  return `This period also has ${count(kills.length, 'OOM kill')}, of ${enumerate([...names], 3)}. To list them, add --kills.`;
+}

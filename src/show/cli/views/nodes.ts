@@ -1,0 +1,210 @@
+import { formatBounds } from '../../../base/foundation/byte-text.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import type { MemorySignal } from '../../../base/kubelet/headroom.ts';
+import { pastStateNames, stateNames } from '../../../explain/advice/nodes/node-state.ts';
+import { causeName } from '../../../explain/advice/threats/threat-names.ts';
+import type { WatchedSnapshot } from '../../../explain/dangers/danger.ts';
+import { findDangers } from '../../../explain/dangers/list.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
+import { dangerListOf } from '../../answers/dangers.ts';
+import { listNodes, type NodeRow } from '../../answers/nodes.ts';
+import type { PoolNames } from '../../answers/pool-rows.ts';
+import type { SignalChoice } from '../../answers/signal-choice.ts';
+import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
+import { screenText, showsDetails } from '../terminal/screen.ts';
+import { type Column, foldedLines, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { dangerLines, describeUnknown, describeUnmeasured, overviewText } from './dangers.ts';
+import { diskOrPidCells } from './node-cells.ts';
+import { historyColumns } from './node-outlook.ts';
+
+export const limitHelp =
+  'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
+
+interface NodesView {
+  readonly choice?: SignalChoice | undefined;
+  readonly hasHistory: boolean;
+  /** Only a Prometheus names pools. */
+  readonly pools?: PoolNames | undefined;
+  /** A terminal then gets the dangers instead of the table. */
+  readonly isOverview: boolean;
+}
+
+export function nodeFormats(
+  snapshot: WatchedSnapshot,
+  { choice, hasHistory, isOverview, pools }: NodesView,
+): Answer {
+  const memoryColumns = [...requestColumns, ...(hasHistory ? historyColumns : [])];
+  const rows = listNodes(snapshot, choice, pools);
+  const columns = [
+    nodeColumn,
+    stateColumn(snapshot.isPast),
+    ...amountColumns(rows),
+    ...memoryColumns,
+    ...(pools ? [poolColumn] : []),
+  ];
+  return {
+    table(layout: Layout) {
+      if (layout.isFolded && isOverview)
+        return overviewText(snapshot, () => table(columns, rows, layout), layout);
+      const lines = nodeTable(columns, rows, hasHistory || showsDetails(layout), layout);
+      if (layout.isBare) return [...lines, ''].join('\n');
+      const remarks = sentences(
+        describeMemoryColumns(memoryColumns, rows, layout),
+        ...describeUnknown(snapshot),
+        choice === undefined && describeUnmeasured(snapshot, layout),
+      );
+      return screenText(
+        lines,
+        remarks.flatMap((text) => wrap(text, layout)),
+        showsDetails(layout) ? dangerLines(findDangers(snapshot), snapshot, layout) : [],
+      );
+    },
+    name: () =>
+      nameLines(
+        'node',
+        rows.map(({ node }) => node),
+      ),
+    ...dataFormats({ nodes: rows, ...dangerListOf(snapshot) }),
+    csv: () =>
+      csvText(
+        [
+          ...csvFields,
+          ...(snapshot.hasClusterLabel ? ['cluster'] : []),
+          ...(hasHistory ? historyFields : []),
+          ...(pools ? ['pool'] : []),
+        ],
+        rows.map((row) => ({
+          ...row,
+          ...row.history,
+        })),
+      ),
+  };
+}
+
+/** As many fine nodes stay in a folded table: those with the least headroom. */
+const maxFineNodes = 5;
+
+function nodeTable(
+  columns: readonly Column<NodeRow>[],
+  rows: readonly NodeRow[],
+  isWhole: boolean,
+  layout: Layout,
+): string[] {
+  const fine = rows.filter(({ state }) => state === 'fine');
+  if (isWhole || fine.length <= 2 * maxFineNodes) return table(columns, rows, layout);
+  const shown = [...rows.filter(({ state }) => state !== 'fine'), ...fine.slice(0, maxFineNodes)];
+  return [
+    ...table(columns, shown, layout),
+    ...foldedLines(`${fine.length - maxFineNodes} more nodes are fine. To list them, add -o wide.`, layout),
+  ];
+}
+
+/** Names the columns that do not follow the signal of their row. */
+function describeMemoryColumns(
+  columns: readonly Column<NodeRow>[],
+  rows: readonly NodeRow[],
+  layout: Layout,
+): string | undefined {
+  const titles = columns.filter(({ isWide }) => layout.isWide || !isWide).map(({ title }) => title);
+  if (titles.length === 0 || rows.every((row) => diskOrPidCells(row) === undefined)) return undefined;
+  return `These columns refer to memory in every row: ${titles.join(', ')}.`;
+}
+
+export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
+  title: 'NODE',
+  isName: true,
+  text: ({ cluster, node }) => fullName({ cluster, name: node }),
+};
+
+const poolColumn: Column<NodeRow> = { title: 'POOL', isWide: true, text: ({ pool }) => pool ?? '?' };
+
+const limitCells: Readonly<Record<MemorySignal, string>> = {
+  'memory.available': 'node',
+  'allocatableMemory.available': 'pods',
+};
+
+/** Both memory signals are just memory to a reader. */
+export function plainLimit(cell: string): string {
+  return Object.values(limitCells).includes(cell) ? 'memory' : cell;
+}
+
+export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
+  title: 'LIMITED BY',
+  plain: plainLimit,
+  dropOrder: 1,
+  text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
+};
+
+/** Never omitted: without it, an amount of disk space would be read as memory. */
+const signalColumn: Column<NodeRow> = {
+  title: limitColumn.title,
+  plain: plainLimit,
+  text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row),
+  shortText: (row) => (row.signal === 'memory.available' ? limitColumn.text(row) : causeName(row.signal)),
+};
+
+function stateColumn(isPast = false): Column<NodeRow> {
+  return {
+    title: 'STATE',
+    text: ({ state }) => (isPast ? pastStateNames : stateNames)[state],
+    color: ({ state }) =>
+      (({ evicting: 'red', tight: 'yellow', fine: undefined, unknown: 'yellow' }) as const)[state],
+  };
+}
+
+const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => [
+  {
+    title: 'HEADROOM',
+    plain: plainSize,
+    align: 'right',
+    text: (row) => diskOrPidCells(row)?.headroom ?? memoryHeadroomText(row),
+  },
+  {
+    title: 'NEXT POD',
+    isName: true,
+    text: (row) =>
+      diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
+  },
+  rows.every(({ signal }) => signal === 'memory.available') ? limitColumn : signalColumn,
+  wide('PODS', ({ pods }) => String(pods)),
+];
+
+const requestColumns: readonly Column<NodeRow>[] = [
+  wide('OVER REQUEST', overRequestText),
+  wide('REQUESTED', ({ requestsBytes }) => sizeCell(requestsBytes)),
+  wide('ALLOCATABLE', ({ allocatableBytes }) => sizeCell(allocatableBytes)),
+];
+
+/** The pods of an unranked node have no group. */
+function overRequestText({ pods, groups }: NodeRow): string {
+  return pods > 0 && Object.keys(groups).length === 0 ? '?' : String(groups.exceeds_request ?? 0);
+}
+
+function memoryHeadroomText({ headroomBytes: bytes, headroomIsUpperBound: isMost }: NodeRow): string {
+  return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, sizeCell) ?? '?';
+}
+
+function nextPodText({ firstToGo, memoryException }: NodeRow): string {
+  if (firstToGo !== null) return `${firstToGo.namespace}/${firstToGo.pod}`;
+  return memoryException === null ? '-' : `- (${exceptionNames[memoryException]})`;
+}
+
+function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {
+  return { title, text, align: 'right', isWide: true };
+}
+
+const historyFields = ['lowestHeadroomBytes', 'daysAtThreshold', 'daysWithData'];
+
+const csvFields = [
+  'node',
+  'state',
+  'headroomBytes',
+  'limitedBy',
+  'availableBytes',
+  'thresholdBytes',
+  'pods',
+  'signal',
+  'signalHeadroom',
+];

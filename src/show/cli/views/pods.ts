@@ -1,0 +1,193 @@
+import { formatBounds } from '../../../base/foundation/byte-text.ts';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { isLimit } from '../../../explain/advice/threats/threat.ts';
+import { causeName } from '../../../explain/advice/threats/threat-names.ts';
+import { groupNames } from '../../../explain/advice/words/wording.ts';
+import { podFilter } from '../../../rank/cluster/pod.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
+import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
+import type { NodeRow } from '../../answers/nodes.ts';
+import type { PodHistory } from '../../answers/pod-history.ts';
+import { clusterField, written } from '../../answers/schema.ts';
+import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
+import { type Column, plainSize, sizeCell, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { limitColumn, nodeColumn, plainLimit } from './nodes.ts';
+import type { Selection } from './selection.ts';
+import { distanceCell } from './signal-cells.ts';
+
+export const distanceHelp =
+  "EVICTED AFTER (in a pipe, DISTANCE) is how much more memory the node's pods can use before the kubelet evicts the pod.";
+
+/** A pod in a table of several nodes. It has its history only if that was requested. */
+export type PodRow = OrderedPod &
+  Partial<PodHistory> &
+  Pick<NodeRow, 'cluster' | 'node' | 'limitedBy'> & { readonly danger?: PodDangerFacts | null };
+
+export function podRow(node: RankedNode, ranked: RankedPod): PodRow {
+  const { limitedBy } = nodeFacts(node);
+  const place = { ...clusterField(node.node.cluster), node: node.node.name, limitedBy };
+  return written<PodRow>({ ...place, ...orderedPodOf(ranked, 'now') });
+}
+
+/** The next to be evicted first, those with unknown distance last. */
+export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: Selection): PodRow[] {
+  const distanceOf = ({ distanceBytes, distanceAtMostBytes }: PodRow): number =>
+    distanceBytes ?? distanceAtMostBytes ?? Number.MAX_VALUE;
+  return pods
+    .filter(podFilter({ namespace, minPriority }))
+    .sort((a, b) => distanceOf(a) - distanceOf(b) || (a.rank ?? 0) - (b.rank ?? 0));
+}
+
+function rankText(rank: number | null, isTied: boolean): string {
+  return rank === null ? '-' : `${rank}${isTied ? '=' : ''}`;
+}
+
+function percent(ratio: number | null = null): string {
+  return ratio === null ? '?' : percentText(ratio);
+}
+
+/** Columns of every table of pods. On a narrow terminal, those with the lowest `dropOrder` are dropped first. */
+export const podColumns = {
+  rank: {
+    title: '#',
+    align: 'right',
+    text: ({ rank, tied }) => rankText(rank, tied),
+  },
+  name: { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
+  priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
+  used: {
+    title: 'USED',
+    plain: plainSize,
+    align: 'right',
+    dropOrder: 4,
+    text: ({ usageBytes }) => sizeCell(usageBytes),
+  },
+  request: {
+    title: 'REQUEST',
+    plain: plainSize,
+    align: 'right',
+    dropOrder: 3,
+    text: ({ requestBytes }) => sizeCell(requestBytes),
+  },
+  distance: {
+    title: 'DISTANCE',
+    plainTitle: 'EVICTED AFTER',
+    plain: plainSize,
+    align: 'right',
+    text: ({ distanceBytes, distanceAtMostBytes, group }) =>
+      group === 'protected'
+        ? '-'
+        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, sizeCell) ?? '?'),
+  },
+} as const satisfies Record<string, Column<OrderedPod>>;
+
+const { name, priority, rank, distance, used, request } = podColumns;
+
+function otherDanger({ danger }: PodRow): PodDangerFacts | undefined {
+  return danger?.cause === 'memory.available' ? undefined : (danger ?? undefined);
+}
+
+/** A cell about the nearest danger; the one for memory is `column`. */
+function ofDanger(column: Column<PodRow>, text: (danger: PodDangerFacts) => string): Column<PodRow>['text'] {
+  return (row) => {
+    const danger = otherDanger(row);
+    return danger === undefined ? column.text(row) : text(danger);
+  };
+}
+
+const memoryColumns: readonly Column<PodRow>[] = [rank, distance, limitColumn];
+
+/** The cause is never omitted, and is one word, for awk and sort. */
+const dangerColumns: readonly Column<PodRow>[] = [
+  { ...rank, text: ofDanger(rank, ({ rank, tied }) => rankText(rank, tied)) },
+  {
+    ...distance,
+    text: ofDanger(distance, ({ cause, distance }) =>
+      isLimit(cause) ? sizeCell(distance) : distanceCell(distance, cause),
+    ),
+  },
+  {
+    title: limitColumn.title,
+    plain: plainLimit,
+    text: ofDanger(limitColumn, ({ cause }) => cause.replace('_', '-')),
+    shortText: ofDanger(limitColumn, ({ cause }) => causeName(cause).replace(' ', '-')),
+  },
+];
+
+const wideColumns: readonly Column<PodRow>[] = [
+  ...[used, request].map((column) => ({ ...column, isWide: true as const })),
+  { title: 'QOS', isWide: true, text: ({ qosClass }) => qosClass ?? '?' },
+  // One word, for awk and sort.
+  {
+    title: 'GROUP',
+    isWide: true,
+    text: ({ group }) => (group === null ? '?' : groupNames[group].replace(' ', '-')),
+  },
+];
+
+export const historyColumns = {
+  peak: { title: 'PEAK', align: 'right', plain: plainSize, text: ({ peakBytes }) => sizeCell(peakBytes) },
+  ratio: {
+    title: 'PEAK/REQUEST',
+    align: 'right',
+    text: ({ requestBytes, peakRequestRatio }) =>
+      requestBytes === 0 ? 'no-request' : percent(peakRequestRatio),
+  },
+  hoursOver: {
+    title: 'TIME-OVER',
+    plainTitle: 'HOURS OVER',
+    align: 'right',
+    text: ({ timeOverRequestRatio }) => percent(timeOverRequestRatio),
+  },
+  peakRank: {
+    title: 'PEAK-RANK',
+    dropOrder: 8,
+    align: 'right',
+    text: ({ peakRank = null, peakTied = false }) => rankText(peakRank, peakTied),
+  },
+} as const satisfies Record<string, Column<OrderedPod & Partial<PodHistory>>>;
+
+export interface PodTableOptions {
+  readonly withHistory?: boolean;
+  /** Rank, distance and limit are those of each pod's nearest danger. */
+  readonly showsDanger?: boolean;
+}
+
+function podTable(pods: readonly PodRow[], options: PodTableOptions, layout: Layout): string[] {
+  const hasOthers = options.showsDanger === true && pods.some(otherDanger);
+  const place = hasOthers ? dangerColumns : memoryColumns;
+  // Peaks were asked for, so they stay longest. A distance means nothing without its cause.
+  const columns = options.withHistory
+    ? [
+        ...[name, priority, { ...nodeColumn, dropOrder: 6 }],
+        ...place.map((column) => ({ ...column, dropOrder: 7 })),
+        ...wideColumns,
+        ...Object.values(historyColumns),
+      ]
+    : [name, priority, nodeColumn, ...place, ...wideColumns];
+  return table(columns, pods, layout);
+}
+
+/** A cell holds one value, so the danger has three columns. */
+function csvRow({ danger, ...row }: PodRow): object {
+  if (danger === undefined) return row;
+  return { ...row, dangerCause: danger?.cause, dangerRank: danger?.rank, dangerDistance: danger?.distance };
+}
+
+export function podFormats(pods: readonly PodRow[], options: PodTableOptions = {}): Answer {
+  return {
+    table: (layout) => [...podTable(pods, options, layout), ''].join('\n'),
+    name: () =>
+      nameLines(
+        'pod',
+        pods.map(({ pod }) => pod),
+      ),
+    ...dataFormats({ pods }),
+    csv: () => {
+      const rows = pods.map(csvRow);
+      return csvText(Object.keys(rows[0] ?? {}), rows);
+    },
+  };
+}

@@ -1,0 +1,159 @@
+/** `evictrank pods` on a terminal: a node in danger, the table of ratios, and its legend. */
+
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { count, sentences } from '../../../base/foundation/words.ts';
+import { kubectl } from '../../../explain/advice/remedies/commands.ts';
+import { hoursText, shortHistoryHours } from '../../../explain/advice/words/ratio-wording.ts';
+import { verbsFor } from '../../../explain/advice/words/tense.ts';
+import { findDangers } from '../../../explain/dangers/list.ts';
+import { subjectName } from '../../../explain/dangers/wording.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
+import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
+import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadPeak } from '../../../rank/ranking/workload-standings.ts';
+import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pod-history.ts';
+import { written } from '../../answers/schema.ts';
+import { foldedLines, wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { podRow } from './pods.ts';
+import {
+  currentRatio,
+  type RatioRow,
+  type RatioTableOptions,
+  ratioTable,
+  workloadTable,
+} from './ratio-table.ts';
+import { type WorkloadRows, workloadRows } from './workload-rows.ts';
+
+export interface RatioScreenOptions extends RatioTableOptions {
+  readonly snapshot: Snapshot;
+  /** All chosen pods, including those that the kubelet never evicts. */
+  readonly selected: readonly FoundPod[];
+  /** If false, each workload has one row. */
+  readonly listsPods: boolean;
+  /** If false, the pods keep their order. */
+  readonly sortsByRatio: boolean;
+  readonly peaks?: readonly WorkloadPeak[];
+  /** True if the cluster is too large to read the peaks of all workloads. */
+  readonly isPartial?: boolean;
+}
+
+/** How many of the chosen pods are close to each kind of limit. */
+type NearLimits = Readonly<Record<'memory' | 'storage', number>>;
+
+interface ExplainedTable {
+  readonly lines: readonly string[];
+  /** The first short history in the table, as an example. */
+  readonly shortHours: number | null | undefined;
+  /** Sentences for the legend. */
+  readonly notes: readonly (string | false)[];
+}
+
+function ofPods(pods: readonly FoundPod[], options: RatioScreenOptions, layout: Layout): ExplainedTable {
+  const { snapshot, windowSeconds, peaks = [], selected } = options;
+  const peakOf = new Map(peaks.map((one) => [workloadText(one.workload), one]));
+  const all: readonly RatioRow[] = pods.map(({ node, ranked }) => ({
+    ...podRow(node, ranked),
+    ...written<PodHistory>(podHistoryOf(ranked)),
+    ...(windowSeconds && shortHistoryOf(ranked, snapshot, () => peakOf.get(ownerText(ranked.pod)))),
+  }));
+  const rows = options.sortsByRatio ? sortBy(all, sortedRatio, { isDescending: true }) : all;
+  const neverEvicted = selected.length - pods.length;
+  return {
+    lines: ratioTable(rows, options, layout),
+    shortHours: rows.find((row) => row.shortHistoryHours && row.peakRequestRatio)?.shortHistoryHours,
+    notes: [
+      rows.some((row) => row.higherWorkloadRatio) &&
+        "WORKLOAD is the ratio of the pod's workload, replaced pods included.",
+      neverEvicted > 0 && `Not listed: ${count(neverEvicted, 'pod')} that the kubelet never evicts.`,
+    ],
+  };
+}
+
+/** A pod without a request follows those over their request. If its peak is unknown, its current usage decides its place. */
+function sortedRatio(row: RatioRow): number {
+  return row.requestBytes === 0 ? 1 + Number.EPSILON : (row.peakRequestRatio ?? currentRatio(row) ?? 0);
+}
+
+function ofWorkloads(options: RatioScreenOptions, layout: Layout): ExplainedTable {
+  const { windowSeconds, peaks, isPartial, selected } = options;
+  const chosen = workloadRows(
+    selected.map(({ ranked }) => ranked),
+    peaks,
+    isPartial,
+  );
+  const spanOf = new Map(peaks?.map(({ workload, hourly }) => [workloadText(workload), hourly?.spanHours]));
+  const rows = chosen.shown.map((row) => ({
+    ...row,
+    hours: shortHistoryHours(spanOf.get(workloadText(row.workload)), windowSeconds ?? 0),
+  }));
+  const shortcut =
+    'There are too many pods to read all peaks, so current usage chose these rows. Add -n to read all peaks of a namespace.';
+  const replicas = rows.find((row) => row.replicas > 1)?.replicas;
+  return {
+    lines: [...(isPartial ? wrap(shortcut, layout) : []), ...workloadTable(rows, windowSeconds, layout)],
+    shortHours: rows.find(({ hours, ratio }) => hours && ratio)?.hours,
+    notes: [
+      replicas !== undefined && `×${replicas} has the worst group and rank of ${replicas} pods.`,
+      unlistedText(chosen, windowSeconds === undefined ? 'name' : 'ratio'),
+    ],
+  };
+}
+
+function unlistedText({ hidden }: WorkloadRows, order: string): string | false {
+  const withoutRequest = hidden.filter(({ requestBytes }) => requestBytes === 0).length;
+  const withRequest = hidden.length - withoutRequest;
+  const parts = sentences(
+    withRequest > 0 && count(withRequest, 'more workload'),
+    withoutRequest > 0 && `${count(withoutRequest, 'smaller workload')} without a request`,
+  );
+  return hidden.length > 0 && `Not listed: ${parts.join(', and ')}. --sort-by ${order} lists each pod.`;
+}
+
+/** A list by ratio doesn't show what is urgent, so these lines lead to the most urgent node of its pods. */
+function nodeDangerLines(pods: readonly FoundPod[], snapshot: Snapshot, layout: Layout): string[] {
+  const ownNodes = new Set(pods.map(({ node }) => fullName(node.node)));
+  const dangers = findDangers(snapshot).filter(({ when }) => when !== 'steady' && when !== 'past');
+  const [first, ...others] = new Set(dangers.map(subjectName).filter((name) => ownNodes.has(name)));
+  if (first === undefined) return [];
+  const { is, are } = verbsFor(snapshot.isPast);
+  const subject =
+    others.length === 0 ? `${first} ${is}` : `${first} and ${count(others.length, 'more node')} ${are}`;
+  const text = `${subject} in danger. Eviction order:`;
+  const command = kubectl(['evictrank', first], snapshot);
+  const lines = [...wrap(text, layout).map(layout.colors.yellow), layout.colors.cyan(command)];
+  return text.length + command.length < (layout.width ?? Infinity) ? [lines.join(' ')] : lines;
+}
+
+function nearLimitLines(nearLimits: NearLimits, layout: Layout): string[] {
+  const parts = Object.entries(nearLimits).flatMap(([kind, near]) =>
+    near === 0 ? [] : `${count(near, 'pod')} ${near === 1 ? 'is' : 'are'} close to a ${kind} limit`,
+  );
+  return parts.length === 0 ? [] : wrap(`${parts.join(', and ')}; see -o wide.`, layout);
+}
+
+export function ratioScreen(
+  pods: readonly FoundPod[],
+  nearLimits: NearLimits,
+  options: RatioScreenOptions,
+  layout: Layout,
+): string[] {
+  const { selected, snapshot } = options;
+  const { lines, shortHours, notes } = options.listsPods
+    ? ofPods(pods, options, layout)
+    : ofWorkloads(options, layout);
+  if (lines.length === 0) return [];
+  const isEvictionOff = selected.every(({ node }) => memoryExceptionOf(node) === 'threshold_off');
+  const legend = sentences(
+    isEvictionOff ? 'Ranks have no effect on these nodes.' : 'Rank 1 is evicted first on its node.',
+    typeof shortHours === 'number' && `(${hoursText(shortHours)}) is a short history.`,
+    ...notes,
+  );
+  return [
+    ...nodeDangerLines(pods, snapshot, layout),
+    ...lines,
+    ...foldedLines(legend.join(' '), layout),
+    ...nearLimitLines(nearLimits, layout),
+  ];
+}

@@ -1,0 +1,128 @@
+/** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
+
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { windowName } from '../../../base/foundation/words.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { type RatioFacts, requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
+import { type Column, table } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { nodeColumn } from './nodes.ts';
+import { historyColumns, type PodRow, podColumns } from './pods.ts';
+
+/** A row of `GET /api/v1/pods` is one. */
+export type RatioRow = Omit<PodRow, 'limitedBy'> & {
+  readonly shortHistoryHours?: number | null | undefined;
+  readonly higherWorkloadRatio?: number | null | undefined;
+};
+
+type WorkloadRow = WorkloadStanding & RatioFacts;
+
+const groupWords: Readonly<Record<ComparatorGroup, string>> = {
+  no_stats: 'no stats',
+  exceeds_request: 'over',
+  within_request: 'within',
+  protected: 'protected',
+};
+
+const addedColumns = {
+  node: nodeColumn,
+  distance: podColumns.distance,
+  priority: podColumns.priority,
+  used: podColumns.used,
+  request: podColumns.request,
+  peak: historyColumns.peak,
+  hoursOver: historyColumns.hoursOver,
+  peakRank: historyColumns.peakRank,
+} as const satisfies Record<string, Column<RatioRow>>;
+
+export type AddedColumn = keyof typeof addedColumns;
+
+export interface RatioTableOptions {
+  /** Undefined if peaks are unknown. The ratio is then that of current usage. */
+  readonly windowSeconds: number | undefined;
+  /** Shown at any width. */
+  readonly required?: readonly AddedColumn[];
+  /** Shown if they fit, the most wanted first. */
+  readonly optional?: readonly AddedColumn[];
+}
+
+function ratioColumn<Row>(windowSeconds: number | undefined, text: (row: Row) => string): Column<Row> {
+  if (windowSeconds === undefined) return { title: 'USED/REQUEST', align: 'right', text };
+  return {
+    title: `${windowName(windowSeconds)} PEAK/REQUEST`,
+    shortTitle: 'PEAK/REQUEST',
+    align: 'right',
+    text,
+  };
+}
+
+const qosColumn: Column<RatioRow | WorkloadRow> = { title: 'QOS', text: ({ qosClass }) => qosClass ?? '?' };
+
+const groupColumn: Column<RatioRow | WorkloadRow> = {
+  title: 'GROUP',
+  text: ({ group }) => (group ? groupWords[group] : '?'),
+  color: ({ group }) => (group === 'exceeds_request' ? 'yellow' : undefined),
+};
+
+export function workloadTable(
+  rows: readonly WorkloadRow[],
+  windowSeconds: number | undefined,
+  layout: Layout,
+): string[] {
+  const columns: readonly Column<WorkloadRow>[] = [
+    {
+      title: 'WORKLOAD',
+      isName: true,
+      text: ({ workload: { cluster, namespace, name }, replicas }) =>
+        `${fullName({ cluster, name: `${namespace}/${name}` })} ×${replicas}`,
+    },
+    ratioColumn(
+      windowSeconds,
+      (row) => `${row.isOfRunningPods && row.ratio ? '≥ ' : ''}${requestRatioText(row)}`,
+    ),
+    qosColumn,
+    { ...groupColumn, title: 'GROUP NOW', shortTitle: 'GROUP' },
+    { title: 'RANK', align: 'right', text: ({ rank }) => String(rank ?? '-') },
+  ];
+  return table(columns, rows, layout);
+}
+
+const workloadColumn: Column<RatioRow> = {
+  title: 'WORKLOAD',
+  align: 'right',
+  text: ({ higherWorkloadRatio: ratio }) => (ratio ? percentText(ratio) : ''),
+};
+
+export function currentRatio({ usageBytes, requestBytes }: RatioRow): number | null {
+  return usageBytes !== null && requestBytes ? usageBytes / requestBytes : null;
+}
+
+export function ratioTable(
+  pods: readonly RatioRow[],
+  { windowSeconds, required = [], optional = [] }: RatioTableOptions,
+  layout: Layout,
+): string[] {
+  const keys = new Set([...required.filter((key) => !optional.includes(key)), ...optional]);
+  const added = [...keys].map((key, i): Column<RatioRow> => {
+    const { dropOrder: _, ...column }: Column<RatioRow> = addedColumns[key];
+    return required.includes(key) ? column : { ...column, dropOrder: -i };
+  });
+  const columns: readonly Column<RatioRow>[] = [
+    podColumns.name,
+    ratioColumn(windowSeconds, (row) =>
+      requestRatioText({
+        ratio: windowSeconds === undefined ? currentRatio(row) : row.peakRequestRatio,
+        requestBytes: row.requestBytes,
+        hours: row.shortHistoryHours,
+      }),
+    ),
+    ...(pods.some((row) => row.higherWorkloadRatio) ? [workloadColumn] : []),
+    qosColumn,
+    groupColumn,
+    { ...podColumns.rank, title: 'RANK' },
+    ...added,
+  ];
+  return table(columns, pods, layout);
+}

@@ -1,0 +1,220 @@
+/** One workload on one screen, with the sentences of its view in the web UI. Ratio alerts lead here. */
+
+import { formatAmount } from '../../../base/foundation/byte-text.ts';
+import { hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
+import type { Action } from '../../../explain/advice/remedies/commands.ts';
+import { killsStep, reviewStep } from '../../../explain/advice/remedies/review-step.ts';
+import { killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
+import { uncertainRankText } from '../../../explain/advice/words/uncertain-rank.ts';
+import type { PodVerdict } from '../../../explain/dangers/pod-verdict.ts';
+import { runawayOf } from '../../../explain/dangers/steps.ts';
+import { spanText } from '../../../explain/dangers/wording.ts';
+import { isForMemory } from '../../../explain/incidents/evictions.ts';
+import { momentOf } from '../../../explain/incidents/pod-end.ts';
+import { cacheNote } from '../../../explain/sizing/page-cache.ts';
+import { peaksOverRequest } from '../../../explain/sizing/time-over.ts';
+import { firstPlaces } from '../../../plan/review/excess.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
+import type {
+  RankedPod,
+  ScaledToZeroWorkload,
+  Snapshot,
+  WorkloadSummary,
+} from '../../../rank/ranking/snapshot.ts';
+import { podSteps } from '../../answers/pod-lead.ts';
+import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
+import { noStepText, usageText } from '../../answers/workload-lead.ts';
+import { workloadFigures } from '../../answers/workloads.ts';
+import { sparkline } from '../terminal/charts.ts';
+import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
+import { wrap } from '../terminal/table.ts';
+import type { Layout } from '../terminal/terminal.ts';
+import { detailBlocks, explanationText } from './pod.ts';
+import {
+  adviceLines,
+  evictionLines,
+  type PodFacts,
+  podBlocks,
+  startsWithReview,
+  weekLines,
+} from './pod-screen.ts';
+
+interface WorkloadFacts<Summary = WorkloadSummary> {
+  readonly summary: Summary;
+  readonly snapshot: Snapshot;
+  readonly hours: readonly number[] | undefined;
+  readonly evictions?: PodFacts['evictions'];
+}
+
+/** The pod facts and the details are about the workload's pod in the nearest danger. */
+export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): string {
+  const { summary, snapshot, verdict, workload } = facts;
+  // The peak of a pod that is running away says nothing about the request, so the screen is about stopping it.
+  if (runawayOf(verdict.danger) === facts.found.ranked.pod) return explanationText(facts, layout);
+  const advice = adviceOf(facts);
+  const [podVerdict = [], podAmounts = []] = podBlocks(facts, layout);
+  const isUrgent = isBeingEnded(verdict);
+  const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
+  const needsPodStep =
+    summary.leak !== undefined ||
+    (isUrgent &&
+      !endsKills &&
+      !startsWithReview(facts) &&
+      (!questionOf(facts) || podSteps(facts).length > 0));
+  const screen = [
+    isUrgent ? podVerdict : wrap(killsBeganText(summary) ?? '', layout).filter(Boolean),
+    leadLines(facts, advice, layout),
+    [
+      ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
+      ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
+      ...field('pods', podsText(workload.replicas, snapshot), layout),
+      ...field('danger', !isUrgent && dangerText(facts), layout),
+      ...field(
+        'node',
+        isUrgent && !needsPodStep && !questionOf(facts) && facts.explained.explanation.whyNoRequest,
+        layout,
+      ),
+      ...evictionLines(facts, layout),
+    ],
+    needsPodStep ? adviceLines(facts, layout) : reviewLines(facts, advice, layout),
+  ];
+  const blocks = (): readonly Block[] => [
+    isUrgent ? [] : podVerdict,
+    podAmounts,
+    ...detailBlocks(facts, layout),
+  ];
+  return withDetails(screen, { about: 'its pod in the nearest danger', blocks }, layout);
+}
+
+/** Shows a workload without pods, or a family of runs. */
+export function scaledToZeroText(facts: WorkloadFacts<ScaledToZeroWorkload>, layout: Layout): string {
+  const advice = adviceOf(facts);
+  return screenText(
+    leadLines(facts, advice, layout),
+    [
+      ...historyLines(facts, layout),
+      ...reasonLines(facts, advice, layout),
+      ...field('pods', lastRunText(facts), layout),
+    ],
+    reviewLines(facts, advice, layout),
+  );
+}
+
+/** A danger on the pod's node that hits other pods first gets only a line. */
+function isBeingEnded({ level, danger }: PodVerdict): boolean {
+  return level === 'bad' || (level === 'watch' && danger?.workload !== undefined);
+}
+
+const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
+
+function adviceOf(facts: WorkloadFacts): AdviceInWords | undefined {
+  return questionOf(facts) ?? requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary));
+}
+
+/** If there is a question for the owner, it is the verdict, and its note is the step. */
+function questionOf({ summary, snapshot, evictions = [] }: WorkloadFacts): AdviceInWords | undefined {
+  const evictedHours = evictions.filter(isForMemory).map((end) => hourAt(momentOf(end) ?? 0));
+  return ownerQuestionOf(summary, snapshot, nameOf(summary), evictedHours);
+}
+
+function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  const { summary, snapshot } = facts;
+  const figures = workloadFigures(summary, snapshot);
+  const question = questionOf(facts);
+  const headline = advice?.requestBytes
+    ? advice.step
+    : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
+  const usage = question?.why ?? usageText(figures);
+  return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
+}
+
+function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
+  const { requestBytes, limitBytes, oomKills } = summary;
+  const amounts = sentences(
+    requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request'),
+    limitBytes !== undefined && `limit ${formatAmount(limitBytes)}`,
+    oomKills !== undefined && (oomKills > 0 ? count(oomKills, 'OOM kill') : 'no OOM kills'),
+  ).join(', ');
+  const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
+  return field(spanText(1000 * snapshot.windowSeconds), text, layout);
+}
+
+function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
+  return snapshot.plan?.get(workloadText(summary.workload))?.needsLargerNodes === true;
+}
+
+function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  const { summary } = facts;
+  const { why, note } = questionOf(facts) || !advice ? {} : advice;
+  return [
+    ...field('amount', why ?? undefined, layout),
+    ...field('note', !summary.leak && !needsLargerNodes(facts) && (note ?? undefined), layout),
+    ...field('cache', cacheNote(summary), layout),
+  ];
+}
+
+function podsText(pods: readonly RankedPod[], snapshot: Snapshot): string {
+  const classes = enumerate([...new Set(pods.flatMap(({ pod }) => pod.qosClass ?? []))]);
+  const over = pods.filter(({ now }) => now.group === 'exceeds_request');
+  const rank = over.reduce((first, { now }) => Math.min(first, now.rank ?? Infinity), Infinity);
+  const isAlone = pods.length === 1;
+  const excess = isAlone
+    ? 'over its request'
+    : `${over.length === pods.length ? 'all' : over.length} over their request`;
+  return sentences(
+    `${count(pods.length, `${classes} pod`.trim())}${over.length > 0 ? `, ${excess} now` : ''}.`,
+    rank <= firstPlaces.length && placeText(pods, rank, snapshot),
+  ).join(' ');
+}
+
+function placeText(pods: readonly RankedPod[], rank: number, snapshot: Snapshot): string {
+  const first = new Set(pods.filter(({ now }) => now.group === 'exceeds_request' && now.rank === rank));
+  const nodes = snapshot.nodes.filter((node) => node.pods.some((ranked) => first.has(ranked)));
+  const place = `${firstPlaces[rank - 1]} in line`;
+  const text =
+    first.size === 1
+      ? `${pods.length === 1 ? 'It' : 'One'} is ${place} on its node.`
+      : `${first.size === pods.length ? 'All' : first.size} are ${place} on their nodes.`;
+  return sentences(text, uncertainRankText(nodes, snapshot)).join(' ');
+}
+
+function dangerText({
+  verdict: { state, danger, reason },
+  explained: { pod, node },
+}: PodFacts): string | false {
+  if (state === 'unknown') return `Unknown for ${pod}: ${reason}`;
+  if (danger === undefined) return false;
+  return state === 'steady' ? `${pod}: ${reason}` : `${pod} is on ${node}, which ${danger.predicate}.`;
+}
+
+function lastRunText({
+  summary: { family, lastHour },
+  snapshot,
+}: WorkloadFacts<ScaledToZeroWorkload>): string {
+  const idleHours = hourAt(snapshot.evaluatedAtMs) - lastHour;
+  const last = idleHours === 0 ? 'in this hour' : `about ${spanText(idleHours * hourMs)} ago`;
+  return `${family ? 'Its runs have generated names.' : 'It has no pod now.'} The last one ran ${last}.`;
+}
+
+function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  if (questionOf(facts) || needsLargerNodes(facts)) return field('do', advice?.note ?? undefined, layout);
+  return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
+}
+
+/** An alert may have led here, so kills and an excess get a step even if no request helps. */
+function stepsFor(
+  { summary, snapshot }: WorkloadFacts,
+  advice: AdviceInWords | undefined,
+): readonly Action[] {
+  const { workload, oomKills, areKillsFixed, exception } = summary;
+  const entry = snapshot.plan?.get(workloadText(workload));
+  const review = reviewStep({ namespace: workload.namespace, workload }, entry, snapshot);
+  if (advice !== undefined) return review;
+  if (oomKills && !areKillsFixed) return killsStep(workload, snapshot);
+  if (!peaksOverRequest(summary) || exception?.isIgnored) return [];
+  return review.map(({ command }) => ({
+    command: `${command} --verbose`,
+    effect: 'shows why its request stays',
+  }));
+}

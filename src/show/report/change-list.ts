@@ -1,0 +1,258 @@
+/** The changes that a review lists first, and a sentence about the others. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { hoursText, shortHistoryHours } from '../../explain/advice/words/ratio-wording.ts';
+import { spanText } from '../../explain/dangers/wording.ts';
+import { isForMemory } from '../../explain/incidents/evictions.ts';
+import { containerShareNote } from '../../explain/sizing/container-text.ts';
+import { cacheNote } from '../../explain/sizing/page-cache.ts';
+import {
+  advisedChange,
+  type PlanEntry,
+  type PlanStatus,
+  planStatuses,
+} from '../../explain/sizing/plan-entry.ts';
+import { timeOverText } from '../../explain/sizing/time-over.ts';
+import { type ChangeFigures, mostUrgentFirst } from '../../plan/review/change-order.ts';
+import { isNeverEvicted } from '../../plan/review/excess.ts';
+import { type FlaggedCut, flaggedCutOf } from '../../plan/review/flagged-cut.ts';
+import { containerNeedText } from '../../plan/review/kill-findings.ts';
+import { entryOf, planOf } from '../../plan/review/plan.ts';
+import { correctionNotes } from '../../plan/review/plan-notes.ts';
+import { downtimeText, type RolloutNeeds } from '../../plan/review/plan-room.ts';
+import type { WorkloadReview } from '../../plan/review/review.ts';
+import { fullName } from '../../rank/cluster/names.ts';
+import { isGroup } from '../../rank/cluster/role.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { Report } from './report.ts';
+import { savingAside } from './savings.ts';
+import { shortNameOf, withoutFurtherRuns } from './text.ts';
+import { ownEvictions, workloadOf } from './window-events.ts';
+
+export interface Change {
+  readonly review: WorkloadReview;
+  readonly entry: PlanEntry;
+  readonly evictions: number;
+  readonly cut: FlaggedCut | undefined;
+}
+
+type GroupId = 'raise' | 'lower' | Exclude<PlanStatus, 'ready'>;
+
+export interface ChangeGroup {
+  readonly id: GroupId;
+  readonly title: string;
+  readonly shown: readonly Change[];
+  readonly hidden: readonly Change[];
+}
+
+const titles = { ...planStatuses, raise: 'Raise', lower: 'Lower' } as const;
+const groupIds: readonly GroupId[] = [
+  'raise',
+  'lower',
+  'needs_decision',
+  'fix_the_code',
+  'set_elsewhere',
+  'unsafe',
+];
+
+const maxPerDirection = 5;
+const maxQuestions = 3;
+/** Changes that are held back get rows only in a list that is shorter than this, because their reasons are long. */
+const shortListRows = 8;
+
+/** Groups without a change are left out. */
+export function changeGroups(report: Report, { isWhole = false } = {}): readonly ChangeGroup[] {
+  const folded = new Set(isWhole ? [] : ownerlessPods(report).flat());
+  const changes = mostUrgentFirst(changesOf(report)).filter(
+    ({ review }) => !folded.has(review) && !isQuietAddOn(review, report),
+  );
+  const groups = groupBy(changes, groupOf);
+  const held = changes.filter((change) => !['raise', 'lower'].includes(groupOf(change)));
+  // The most urgent raise without room always has a row, because its note says what makes room.
+  const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
+  // Only its owner can judge a rare peak or a large raise, so the list asks about them.
+  const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxQuestions);
+  const large = held.filter(({ review }) => review.largeRaise).slice(0, maxQuestions);
+  const applicable = [
+    ...(groups.get('raise') ?? []).slice(0, maxPerDirection - large.length),
+    ...(groups.get('lower') ?? []).slice(0, maxPerDirection),
+  ];
+  const shown = new Set([
+    ...rare,
+    ...large,
+    ...(isWhole ? changes : applicable),
+    ...withoutRoom,
+    ...held.slice(0, Math.max(0, shortListRows - applicable.length)),
+  ]);
+  return groupIds.flatMap((id) => {
+    const members = groups.get(id);
+    if (members === undefined) return [];
+    return {
+      id,
+      title: titles[id],
+      shown: members.filter((change) => shown.has(change)),
+      hidden: members.filter((change) => !shown.has(change)),
+    };
+  });
+}
+
+/** An add-on that the provider sizes, and that is neither evicted nor killed, is listed only if the user selects it. */
+export function isQuietAddOn({ reach, pods, oomKills }: WorkloadReview, { filters }: Report): boolean {
+  return filters === undefined && reach.setter?.kind === 'provider' && isNeverEvicted(pods) && !oomKills;
+}
+
+/** The pods without an owner in a namespace usually get their request from one setting, so an amount for each would not help. */
+function ownerlessPods(report: Report): readonly (readonly WorkloadReview[])[] {
+  const pods = report.workloads.filter(
+    (review) =>
+      review.workload.kind === 'Pod' &&
+      review.replicas > 0 &&
+      !isGroup(review.workload.name) &&
+      !review.oomKills &&
+      entryOf(review, report)?.status === 'set_elsewhere',
+  );
+  return [...groupBy(pods, namespaceOf).values()].filter(({ length }) => length > 1);
+}
+
+function namespaceOf({ workload: { cluster, namespace } }: WorkloadReview): string {
+  return fullName({ cluster, name: namespace });
+}
+
+/** Returns one line for each namespace whose pods without an owner have no rows. */
+export function ownerlessRemarks(report: Report): readonly string[] {
+  return ownerlessPods(report).map(
+    (pods) =>
+      `${pods.length} pods without an owner in ${namespaceOf(pods[0] as WorkloadReview)} need other requests. Size them together with --labels.pod-group.`,
+  );
+}
+
+function groupOf({ entry: { status, killFix, changeBytes }, cut }: Change): GroupId {
+  if (killFix !== undefined) return 'raise';
+  if (cut !== undefined) return 'lower';
+  if (status !== 'ready') return status;
+  return changeBytes < 0 ? 'lower' : 'raise';
+}
+
+function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
+  const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
+    workloadText(workloadOf(eviction)),
+  );
+  return withoutFurtherRuns(report.workloads).flatMap((review) => {
+    const entry = entryOf(review, report);
+    if (entry === undefined) return [];
+    const { workload, hourly, requestBytes = 0, replicas, oomKills = 0, effect } = review;
+    const evictions = evicted.get(workloadText(workload))?.length ?? 0;
+    const cut = flaggedCutOf(review, report);
+    return {
+      review,
+      entry,
+      evictions,
+      cut,
+      patchBytes: entry.changeBytes,
+      advisedBytes: cut ? -cut.freedBytes : advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
+      ends: oomKills + evictions,
+      timeOverRatio: hourly?.excessTimeRatio ?? hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0,
+      excessBytes: replicas * ((hourly?.peakBytes ?? 0) - requestBytes),
+    };
+  });
+}
+
+/** Returns the period that a review counts kills and evictions in, such as ` in 7 days`, or '' if it is unknown. */
+export function inWindow({ windowSeconds }: Report): string {
+  return windowSeconds === undefined ? '' : ` in ${spanText(1000 * windowSeconds)}`;
+}
+
+/** Says why the change is made or held back, and what else it takes. */
+export function reasonText(change: Change, report: Report): string {
+  const { containers, requestBytes = change.cut?.requestBytes } = advisedChange(change.entry);
+  const cause = causeText(change, report);
+  return containers && requestBytes && !containerNeedText(change.review)
+    ? `${cause}; ${containerShareNote(containers)}`
+    : cause;
+}
+
+function causeText(change: Change, report: Report): string {
+  const { entry, review, cut } = change;
+  // If only some containers are killed, the plan's note names them and the flag.
+  if (entry.killFix && !review.rarePeak && containerNeedText(review) === undefined)
+    return `${count(review.oomKills ?? 0, 'OOM kill')}; needs --raise-limits`;
+  const cache = cacheNote(review)
+    ?.replace(/^./, (letter) => letter.toLowerCase())
+    .replace(/\.$/, '');
+  if (entry.status !== 'ready' && !cut) {
+    const { oomKills = 0 } = review;
+    const kills = oomKills > 0 && !entry.note?.includes('kill') && count(oomKills, 'OOM kill');
+    return [...new Set(sentences(kills, entry.note, entry.heldRaiseNote, cache))].join('; ');
+  }
+  const reason = entry.changeBytes < 0 || cut ? reductionReason(change, report) : raiseReason(change, report);
+  return sentences(reason, ...correctionNotes(review), cache).join('; ');
+}
+
+function reductionReason({ review, entry: { changeBytes }, cut }: Change, report: Report): string {
+  const hours = shortHistoryHours(review.hourly?.spanHours, report.windowSeconds ?? 0);
+  const amounts = sentences(
+    changeBytes < 0 &&
+      `${readableBytes(-changeBytes)} in ${count(review.replicas, 'pod')}${savingAside(-changeBytes, report)}`,
+    cut && `${readableBytes(cut.freedBytes)} with ${cut.flag}`,
+  );
+  return sentences(
+    `frees ${amounts.join(', or ')}`,
+    hours !== undefined && `only ${hoursText(hours)} of data`,
+  ).join('; ');
+}
+
+export const noRequestReason = 'no request';
+
+function raiseReason(
+  { review: { oomKills = 0, hourly, requestBytes }, evictions }: Change,
+  report: Report,
+): string {
+  const harm = sentences(
+    oomKills > 0 && count(oomKills, 'OOM kill'),
+    evictions > 0 && count(evictions, 'eviction'),
+  );
+  if (harm.length > 0) return `${harm.join(', ')}${inWindow(report)}`;
+  if (!requestBytes) return noRequestReason;
+  const over = timeOverText(hourly);
+  return over ? `over its request ${over}` : 'too close to its peak';
+}
+
+/** Returns undefined if every change has a row. Leaks are named, because they end in OOM kills. */
+export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
+  const hiddenIn = (...ids: readonly GroupId[]): readonly Change[] =>
+    groups.flatMap(({ id, hidden }) => (ids.includes(id) ? hidden : []));
+  const raises = hiddenIn('raise').length;
+  const reductions = hiddenIn('lower').length;
+  const held = hiddenIn('needs_decision', 'set_elsewhere', 'unsafe').length;
+  const leaks = hiddenIn('fix_the_code').map(({ review }) => shortNameOf(review));
+  const parts = sentences(
+    raises > 0 && count(raises, 'raise'),
+    reductions > 0 && count(reductions, 'reduction'),
+    held > 0 && `${count(held, 'change')} held back`,
+    leaks.length > 0 && (leaks.length === 1 ? `a leak in ${leaks[0]}` : `${leaks.length} leaks`),
+  );
+  return parts.length === 0 ? undefined : `Not shown: ${enumerate(parts)}.`;
+}
+
+/** Says what the rollout of the patches needs. It also covers the changes that have no row. */
+export function rolloutRemarks(report: Report): readonly string[] {
+  if (report.source === 'snapshot') return [];
+  const namesWith = (need: keyof RolloutNeeds): readonly string[] =>
+    withoutFurtherRuns(report.workloads.filter((one) => planOf(report).get(one)?.needs?.[need])).map(
+      shortNameOf,
+    );
+  const afterCuts = namesWith('needsCutsFirst');
+  const withoutSurge = namesWith('lacksSurge');
+  const stopped = namesWith('risksDowntime');
+  const dependent = namesWith('raiseNames');
+  return sentences(
+    dependent.length > 0 &&
+      `Lower ${enumerate(dependent, 2)} only together with the raises, which take the freed memory.`,
+    afterCuts.length > 0 && `Roll out the lower requests first, to make room for ${enumerate(afterCuts, 2)}.`,
+    withoutSurge.length > 0 &&
+      `Set maxUnavailable to 1 for ${enumerate(withoutSurge, 2)}, because a surge pod may lack room.`,
+    stopped.length > 0 && downtimeText(enumerate(stopped, 2)),
+  );
+}

@@ -1,0 +1,105 @@
+/** What the HTML and Markdown reports say about each workload and node, in one place. */
+
+import { sortBy } from '../../base/foundation/sort.ts';
+import { count } from '../../base/foundation/words.ts';
+import { cacheNote } from '../../explain/sizing/page-cache.ts';
+import { ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
+import { entryOf } from '../../plan/review/plan.ts';
+import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
+import { changeGroups, inWindow, reasonText } from './change-list.ts';
+import { firstChanges } from './first-changes.ts';
+import type { Report } from './report.ts';
+import { savingAside } from './savings.ts';
+import { listedNameOf, remedyText, type Subject, subjectsOf } from './text.ts';
+
+export interface Statement {
+  readonly title: string;
+  readonly text: string;
+}
+
+export interface ListedSubject extends Subject {
+  readonly statements: readonly Statement[];
+}
+
+/** No subject is in both lists. */
+export interface FindingList {
+  readonly first: readonly ListedSubject[];
+  readonly others: readonly ListedSubject[];
+}
+
+export const firstChangesTitle = 'Change first';
+export const otherFindingsTitle = 'Other findings';
+export const noChangeText = 'No finding calls for a change.';
+
+/** `--top` shortens only the list of the other subjects. */
+export function findingList(report: Report): FindingList {
+  const all = subjectsOf(report, report.matching);
+  const first = leadingChanges(report).flatMap(({ subject: name, evictions, reason }) => {
+    const subject = all.find((candidate) => candidate.name === name);
+    const evicted =
+      evictions > 0 ? [{ title: 'Evicted', text: `${count(evictions, 'pod')}${inWindow(report)}.` }] : [];
+    if (subject === undefined) return [];
+    const statements = [...evicted, ...statementsOn(subject, report)];
+    const isExplained = subject.findings.some((finding) => isDanger(finding) || isWaste(finding));
+    return { ...subject, statements: reason && !isExplained ? [reason, ...statements] : statements };
+  });
+  const others = subjectsOf(report)
+    .filter((subject) => !first.some(({ name }) => name === subject.name))
+    .map((subject) => ({ ...subject, statements: statementsOn(subject, report) }))
+    .filter(({ statements }) => statements.length > 0);
+  return { first, others: sortBy(others, ({ findings }) => sortBy(findings.map(urgencyOf), Number)[0]) };
+}
+
+interface LeadingChange {
+  readonly subject: string;
+  readonly evictions: number;
+  readonly reason?: Statement | undefined;
+}
+
+const maxFirst = 5;
+const placesForCuts = 2;
+
+/** Returns the top of the terminal's list. A snapshot has no plan, so its findings decide. */
+function leadingChanges(report: Report): readonly LeadingChange[] {
+  const groups = changeGroups({ ...report, workloads: report.matching ?? report.workloads });
+  if (groups.length === 0) return firstChanges(report);
+  const cuts = groups.find(({ id }) => id === 'lower')?.shown.length ?? 0;
+  // As in the terminal, a large raise that needs a decision takes the place of a raise.
+  const large = groups
+    .flatMap(({ shown }) => shown)
+    .filter(({ review }) => review.largeRaise)
+    .slice(0, 1);
+  const maxRaises = maxFirst - Math.min(cuts, placesForCuts) - large.length;
+  const changes = groups.flatMap(({ id, shown }) => (id === 'raise' ? shown.slice(0, maxRaises) : shown));
+  const others = changes.filter((change) => !large.includes(change)).slice(0, maxFirst - large.length);
+  return [...others, ...large].map((change) => ({
+    subject: listedNameOf(change.review),
+    evictions: change.evictions,
+    reason:
+      change.entry.status === 'ready'
+        ? { title: statusName(change.entry), text: `${reasonText(change, report)}.` }
+        : undefined,
+  }));
+}
+
+/** Returns the subject's findings, and then the plan's note, unless a finding says the same. */
+function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
+  const planned = workload && entryOf(workload, report);
+  const entry = planned && ordinaryEntry(planned);
+  const freedBytes = -((entry ?? workload?.effect)?.changeBytes ?? 0);
+  const found = sortBy(findings, urgencyOf).map((finding) => {
+    const saving = finding.id === 'over_requested' && freedBytes > 0 ? savingAside(freedBytes, report) : '';
+    return {
+      title: finding.title.replace(/^./, (letter) => letter.toUpperCase()),
+      text: `${finding.numbers}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`,
+    };
+  });
+  const cache = workload && cacheNote(workload);
+  if (cache) found.push({ title: 'Cache', text: cache });
+  if (entry?.note === undefined) return found;
+  const { note, killFix } = entry;
+  const isSaid = findings.some(
+    ({ id, remedy }) => id === 'leak_trend' || (id === 'oom_killed' && killFix) || remedy.includes(note),
+  );
+  return isSaid ? found : [...found, { title: statusName(entry), text: `${note.replace(/\.$/, '')}.` }];
+}

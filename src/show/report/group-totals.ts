@@ -1,0 +1,159 @@
+/** Totals by namespace, or by the value of a team label. */
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { compareText } from '../../base/foundation/text.ts';
+import type { PlanTotals } from '../../plan/review/plan-totals.ts';
+import type { WorkloadReview } from '../../plan/review/review.ts';
+import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
+import { amountsOf } from '../../plan/review/workload-amounts.ts';
+import { fullName } from '../../rank/cluster/names.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { boundSign, mostFreedFirst, type TeamRow, teamColumns, teamTitle } from '../answers/team-table.ts';
+import { costOf, moneyText, type Price } from './price.ts';
+import type { Report } from './report.ts';
+import { freedByPlan, savedBytes } from './savings.ts';
+import { plannedTotals, shownTotals } from './scope.ts';
+import type { Column } from './text.ts';
+import { killTally, mayMissEvictions, ownEvictions, tallyOf, workloadOf } from './window-events.ts';
+
+/** Of one month. */
+interface Costs {
+  readonly requested: number | null;
+  readonly freed: number | null;
+  readonly added: number | null;
+  /** The part of `freed` that can empty nodes. */
+  readonly saved: number | null;
+}
+
+interface PlannedAmounts extends PlanTotals {
+  readonly costs: Costs | null;
+}
+
+/** Null without a plan. */
+export function plannedAmounts(report: Report, workloads?: readonly WorkloadReview[]): PlannedAmounts | null {
+  const { price } = report;
+  const plan = plannedTotals(report, workloads);
+  if (plan === undefined) return null;
+  return {
+    ...plan,
+    costs:
+      price === undefined
+        ? null
+        : costsOf(shownTotals(report, workloads), price, report, freedByPlan(report)),
+  };
+}
+
+interface GroupTotals extends TeamRow {
+  /** Those that were found; null if none were, but some may have been missed. */
+  readonly evictions: number | null;
+  readonly oomKills: number | null;
+  readonly costs: Costs | null;
+  /** What its patches do. The fields above are those of all recommendations. Null without a plan. */
+  readonly plan: PlannedAmounts | null;
+}
+
+/** @param clusterBytes see `savedBytes`. By default, the totals are those of all recommendations. */
+export function costsOf(
+  { requestedBytes, freedBytes, addedBytes }: Totals,
+  price: Price,
+  report: Report,
+  clusterBytes: number = report.cluster.freedBytes,
+): Costs {
+  const cost = (bytes: number | null): number | null => (bytes === null ? null : costOf(bytes, price));
+  return {
+    requested: cost(requestedBytes),
+    freed: cost(freedBytes),
+    added: cost(addedBytes),
+    saved: cost(freedBytes && savedBytes(freedBytes, clusterBytes, report)),
+  };
+}
+
+type GroupOrder = (rows: readonly GroupTotals[]) => readonly GroupTotals[];
+
+/** Programs get the rows in this order. */
+const largestFirst: GroupOrder = (rows) =>
+  sortBy(rows, ({ requestedBytes }) => requestedBytes, { isDescending: true });
+
+/** @param mostRows if there are more groups, the last row has the sum of the rest. */
+export function groupTotals(
+  report: Report,
+  mostRows = Infinity,
+  order = largestFirst,
+): readonly GroupTotals[] {
+  const { teamOf, price, workloads, matching = workloads } = report;
+  const groupOf = (workload: WorkloadKey): string =>
+    teamOf ? (teamOf(workload) ?? '') : fullName({ cluster: workload.cluster, name: workload.namespace });
+  const members = groupBy(matching, ({ workload }) => groupOf(workload));
+  const evicted = groupBy(ownEvictions(report), (one) => groupOf(workloadOf(one)));
+  const rowOf = (name: string, groups: readonly string[]): GroupTotals => {
+    const own: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
+    const totals = totalsOf(own.map(amountsOf));
+    const evictions = groups.reduce((sum, group) => sum + (evicted.get(group)?.length ?? 0), 0);
+    return {
+      name: name || null,
+      ...totals,
+      evictions: tallyOf(evictions, mayMissEvictions(report)).count,
+      oomKills: killTally(own).count,
+      costs: price === undefined ? null : costsOf(totals, price, report),
+      plan: plannedAmounts(report, own),
+    };
+  };
+  const names = [...new Set([...members.keys(), ...evicted.keys()])].sort(compareText);
+  const rows = order(names.map((name) => rowOf(name, [name])));
+  if (rows.length <= mostRows) return rows;
+  const rest = rows.slice(mostRows - 1).map(({ name }) => name ?? '');
+  return [...rows.slice(0, mostRows - 1), rowOf(`(${rest.length} others)`, rest)];
+}
+
+interface GroupTable {
+  readonly title: string;
+  readonly columns: readonly Column<GroupTotals>[];
+  readonly rows: readonly GroupTotals[];
+}
+
+function asPlanned(row: GroupTotals): GroupTotals {
+  return { ...row, ...withPlan(row, row.plan ?? undefined), costs: row.plan?.costs ?? row.costs };
+}
+
+/** Undefined for a single group, whose totals are those of the report. */
+export function groupTable(report: Report, mostRows?: number, isPiped = false): GroupTable | undefined {
+  const { teamOf, price } = report;
+  const hasTeams = teamOf !== undefined;
+  const order: GroupOrder = isPiped ? largestFirst : (all) => mostFreedFirst(all.map(asPlanned));
+  const rows = groupTotals(report, mostRows, order).map(asPlanned);
+  if (rows.length < 2) return undefined;
+  const number = (
+    title: string,
+    text: Column<GroupTotals>['text'],
+    dropOrder?: number,
+  ): Column<GroupTotals> => ({
+    title,
+    text,
+    align: 'right',
+    ...(dropOrder !== undefined && { dropOrder }),
+  });
+  const columns: Column<GroupTotals>[] = [
+    ...teamColumns(hasTeams),
+    number('Evictions', ({ evictions }) => String(evictions ?? '?'), 4),
+    number('OOM kills', ({ oomKills }) => String(oomKills ?? '?'), 3),
+  ];
+  if (price !== undefined) {
+    columns.push(
+      number(
+        'A month',
+        (row) =>
+          row.costs?.requested == null ? '?' : boundSign(row) + moneyText(row.costs.requested, price),
+        2,
+      ),
+      number('Change', ({ costs }) => costChangeText(costs, price)),
+    );
+  }
+  return { title: teamTitle(hasTeams), columns, rows };
+}
+
+function costChangeText(costs: Costs | null, price: Price): string {
+  if (costs?.added == null || costs.saved === null) return '?';
+  const change = costs.added - costs.saved;
+  return `${change > 0 ? '+' : ''}${moneyText(change, price)}`;
+}

@@ -1,0 +1,30 @@
+/** The first comment of a patch, which says why it is worth a restart. */
+
+import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { count, sentences } from '../../base/foundation/words.ts';
+import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
+import { type RolloutNeeds, rolloutNotes } from '../../plan/review/plan-room.ts';
+import { nameOf } from '../../plan/review/review.ts';
+import { sumsOf } from './text.ts';
+
+export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined): string {
+  const { hourly, oomKills = 0, replicas } = change.review;
+  const isCut = change.patchedChangeBytes < 0;
+  const hasRoom = needs?.isRehearsed === true && rolloutNotes(needs).length === 0;
+  return sentences(
+    actionText(change),
+    hourly &&
+      `It peaked at ${formatMebibytes(hourly.peakBytes)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
+    isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${count(replicas, 'pod')}.`,
+    !isCut && hasRoom && `The pool has room for its ${replicas === 1 ? 'pod' : `${replicas} pods`}.`,
+  ).join(' ');
+}
+
+function actionText({ review, requestBytes, patchedBytes = requestBytes }: ReviewPatch): string {
+  const name = nameOf(review);
+  const amount = formatMebibytes(patchedBytes);
+  if (requestBytes === 0) return `Gives ${name} a request of ${amount}.`;
+  if (requestBytes === patchedBytes)
+    return `Changes the containers of ${name}, which still requests ${amount}.`;
+  return `${patchedBytes > requestBytes ? 'Raises' : 'Lowers'} ${name} from ${formatMebibytes(requestBytes)} to ${amount}.`;
+}

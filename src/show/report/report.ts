@@ -1,0 +1,44 @@
+/** A review with what else its report shows. Without one of these facts, its part is unknown or left out. */
+
+import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
+import type { ScopedReview } from '../../plan/review/choice.ts';
+import type { ClusterCapacity } from '../../rank/cluster/pool-figures.ts';
+import { capacityRows } from '../answers/pool-rows.ts';
+import type { Clusters } from '../answers/pools.ts';
+import { monthlyText, type Price } from './price.ts';
+import type { TradeOff } from './trade-off.ts';
+import type { Trend } from './trend.ts';
+
+export interface Report extends ScopedReview {
+  readonly windowSeconds?: number | undefined;
+  /** The context of kubectl that names the cluster. */
+  readonly contextName?: string | undefined;
+  /** Those of the window, in the whole cluster. */
+  readonly evictions?: EvictionHistory | undefined;
+  readonly capacity?: readonly ClusterCapacity[] | undefined;
+  /** Queries for the two above that failed. */
+  readonly failures?: readonly string[] | undefined;
+  /** The label behind `teamOf`. */
+  readonly teamLabel?: string | undefined;
+  readonly price?: Price | undefined;
+  readonly trend?: Trend | undefined;
+  readonly tradeOff?: TradeOff | undefined;
+}
+
+/** Empty for a review of some workloads, which opens with those. */
+export function openingCapacity({ filters, capacity = [], windowSeconds = 0, price }: Report): Clusters {
+  return filters === undefined
+    ? capacityRows(capacity, windowSeconds, price && ((bytes) => monthlyText(bytes, price)))
+    : [];
+}
+
+/** Clusters with the same note share it. */
+export function removalNotes(clusters: Clusters): readonly string[] {
+  return [...new Set(clusters.flatMap(({ removalNote }) => removalNote ?? []))];
+}
+
+/** A part of the first screen. */
+export interface Section {
+  readonly title: string;
+  readonly lines: readonly string[];
+}

@@ -1,0 +1,40 @@
+import { enumerate } from '../../base/foundation/words.ts';
+import type { ScopedReview } from '../../plan/review/choice.ts';
+import { entryOf } from '../../plan/review/plan.ts';
+import { type PlanTotals, planTotalsOf } from '../../plan/review/plan-totals.ts';
+import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
+import { amountsOf } from '../../plan/review/workload-amounts.ts';
+
+/** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
+export function scopeText({ filters }: ScopedReview): string | undefined {
+  if (filters === undefined) return undefined;
+  return Object.entries({
+    namespace: filters.namespaces,
+    team: filters.teams ?? [],
+    kind: filters.kinds,
+    workload: filters.workloads ?? [],
+    finding: filters.findings,
+  })
+    .filter(([, names]) => names.length > 0)
+    .map(([noun, names]) => `${noun}${names.length > 1 ? 's' : ''} ${enumerate(names, names.length)}`)
+    .join(', ');
+}
+
+/** Undefined for a snapshot, which has no plan. Like all totals, it leaves out workloads without pods. */
+export function plannedTotals(
+  review: ScopedReview,
+  workloads = review.matching ?? review.workloads,
+): PlanTotals | undefined {
+  if (review.source === 'snapshot') return undefined;
+  return planTotalsOf(workloads.flatMap((one) => (one.replicas > 0 && entryOf(one, review)) || []));
+}
+
+/** With the freed and added memory of the plan, if there is one. Views show these. */
+export function shownTotals(review: ScopedReview, workloads = review.matching ?? review.workloads): Totals {
+  const totals = totalsOf(workloads.map(amountsOf));
+  return withPlan(totals, plannedTotals(review, workloads));
+}
+
+export function reviewTotals({ workloads, matching = workloads }: ScopedReview): Totals {
+  return totalsOf(matching.map(amountsOf));
+}

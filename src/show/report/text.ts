@@ -1,0 +1,254 @@
+/** The words and columns that all formats of the review share. */
+
+import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
+import { percentText } from '../../base/foundation/percent-text.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { sentences } from '../../base/foundation/words.ts';
+import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
+import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
+import {
+  advisedChange,
+  advisedTotalBytes,
+  heldRequestText,
+  keepsRequest,
+  planStatuses,
+  statusName,
+} from '../../explain/sizing/plan-entry.ts';
+import { requestSetters } from '../../explain/sizing/recommendation.ts';
+import type { ScopedReview } from '../../plan/review/choice.ts';
+import { type Finding, percent } from '../../plan/review/findings.ts';
+import { entryOf } from '../../plan/review/plan.ts';
+import { plannedFindings } from '../../plan/review/planned-findings.ts';
+import type { NodeReview, WorkloadReview } from '../../plan/review/review.ts';
+import { nameOf } from '../../plan/review/review.ts';
+import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
+import { urgencyOf } from '../../plan/review/workload-findings.ts';
+import { fullName } from '../../rank/cluster/names.ts';
+
+export interface Column<Row> {
+  readonly title: string;
+  /** The title that people see instead of the released title. */
+  readonly plainTitle?: string;
+  readonly text: (row: Row) => string;
+  /** The cell's text on a narrow terminal. */
+  readonly shortText?: (row: Row) => string;
+  readonly isName?: boolean;
+  readonly align?: 'right';
+  /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
+  readonly dropOrder?: number;
+}
+
+function mebibytes(bytes: number | undefined): string {
+  return bytes === undefined ? '?' : formatMebibytes(bytes);
+}
+
+export function totalText(bytes: number | undefined): string {
+  return bytes === undefined ? '?' : readableBytes(bytes);
+}
+
+function ratioText(ratio: number | undefined): string {
+  return ratio === undefined ? '?' : percent(ratio);
+}
+
+/** `Burstable`, or `BestEffort → Burstable` if the recommendation changes the class. */
+function classText({ effect, pods }: WorkloadReview): string {
+  const before = effect?.qosBefore ?? pods[0]?.pod.qosClass ?? '';
+  const after = effect?.qosAfter ?? before;
+  return after === before ? before : `${before} → ${after}`;
+}
+
+/** The recommended request and what determines it, or why there is none. */
+function recommendationText(review: WorkloadReview): string {
+  const { recommendation } = review;
+  if (recommendation.abstention !== undefined)
+    return `none: ${recommendation.abstention.replaceAll('_', ' ')}`;
+  const { requestBytes, setBy } = recommendation;
+  const limitBytes = limitToRaiseOf(review);
+  if (limitBytes !== undefined)
+    return `${formatMebibytes(requestBytes)} > limit ${formatMebibytes(limitBytes)}`;
+  return `${formatMebibytes(requestBytes)}${setBy === undefined ? '' : ` (${requestSetters[setBy]})`}`;
+}
+
+const workloadColumns: readonly Column<WorkloadReview>[] = [
+  { title: 'Workload', text: nameOf },
+  { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
+  { title: 'Request', align: 'right', dropOrder: 10, text: ({ requestBytes }) => mebibytes(requestBytes) },
+  { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
+  {
+    title: 'Time over',
+    align: 'right',
+    dropOrder: 6,
+    text: ({ hourly }) => ratioText(hourly?.timeOverRequestRatio),
+  },
+  { title: 'OOM kills', align: 'right', dropOrder: 7, text: ({ oomKills }) => String(oomKills ?? '?') },
+  { title: 'Recommended', align: 'right', text: recommendationText },
+  {
+    title: 'Change',
+    align: 'right',
+    text: ({ effect }) => (effect === undefined ? '' : formatMebibyteDifference(effect.changeBytes)),
+  },
+  {
+    title: 'Evicted after',
+    align: 'right',
+    dropOrder: 4,
+    text: ({ evictedAfterBytes }) => mebibytes(evictedAfterBytes),
+  },
+  { title: 'Class', dropOrder: 3, text: classText },
+  { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
+];
+
+/** Returns the workload's name without its kind. A run has the name of its family. */
+export function shortNameOf({
+  workload,
+  family = workload,
+}: Pick<WorkloadReview, 'workload' | 'family'>): string {
+  return fullName({ cluster: family.cluster, name: `${family.namespace}/${family.name}` });
+}
+
+export function listedNameOf({ workload, family = workload }: WorkloadReview): string {
+  return nameOf({ workload: family });
+}
+
+/** The runs of a family share their history and their template, so the first stands for all. */
+export function withoutFurtherRuns(workloads: readonly WorkloadReview[]): readonly WorkloadReview[] {
+  return [...groupBy(workloads, listedNameOf).values()].flatMap(([first]) => first ?? []);
+}
+
+function peakRatioText({ hourly, requestBytes }: WorkloadReview): string {
+  return requestRatioText(workloadRatio({ peakBytes: hourly?.peakBytes, requestBytes }));
+}
+
+/** Returns the ratio for a row that also shows the request. */
+export function shortRatioText(review: WorkloadReview): string {
+  return review.requestBytes === 0 ? '-' : peakRatioText(review);
+}
+
+/** The share of the time, as in alerts and findings. If that is unknown, it is the share of the hours. */
+function timeOverCell({ hourly, requestBytes }: WorkloadReview): string {
+  if (hourly?.excessTimeRatio !== undefined) return percentText(hourly.excessTimeRatio);
+  const ofHours = hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio;
+  // A pod without a request is over it at every moment.
+  return ofHours && requestBytes !== 0 ? `${percentText(ofHours)} of hours` : ratioText(ofHours);
+}
+
+/** What the advised change adds for all pods. Such a sum needs no exact amount. */
+function changeCell(workload: WorkloadReview, review: ScopedReview): string {
+  const entry = entryOf(workload, review);
+  const bytes = (review.source === 'snapshot' ? workload.effect : entry && advisedChange(entry))?.changeBytes;
+  return bytes ? `${bytes > 0 ? '+' : ''}${readableBytes(bytes)}` : '';
+}
+
+/** The recommendation, unless the plan advises something else. */
+function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
+  function cell(workload: WorkloadReview, isShort: boolean): string {
+    const entry = entryOf(workload, review);
+    const { requestBytes } = workload.recommendation;
+    if (entry?.killFix)
+      return `${mebibytes(entry.killFix.requestBytes)}${isShort ? '' : ' and a higher limit'}`;
+    if (requestBytes === undefined)
+      return isShort && review.source !== 'snapshot' ? 'none' : recommendationText(workload);
+    if (entry && keepsRequest(entry))
+      return heldRequestText(entry.status, workload.requestBytes ?? 0, requestBytes);
+    if (entry?.containers) return mebibytes(advisedTotalBytes(entry));
+    return isShort ? mebibytes(entry?.requestBytes ?? requestBytes) : recommendationText(workload);
+  }
+  return {
+    title: 'Recommended',
+    align: 'right',
+    text: (row) => cell(row, false),
+    shortText: (row) => cell(row, true),
+  };
+}
+
+/** A narrow terminal never omits the request, the ratio or the new request. */
+function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readonly Column<WorkloadReview>[] {
+  const { dropOrder: _dropOrder, ...kept } = column;
+  switch (column.title) {
+    case 'Workload':
+      return [{ ...column, shortText: ({ workload }) => shortNameOf({ workload }), isName: true }];
+    case 'Request':
+      return [kept];
+    case 'Peak':
+      return [column, { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText }];
+    case 'Time over':
+      return [{ ...column, text: timeOverCell }];
+    case 'Recommended':
+      return [adviceColumn(review)];
+    case 'Change':
+      return [{ ...column, dropOrder: 10, text: (row) => changeCell(row, review) }];
+    default:
+      return [column];
+  }
+}
+
+/** The status is the last column. A pipe keeps the released columns, and the status "Ready". */
+export function columnsOf(review: ScopedReview, isPiped = false): readonly Column<WorkloadReview>[] {
+  const columns = isPiped ? workloadColumns : workloadColumns.flatMap((column) => forPeople(column, review));
+  if (review.source === 'snapshot') return columns;
+  const text = (workload: WorkloadReview): string => {
+    const entry = entryOf(workload, review);
+    if (entry === undefined) return '';
+    return isPiped ? planStatuses[entry.status] : statusName(entry);
+  };
+  // The short form of a recommendation has no room for the reason why there is none.
+  const shortText = (workload: WorkloadReview): string =>
+    text(workload) || (workload.recommendation.abstention?.replaceAll('_', ' ') ?? '');
+  return [...columns, { title: 'Status', text, ...(!isPiped && { shortText }) }];
+}
+
+export function findingsOf(workload: WorkloadReview, review: ScopedReview): WorkloadReview['findings'] {
+  return plannedFindings(workload.findings, entryOf(workload, review), workload.recommendation.requestBytes);
+}
+
+/** The cluster, a node or a workload. */
+export interface Subject {
+  readonly name: string;
+  readonly findings: readonly Finding[];
+  readonly node?: NodeReview;
+  readonly workload?: WorkloadReview;
+}
+
+export function subjectsOf(review: ScopedReview, workloads = review.workloads): readonly Subject[] {
+  const { cluster, nodes, filters } = review;
+  return [
+    { name: filters === undefined ? 'cluster' : 'pending pods', findings: cluster.findings },
+    ...nodes.map((node) => ({ name: `node ${fullName(node)}`, findings: node.findings, node })),
+    ...withoutFurtherRuns(workloads).map((workload) => ({
+      name: listedNameOf(workload),
+      findings: findingsOf(workload, review),
+      workload,
+    })),
+  ];
+}
+
+/** Every finding with its subject, the most urgent first. */
+export function foundIn(review: ScopedReview): readonly (readonly [string, Finding])[] {
+  const found = subjectsOf(review).flatMap(({ name, findings }) =>
+    findings.map((finding) => [name, finding] as const),
+  );
+  return sortBy(found, ([, finding]) => urgencyOf(finding));
+}
+
+export function remedyText({ remedy }: Finding): string {
+  return `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`;
+}
+
+/** What these changes free and add together. */
+export function sumsOf(changes: readonly number[]) {
+  const sum = (sign: 1 | -1): string =>
+    readableBytes(changes.reduce((total, bytes) => total + Math.max(0, bytes * sign), 0));
+  return { freed: sum(-1), added: sum(1) };
+}
+
+export function exceptionNotes(
+  workloads: readonly WorkloadReview[],
+  { unusedExceptions }: Pick<ScopedReview, 'unusedExceptions'>,
+): readonly string[] {
+  return sentences(
+    ...workloads.map(
+      (workload) => workload.exception && `Exception for ${nameOf(workload)}: ${exceptionText(workload)}`,
+    ),
+    ...unusedExceptions.map(unusedExceptionText),
+  );
+}

@@ -1,0 +1,181 @@
+/** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { isForMemory } from '../../explain/incidents/evictions.ts';
+import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
+import { fullNodes } from '../../plan/placement/shortage.ts';
+import { isOfNamespaces } from '../../plan/review/choice.ts';
+import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
+import { fullName } from '../../rank/cluster/names.ts';
+import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { workloadText } from '../../rank/cluster/workload.ts';
+import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { Report, Section } from './report.ts';
+import { listedNameOf, withoutFurtherRuns } from './text.ts';
+
+interface Tally {
+  /** Null if nothing was found, but something may have been missed. */
+  readonly count: number | null;
+  /** There may have been more. */
+  readonly isLowerBound: boolean;
+}
+
+interface Counted {
+  readonly name: string;
+  readonly count: number;
+}
+
+interface WindowEvents {
+  readonly seconds: number | null;
+  readonly evictions: Tally & {
+    readonly notForMemory: number;
+    /** Counted by the kubelets of these nodes, but matched to no pod. Not part of `count`. */
+    readonly unattributed: number;
+    readonly workloads: readonly Counted[];
+  };
+  readonly oomKills: Tally & { readonly workloads: readonly Counted[] };
+  /** `days` has the number of days on which each node reached its memory threshold. */
+  readonly nodesAtThreshold: Tally & { readonly nodes: number; readonly days: readonly Counted[] };
+}
+
+export function workloadOf({ cluster, namespace, workload }: ScrapedEviction): WorkloadKey {
+  return { cluster, namespace, ...workload };
+}
+
+/** A report on namespaces includes their workloads that no longer exist. */
+export function ownEvictions(report: Report): readonly ScrapedEviction[] {
+  const { evictions, filters, workloads, matching = workloads } = report;
+  const chosen = new Set(matching.map(({ workload }) => workloadText(workload)));
+  return (evictions?.evictions ?? []).filter((one) =>
+    isOfNamespaces(filters)
+      ? (filters?.namespaces.includes(one.namespace) ?? true)
+      : chosen.has(workloadText(workloadOf(one))),
+  );
+}
+
+export function tallyOf(found: number, isLowerBound: boolean): Tally {
+  return { count: found === 0 && isLowerBound ? null : found, isLowerBound };
+}
+
+export function mayMissEvictions({ evictions }: Report): boolean {
+  return evictions === undefined || evictions.gaps.some((gap) => gap !== 'counter_node');
+}
+
+export function killTally(workloads: readonly WorkloadReview[]): Tally {
+  return tallyOf(
+    withoutFurtherRuns(workloads).reduce((sum, { oomKills = 0 }) => sum + oomKills, 0),
+    workloads.some(({ oomKills }) => oomKills === undefined),
+  );
+}
+
+export function windowEventsOf(report: Report): WindowEvents {
+  const { workloads, matching = workloads } = report;
+  const evicted = ownEvictions(report);
+  const nodes = ownNodes(report);
+  const nodeKeys = new Set(nodes.map(({ node }) => joinKey(node.cluster, node.name)));
+  const unattributed = (report.evictions?.unattributed ?? []).filter(
+    ({ cluster, node }) => report.filters === undefined || nodeKeys.has(joinKey(cluster, node)),
+  );
+  const byWorkload = groupBy(evicted, (one) => nameOf({ workload: workloadOf(one) }));
+  const days = mostFirst(
+    nodes.map((one) => ({ name: fullName(one.node), count: one.days?.daysAtThreshold ?? 0 })),
+  );
+  return {
+    seconds: report.windowSeconds ?? null,
+    evictions: {
+      ...tallyOf(evicted.length, mayMissEvictions(report) || unattributed.length > 0),
+      notForMemory: evicted.filter((one) => !isForMemory(one)).length,
+      unattributed: unattributed.reduce((sum, row) => sum + row.count, 0),
+      workloads: mostFirst([...byWorkload].map(([name, own]) => ({ name, count: own.length }))),
+    },
+    oomKills: {
+      ...killTally(matching),
+      workloads: mostFirst(
+        withoutFurtherRuns(matching).map((one) => ({ name: listedNameOf(one), count: one.oomKills ?? 0 })),
+      ),
+    },
+    nodesAtThreshold: {
+      ...tallyOf(
+        days.length,
+        nodes.some(
+          (one) => one.days === undefined || (one.days.isUpperBound && one.days.daysAtThreshold === 0),
+        ),
+      ),
+      nodes: nodes.length,
+      days,
+    },
+  };
+}
+
+/** With a filter, the nodes on which the matching workloads run now. */
+function ownNodes({ rankedNodes, filters, workloads, matching = workloads }: Report): readonly RankedNode[] {
+  if (filters === undefined) return rankedNodes;
+  const keys = new Set(matching.flatMap(({ pods }) => pods.map(({ pod }) => joinKey(pod.cluster, pod.node))));
+  return rankedNodes.filter(({ node }) => keys.has(joinKey(node.cluster, node.name)));
+}
+
+function mostFirst(all: readonly Counted[]): readonly Counted[] {
+  const found = sortBy(all, ({ name }) => name).filter((one) => one.count > 0);
+  return sortBy(found, (one) => one.count, { isDescending: true });
+}
+
+const maxNames = 2;
+
+export function windowSection(report: Report): Section {
+  const { seconds, evictions, oomKills, nodesAtThreshold } = windowEventsOf(report);
+  const amount = ({ count: found, isLowerBound }: Tally, unknown: string): string =>
+    found === null ? unknown : found === 0 ? 'none' : `${isLowerBound ? 'at least ' : ''}${found}`;
+  const named = (word: string, all: readonly Counted[], text: (times: number) => string = String): string =>
+    all.length === 0
+      ? ''
+      : `, ${word} ${enumerate(
+          all.map((one) => `${one.name} (${text(one.count)})`),
+          maxNames,
+        )}`;
+  const { notForMemory, unattributed } = evictions;
+  const noEvictions = report.evictions === undefined ? 'unknown' : 'none found, but some can be missed';
+  const isAnyNodeKnown = ownNodes(report).some(({ days }) => days !== undefined);
+  // The findings name them.
+  const killedText = oomKills.count ? `, in ${count(oomKills.workloads.length, 'workload')}` : '';
+  const nearly = fullNodes(ownNodes(report)).length - (nodesAtThreshold.count ?? Infinity);
+  const nearlyText =
+    nearly > 0
+      ? ` ${count(nearly, nodesAtThreshold.count ? 'other node' : 'node')} ran low without reaching it.`
+      : '';
+  const whose = report.filters === undefined ? 'Nodes' : 'Nodes of these pods';
+  return {
+    title: `What went wrong in ${seconds === null ? 'the window' : `the last ${spanText(seconds)}`}`,
+    lines: sentences(
+      dataDaysText(report.matching ?? report.workloads),
+      sentences(
+        `Evictions: ${amount(evictions, noEvictions)}${named('of', evictions.workloads)}.`,
+        notForMemory > 0 && `${notForMemory} ${notForMemory === 1 ? 'was' : 'were'} not for memory.`,
+        unattributed > 0 && `Kubelets also counted ${unattributed} that no pod matches.`,
+      ).join(' '),
+      `OOM kills: ${amount(oomKills, 'unknown')}${oomKills.count === 0 ? ' in these workloads' : killedText}.`,
+      `${whose} at their memory threshold: ${amount(nodesAtThreshold, isAnyNodeKnown ? 'none found, but some lack data' : 'unknown')}${nodesAtThreshold.count ? ` of ${nodesAtThreshold.nodes}` : ''}${named('namely', nodesAtThreshold.days, (days) => count(days, 'day'))}.${nearlyText}`,
+    ),
+  };
+}
+
+function spanText(seconds: number): string {
+  const hours = Math.round(seconds / 3600);
+  return hours % 24 === 0 ? count(hours / 24, 'day') : count(hours, 'hour');
+}
+
+/** Undefined if each day of the window has data, or its hours are unknown. */
+function dataDaysText(workloads: readonly WorkloadReview[]): string | undefined {
+  const mostDays = (hoursOf: (one: WorkloadReview) => number): number =>
+    Math.ceil(workloads.reduce((most, one) => Math.max(most, hoursOf(one)), 0) / 24);
+  // The window has one more hour, which is still running.
+  const windowDays = mostDays(({ hours = [] }) => hours.length - 1);
+  const days = mostDays(({ hours = [] }) => {
+    const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
+    return first < 0 ? 0 : Math.max(1, hours.length - 1 - first);
+  });
+  if (days === 0 || days >= windowDays) return undefined;
+  return `Only ${days} of ${windowDays} days ${days === 1 ? 'has' : 'have'} data.`;
+}

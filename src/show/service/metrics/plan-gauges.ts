@@ -1,0 +1,130 @@
+/** The plan of changes. Workloads that can stay as they are have no series. */
+
+import { formatAmount } from '../../../base/foundation/byte-text.ts';
+import { mebibyte } from '../../../base/foundation/byte-units.ts';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { podTotalNote } from '../../../explain/sizing/container-text.ts';
+import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
+import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
+import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
+import type { Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import { gaugesOf } from './gauge.ts';
+import { minUnusedMib } from './workload-gauges.ts';
+
+interface PlannedWorkload {
+  readonly summary: WorkloadSummary;
+  /** The workload's entry, or undefined if the snapshot has no plan for it. */
+  readonly entry: PlanEntry | undefined;
+  /** True if the workload changed after the plan was made. */
+  readonly isPending: boolean;
+}
+
+export function plannedWorkloads({
+  workloads,
+  scaledToZero = [],
+  plan,
+  unplanned,
+}: Snapshot): readonly PlannedWorkload[] {
+  const running = workloads.flatMap((summary) => {
+    const key = workloadText(summary.workload);
+    const entry = plan?.get(key);
+    const isPending = unplanned?.has(key) ?? false;
+    return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
+  });
+  return running.concat(
+    scaledToZero.map((summary) => ({
+      summary,
+      entry: plan?.get(workloadText(summary.workload)),
+      isPending: false,
+    })),
+  );
+}
+
+/** Returns the request that alerts advise, or undefined if the workload leaks, or its change is a large raise, is unsafe or must be made elsewhere. */
+function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
+  if (entry?.needsOtherRaise || largeRaiseOf(summary)) return undefined;
+  const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
+  const isBetweenRuns = summary.replicas === 0 && entry?.status !== 'unsafe';
+  if (isBetweenRuns && entry?.raiseByHandBytes !== undefined) return entry.raiseByHandBytes;
+  if (entry === undefined || isBetweenRuns || (isOpen && entry.isRefused)) {
+    // A cut needs a plan that finds it safe and admitted.
+    return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
+  }
+  return isOpen ? (advisedTotalBytes(entry) ?? summary.recommendedRequestBytes) : undefined;
+}
+
+/** The note's amounts change only a few times a week, so they can be in a label. */
+function cutNote(planned: PlannedWorkload): string | undefined {
+  const { peakBytes, requestBytes = 0, replicas, confidence } = planned.summary;
+  const advisedBytes = advisedRequest(planned) ?? requestBytes;
+  if (peakBytes === undefined || (requestBytes - advisedBytes) * replicas < minUnusedMib * mebibyte)
+    return undefined;
+  const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
+  const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;
+  const usage = `It peaked at ${percentText(peakBytes / requestBytes)} of its request (${peak} of ${request}).`;
+  const total = podTotalNote(planned.entry?.containers);
+  return sentences(
+    usage,
+    `Lower the request to ${advised}.`,
+    total && noteSentence(total),
+    confidence && `Confidence: ${confidence}.`,
+  ).join(' ');
+}
+
+const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');
+
+export const planGauges = {
+  workloadPlanStatus: workload({
+    name: 'evictrank_workload_plan_status',
+    labels: ['status', 'note'],
+    help: '1 if the review recommends a change for a workload that has pods. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
+    samples: ({ entry, summary }, add) =>
+      entry &&
+      summary.replicas > 0 &&
+      add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
+  }),
+  workloadIdlePlanStatus: workload({
+    name: 'evictrank_workload_idle_plan_status',
+    labels: ['status', 'note'],
+    help: 'The same as evictrank_workload_plan_status, for a workload that has no pod now, and for a family of runs.',
+    samples: ({ entry, summary }, add) =>
+      entry && summary.replicas === 0 && add(1, entry.status, entry.note ?? ''),
+  }),
+  workloadPlanPending: workload({
+    name: 'evictrank_workload_plan_pending',
+    help: '1 if the workload changed after the recommended changes were last computed, so that it has no status yet.',
+    samples: ({ isPending }, add) => add(isPending ? 1 : undefined),
+  }),
+  workloadPlanRequest: workload({
+    name: 'evictrank_workload_plan_request_bytes',
+    help: "Request per pod that the review's patch sets, or that must be set elsewhere. Only if that differs from the recommended request, for example because the limit is lower.",
+    samples({ entry, summary }, add) {
+      const bytes = entry?.status === 'set_elsewhere' ? advisedTotalBytes(entry) : entry?.requestBytes;
+      if (bytes !== summary.recommendedRequestBytes) add(bytes);
+    },
+  }),
+  workloadPlanChange: workload({
+    name: 'evictrank_workload_plan_change_bytes',
+    help: "Memory that the review's patch adds to the requests of all pods of the workload; negative if it frees memory. Absent without a patch. The sums equal the totals of the review.",
+    samples: ({ entry }, add) => add(entry?.requestBytes === undefined ? undefined : entry.changeBytes),
+  }),
+  workloadCutNote: workload({
+    name: 'evictrank_workload_cut_info',
+    labels: ['note'],
+    help: `Always 1. The note has the ratio, peak and requests for the alert, if the advised request frees at least ${minUnusedMib} MiB.`,
+    samples(planned, add) {
+      const note = cutNote(planned);
+      if (note !== undefined) add(1, note);
+    },
+  }),
+  workloadAdvisedRequest: workload({
+    name: 'evictrank_workload_advised_request_bytes',
+    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision, except for a large raise without a limit. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
+    samples(planned, add) {
+      const bytes = advisedRequest(planned);
+      if (bytes !== planned.summary.requestBytes) add(bytes);
+    },
+  }),
+} as const;

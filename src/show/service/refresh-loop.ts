@@ -1,0 +1,80 @@
+/** What the service does at each refresh. It reads no clock, so tests run the same code with a time of their own. */
+
+import type { Config } from '../../base/config/options.ts';
+import type { Logger } from '../../base/foundation/logger.ts';
+import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import { sharedLimit } from '../../base/prometheus/shared-limit.ts';
+import { noAlertState, type ServedSnapshot, withAlertState } from '../../explain/dangers/alert-state.ts';
+import { recentMs } from '../../explain/dangers/danger.ts';
+import { queryScope } from '../../rank/inputs/queries/scope.ts';
+import type { Deadline } from '../../rank/inputs/refresh/extra-runner.ts';
+import { createStageTimes, type StageTimes } from '../../sources/refresh-stages.ts';
+import { coreAlone } from '../../sources/refresher/core-alone.ts';
+import { withEarlierProgress } from '../../sources/refresher/earlier-alerts.ts';
+import { type AlertFacts, recentEndsOf } from '../../sources/refresher/recent-ends.ts';
+import { createRefresher, type Refresher } from '../../sources/refresher/refresher.ts';
+import { alertsWithoutExtras, extrasOffUntilMs, type FullHeap, withShortage } from './full-heap.ts';
+
+interface LoopParts {
+  readonly config: Config;
+  readonly logger: Logger;
+  /** Each client has connections of its own, so that no part waits for those of another. */
+  createClient(purpose: 'core' | 'history' | 'extra'): PrometheusClient;
+  readonly deadline: Deadline;
+  /** This field is set if a full heap ended an earlier thread. */
+  readonly fullHeap?: FullHeap | undefined;
+}
+
+export interface RefreshLoop extends Omit<Refresher, 'refresh'> {
+  /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
+  refresh(nowMs: number, stages?: StageTimes): Promise<ServedSnapshot>;
+  /** The rank of each evicted pod found since the last call. */
+  takeEvictedRanks(): string[];
+}
+
+/** Prometheus runs 20 queries at once by default. If extras took them all, the core's would wait in its queue. */
+const extrasAtOnce = 2;
+
+export function createRefreshLoop(parts: LoopParts): RefreshLoop {
+  const { config, logger, deadline, fullHeap } = parts;
+  const limited = sharedLimit(config.prometheusConcurrency, extrasAtOnce * config.prometheusConcurrency);
+  const createClient: LoopParts['createClient'] = (purpose) =>
+    purpose === 'extra' ? limited(parts.createClient(purpose)) : parts.createClient(purpose);
+  const scope = queryScope(config);
+  const refresher = createRefresher(config, { client: createClient('core'), scope }, logger, {
+    createClient,
+    deadline,
+    extrasOffUntilMs: extrasOffUntilMs(fullHeap),
+  });
+  const { ledger, runner } = refresher;
+  if (config.extrasDisable) logger.warn(`--extras.disable is set. ${alertsWithoutExtras}`);
+  const evictedRanks: string[] = [];
+  let last: ServedSnapshot | undefined;
+  let alertState = noAlertState;
+  const alertFacts: AlertFacts = {
+    scope,
+    recentKills: (nowMs) => ledger.killsSince(nowMs - recentMs),
+    previousSnapshot: () => last,
+    countEvictedRanks: (ranks) => void evictedRanks.push(...ranks),
+    restoreProgress(rows) {
+      alertState = withEarlierProgress(alertState, rows);
+    },
+  };
+
+  return {
+    ...refresher,
+    takeEvictedRanks: () => evictedRanks.splice(0),
+    async refresh(nowMs, stages = createStageTimes()) {
+      const refreshed = withShortage(await refresher.refresh(nowMs, stages, alertFacts), fullHeap, nowMs);
+      const { evaluatedAtMs: atMs } = refreshed;
+      try {
+        const known = { kills: alertFacts.recentKills(atMs), killsKnownUntilMs: ledger.killsKnownUntilMs() };
+        last = withAlertState(refreshed, recentEndsOf(runner, known, atMs), alertState);
+      } catch (error) {
+        last = { ...coreAlone(refreshed, error), areEndsMissing: true };
+      }
+      alertState = last.alertState ?? alertState;
+      return last;
+    },
+  };
+}

@@ -1,0 +1,40 @@
+import { z } from 'zod';
+import { sizingOfKill } from '../../../explain/incidents/kill-sizing.ts';
+import type { Kill } from '../../../explain/incidents/kills.ts';
+import { findKills } from '../../../sources/incidents/kill-list.ts';
+import { killLeadOf } from '../../answers/kill-lead.ts';
+import { killList, killListOf } from '../../answers/kills.ts';
+import { sinceOf } from '../../answers/past.ts';
+import { name } from '../../answers/schema.ts';
+import { operation } from './operation.ts';
+
+export const listKills = operation({
+  id: 'listKills',
+  method: 'get',
+  path: '/api/v1/kills',
+  summary: 'OOM kills and their causes',
+  query: z.strictObject({
+    since: z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.'),
+    cluster: name.optional(),
+    namespace: name.optional(),
+    node: name.optional(),
+    name: name.optional().describe('Of a pod or a workload.'),
+  }),
+  answer: killList,
+  async answerTo({ since, cluster, namespace, node, name }, deps) {
+    const { past, clock, knownKills } = deps;
+    const nowMs = clock();
+    const search = { sinceMs: sinceOf(since, nowMs), nowMs, namespace, name };
+    const isWanted = (kill: Kill): boolean =>
+      (cluster ?? kill.cluster) === kill.cluster && (node ?? kill.node) === kill.node;
+    const question = JSON.stringify([since, cluster, namespace, node, name, Math.floor(nowMs / 60_000)]);
+    const found = await past.ask(`kills ${question}`, (backend) =>
+      findKills(backend, search, { isWanted, known: knownKills?.(search) }),
+    );
+    const list = killListOf(found.kills, found.caveats);
+    const [last] = found.kills;
+    if (name === undefined || last === undefined) return list;
+    const { snapshot } = deps.state();
+    return { ...list, lead: killLeadOf(last, found, snapshot ? sizingOfKill(last, snapshot) : {}) };
+  },
+});

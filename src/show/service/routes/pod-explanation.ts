@@ -1,0 +1,27 @@
+import { workloadOfPod } from '../../../explain/advice/remedies/covering-request.ts';
+import { podVerdict } from '../../../explain/dangers/pod-verdict.ts';
+import { explainedPod, podExplanation } from '../../answers/pod-explanation.ts';
+import { podLeadOf } from '../../answers/pod-lead.ts';
+import { clusterAndTime, podPath } from '../../answers/schema.ts';
+import { findPod, operation, snapshotAt } from './operation.ts';
+
+export const getPod = operation({
+  id: 'explainPod',
+  method: 'get',
+  path: '/api/v1/pods/{namespace}/{pod}',
+  summary: 'Why a pod has its rank, and what would change it',
+  pathParameters: podPath,
+  query: clusterAndTime,
+  answer: podExplanation,
+  problems: [404],
+  async answerTo({ at, ...given }, deps) {
+    const snapshot = await snapshotAt(deps, at, given);
+    const found = findPod(snapshot, given);
+    const atMs = at === undefined ? undefined : snapshot.evaluatedAtMs;
+    const explained = explainedPod(snapshot, found, {
+      detail: await deps.readPodDetail?.(found.ranked.pod, atMs),
+    });
+    const verdict = podVerdict(found, workloadOfPod(found.ranked, snapshot).summary, snapshot);
+    return { ...explained, verdict: podLeadOf({ explained, found, verdict, snapshot }) };
+  },
+});

@@ -1,0 +1,28 @@
+import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
+import { capacityRows } from '../../answers/pool-rows.ts';
+import { poolList } from '../../answers/pools.ts';
+import { clusterParameter } from '../../answers/schema.ts';
+import { operation, snapshotOf } from './operation.ts';
+
+export const listPools = operation({
+  id: 'listPools',
+  method: 'get',
+  path: '/api/v1/pools',
+  summary: 'Memory and spare nodes of each pool and cluster',
+  query: clusterParameter,
+  answer: poolList,
+  isOfSnapshotAlone: true,
+  answerTo({ cluster }, deps) {
+    const { evaluatedAtMs, windowSeconds, capacity, plan, workloads } = snapshotOf(deps);
+    const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
+    const own = workloads.filter(({ workload }) => cluster === undefined || workload.cluster === cluster);
+    const entries = own.flatMap(({ workload }) => plan?.get(workloadText(workload)) ?? []);
+    return {
+      evaluatedAt: new Date(evaluatedAtMs).toISOString(),
+      windowSeconds,
+      capacity: chosen && capacityRows(chosen, windowSeconds),
+      plan: plan && { ...planTotalsOf(entries), workloads: own.length },
+    };
+  },
+});

@@ -1,0 +1,112 @@
+/** The report and the patches of `evictrank review`, from the history that the service already has. */
+
+import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
+import { finishInTurns } from '../../../base/foundation/steps.ts';
+import { chooseWorkloads } from '../../../plan/review/choice.ts';
+import { reviewCapacity } from '../../../plan/review/review.ts';
+import type { WorkloadKey } from '../../../rank/cluster/pod.ts';
+import { teamOf } from '../../../rank/cluster/teams.ts';
+import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
+import { inCluster } from '../../../rank/inputs/queries/scope.ts';
+import { countPriorities } from '../../../rank/ranking/build-snapshot.ts';
+import {
+  historyProgress,
+  isHistoryKnown,
+  knownWindowCoverage,
+  type Snapshot,
+} from '../../../rank/ranking/snapshot.ts';
+import { readReportFacts } from '../../../sources/review/report-facts.ts';
+import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
+import { reviewPatches } from '../../report/patch.ts';
+import { tradeOffInSteps } from '../../report/trade-off.ts';
+import { HttpProblem } from '../shared/problem-details.ts';
+import { countsOf } from '../shared/refresh-state.ts';
+import { type ApiDeps, snapshotOf } from './operation.ts';
+
+/** A report of more pods would hold the hourly peaks of too many containers. */
+const maxReviewedPods = 10_000;
+
+const files = {
+  html: { name: 'review.html', type: 'text/html; charset=utf-8' },
+  patch: { name: 'memory.yaml', type: 'application/yaml' },
+} as const;
+
+interface Download {
+  readonly format: keyof typeof files;
+  readonly cluster?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly team?: string | undefined;
+}
+
+/** @throws HttpProblem 503 until the history is read, UsageError, NotFoundError, BusyError, PrometheusError */
+export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<File> {
+  const { format, cluster, namespace, kind } = wanted;
+  const snapshot = snapshotOf(deps);
+  if (!isHistoryKnown(snapshot))
+    throw new HttpProblem(
+      503,
+      'No history yet',
+      `${historyProgress(knownWindowCoverage(snapshot))}; try again in a few minutes`,
+    );
+  const text = await deps.past.ask(
+    JSON.stringify(['review', format, cluster, namespace, kind, wanted.team]),
+    ({ client, scope }) => writeReview(wanted, deps, { client, scope: inCluster(scope, cluster) }),
+  );
+  return new File([text], files[format].name, { type: files[format].type });
+}
+
+async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): Promise<string> {
+  const { format, cluster, namespace, kind } = wanted;
+  const whole = snapshotOf(deps);
+  if (whole.extras?.every(({ name }) => name !== 'sizing'))
+    throw new UsageError('the service reviews nothing with --extras.disable, or after a full heap', {
+      remedy: 'run evictrank review',
+    });
+  const history = countsOf(whole).pods > maxReviewedPods ? undefined : await deps.historyOf?.(whole);
+  if (history === undefined) {
+    throw new UsageError(`the service reviews at most ${maxReviewedPods.toLocaleString('en-US')} pods`, {
+      remedy: `run evictrank review ${format === 'html' ? '--output html' : '--patch'}`,
+    });
+  }
+  const snapshot = cluster === undefined ? whole : partOf(whole, cluster);
+  const facts = await withMarks(await readReviewFacts({ ...history, snapshot }, backend), snapshot, backend);
+  const review = reviewCapacity(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false });
+  if (namespace !== undefined && !review.workloads.some(({ workload }) => workload.namespace === namespace))
+    throw new NotFoundError(`namespace ${namespace} has no workloads`);
+  const hasTeams = snapshot.workloads.some(({ workload }) => teamOf(snapshot, workload) !== undefined);
+  const choice = {
+    namespaces: namespace === undefined ? [] : [namespace],
+    kinds: kind === undefined ? [] : [kind],
+    findings: [],
+    teams: wanted.team ? [wanted.team] : [],
+    teamOf: hasTeams ? (workload: WorkloadKey) => teamOf(snapshot, workload) : undefined,
+    sort: 'danger',
+    top: undefined,
+  } as const;
+  const chosen = chooseWorkloads(review, choice, facts.waitingPods);
+  if (format === 'patch') return reviewPatches(chosen);
+  const report = {
+    ...chosen,
+    ...(await readReportFacts(snapshot, backend)),
+    windowSeconds: snapshot.windowSeconds,
+    tradeOff: await finishInTurns(tradeOffInSteps(chosen, snapshot)),
+  };
+  // Imported on demand, because most instances never render a report.
+  const { reviewHtml } = await import('../../report/html.tsx');
+  return reviewHtml(report, snapshot.evaluatedAtMs);
+}
+
+/** @throws NotFoundError */
+function partOf(snapshot: Snapshot, cluster: string): Snapshot {
+  const nodes = snapshot.nodes.filter(({ node }) => node.cluster === cluster);
+  if (nodes.length === 0) throw new NotFoundError(`cluster ${cluster} not found`);
+  const workloads = snapshot.workloads.filter(({ workload }) => workload.cluster === cluster);
+  return {
+    ...snapshot,
+    nodes,
+    workloads,
+    capacity: snapshot.capacity?.filter((one) => one.cluster === cluster),
+    priorities: countPriorities(nodes),
+  };
+}

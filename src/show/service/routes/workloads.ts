@@ -1,0 +1,120 @@
+import { z } from 'zod';
+import { UsageError } from '../../../base/foundation/errors.ts';
+import { hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
+import { cacheNote } from '../../../explain/sizing/page-cache.ts';
+import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
+import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { type RequestAdvice, requestAdviceOf } from '../../answers/request-advice.ts';
+import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
+import { workloadRatios, workloadRatiosOf } from '../../answers/workload-ratios.ts';
+import {
+  type WorkloadRow,
+  workloadList,
+  workloadListOf,
+  workloadPeaks,
+  workloadsCsv,
+} from '../../answers/workloads.ts';
+import { yamlText } from '../../report/yaml-text.ts';
+import { conditionLookup } from '../metrics/met-conditions.ts';
+import { findPod, operation, snapshotOf } from './operation.ts';
+import { reviewDownload } from './review-download.ts';
+
+export const listWorkloadRatios = operation({
+  id: 'listWorkloadRatios',
+  method: 'get',
+  path: '/api/v1/workload-ratios',
+  summary: 'The workloads with the highest ratios, with QoS class, group and rank',
+  query: z.strictObject({
+    cluster: name.optional(),
+    limit: z.coerce.number().int().min(1).max(1000).default(10),
+  }),
+  answer: workloadRatios,
+  isOfSnapshotAlone: true,
+  answerTo: (query, deps) => workloadRatiosOf(snapshotOf(deps), query),
+});
+
+export const listWorkloads = operation({
+  id: 'listWorkloads',
+  method: 'get',
+  path: '/api/v1/workloads',
+  summary: 'Peak, request, recommended request and findings of each workload',
+  query: z.strictObject({
+    cluster: name.optional(),
+    namespace: name.optional(),
+    kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
+    team: name.optional().describe('With --team-label.'),
+    workload: name
+      .optional()
+      .describe('Its name. The answer then has the advice for it. Only for json and csv.'),
+    include: z
+      .literal('idle')
+      .optional()
+      .describe('Also list the workloads that have no pod now, and a family in place of its runs.'),
+    format: z
+      .enum(['json', 'csv', 'html', 'patch'])
+      .default('json')
+      .describe('html is the report of evictrank review, and patch its patches for kustomize.'),
+  }),
+  answer: workloadList,
+  otherMediaTypes: ['text/csv', 'text/html', 'application/yaml'],
+  problems: [404],
+  isOfSnapshotAlone: true,
+  answerTo({ format, ...choice }, deps) {
+    if (format === 'html' || format === 'patch') {
+      if (choice.workload !== undefined)
+        throw new UsageError(`format=${format} does not take the parameter workload`, {
+          remedy: 'choose a namespace',
+        });
+      return reviewDownload({ format, ...choice }, deps);
+    }
+    const snapshot = snapshotOf(deps);
+    const list = workloadListOf(snapshot, choice, conditionLookup(snapshot));
+    const first = choice.workload === undefined ? undefined : list.workloads[0];
+    if (format === 'json') return first ? { ...list, advice: adviceFor(first, snapshot) } : list;
+    return new File([workloadsCsv(list.workloads, snapshot)], 'workloads.csv', { type: 'text/csv' });
+  },
+});
+
+function adviceFor(row: Unwritten<WorkloadRow>, snapshot: Snapshot): Unwritten<RequestAdvice> | undefined {
+  const key = workloadText({
+    cluster: row.cluster,
+    namespace: row.namespace,
+    kind: row.workloadKind,
+    name: row.workload,
+  });
+  const summary = allWorkloads(snapshot).find(({ workload }) => workloadText(workload) === key);
+  const advice = summary && requestAdviceOf(summary, snapshot);
+  const entry = snapshot.plan?.get(key);
+  const patchJson = entry && advisedChange(entry).patchJson;
+  if (summary === undefined || advice === undefined) return undefined;
+  const note = sentences(advice.note ?? undefined, cacheNote(summary)).join(' ') || undefined;
+  return { ...advice, note, yaml: patchJson && yamlText(JSON.parse(patchJson)) };
+}
+
+export const getWorkloadPeaks = operation({
+  id: 'getWorkloadPeaks',
+  method: 'get',
+  path: '/api/v1/pods/{namespace}/{pod}/workload-peaks',
+  summary: "Hourly memory peaks of a pod's workload, replaced pods included",
+  pathParameters: podPath,
+  query: clusterParameter,
+  answer: workloadPeaks,
+  problems: [404],
+  async answerTo(given, deps) {
+    const snapshot = snapshotOf(deps);
+    const summary = summaryOfPod(findPod(snapshot, given).ranked, snapshot);
+    const hours = (summary && (await deps.workloadHours?.(snapshot, summary.workload))) ?? [];
+    const firstHour = hourAt(snapshot.evaluatedAtMs) - hours.length + 1;
+    return {
+      requestBytes: summary?.requestBytes,
+      limitBytes: summary?.limitBytes,
+      hours: hours.map((bytes, i) => ({
+        endsAt: new Date((firstHour + i) * hourMs).toISOString(),
+        peakBytes: Number.isNaN(bytes) ? undefined : bytes,
+      })),
+    };
+  },
+});

@@ -1,0 +1,178 @@
+import { type ComponentType, render } from 'preact';
+import { count, windowName } from '../../base/foundation/words.ts';
+import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/snapshot.ts';
+import type { Status } from '../answers/status.ts';
+import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
+import { currentAddress } from './older-addresses.ts';
+import { CapacityPage } from './pages/capacity.tsx';
+import { DataPage } from './pages/data.tsx';
+import { EvictionPage } from './pages/eviction.tsx';
+import { HistoryPage } from './pages/history.tsx';
+import { MessagePage } from './pages/message.tsx';
+import { NodePage } from './pages/node.tsx';
+import { NodesPage } from './pages/nodes.tsx';
+import { OverviewPage } from './pages/overview.tsx';
+import { PodPage } from './pages/pod.tsx';
+import { PodsPage } from './pages/pods.tsx';
+import { ProtectPage } from './pages/protect.tsx';
+import { SimulatePage } from './pages/simulate.tsx';
+import { WorkloadPage } from './pages/workload.tsx';
+import { WorkloadsPage } from './pages/workloads.tsx';
+import { durationText } from './parts/amount.tsx';
+import { OtherClusterNotice, useCluster } from './parts/cluster-choice.tsx';
+import { Finder } from './parts/finder.tsx';
+import { Notice, PageHead } from './parts/layout.tsx';
+import { ServiceProvider, useService } from './service.tsx';
+
+const tabs = {
+  overview: 'Overview',
+  nodes: 'Nodes',
+  pods: 'Pods',
+  workloads: 'Workloads',
+  capacity: 'Capacity',
+  evictions: 'History',
+};
+
+/** By path; `*` matches any name. */
+const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
+  ['overview', OverviewPage],
+  ['nodes', NodesPage],
+  ['nodes/*', NodePage],
+  ['nodes/*/*', SimulatePage],
+  ['pods', PodsPage],
+  ['pods/*/*', PodPage],
+  ['workloads', WorkloadsPage],
+  ['workloads/*/*', WorkloadPage],
+  ['capacity', CapacityPage],
+  ['protect', ProtectPage],
+  ['evictions', HistoryPage],
+  ['evictions/*/*', EvictionPage],
+  ['message', MessagePage],
+  ['data', DataPage],
+]);
+const NoPage = () => <PageHead title="Page not found" />;
+
+function App() {
+  const address = currentAddress(useAddress());
+  const cluster = useCluster(address);
+  const [view = 'overview', ...names] = address.path;
+  const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;
+  return (
+    <>
+      {/* Not a link, because the fragment holds the address of the view. */}
+      <button type="button" class="skip" onClick={() => document.getElementById('content')?.focus()}>
+        Skip to content
+      </button>
+      <header class="top">
+        <a href={viewAddress('overview', address.scope)} class="brand">
+          evictrank
+        </a>
+        <nav aria-label="Views">
+          {Object.entries(tabs).map(([name, text]) => (
+            <a
+              key={name}
+              href={viewAddress(name, address.scope)}
+              {...(name === view ? { 'aria-current': 'page' } : {})}
+            >
+              {text}
+            </a>
+          ))}
+        </nav>
+        <Clusters chosen={address.scope.cluster} />
+        <Finder cluster={cluster} />
+        <Freshness address={address} />
+      </header>
+      <main id="content" class="content" tabIndex={-1}>
+        <ServiceNotice />
+        <OtherClusterNotice address={address} />
+        <Page key={address.path.join('/')} address={address} />
+      </main>
+    </>
+  );
+}
+
+/** The cluster of the view, or all that the service has. */
+function Clusters({ chosen }: { readonly chosen: string | null }) {
+  const all = useService().status?.data?.clusters ?? [];
+  const shown = chosen !== null && all.includes(chosen) ? [chosen] : all;
+  if (shown.length === 0) return null;
+  return (
+    <span class="chip">{shown.length === 1 ? `Cluster ${shown[0]}` : count(shown.length, 'cluster')}</span>
+  );
+}
+
+/** Age of the data and number of problems, at the top of every view. */
+function Freshness({ address }: { readonly address: Address }) {
+  const { status, lostSinceMs } = useService();
+  const problems = status?.data?.problems.length ?? 0;
+  const lacksPriorities = status?.data?.problems.some(({ kind }) => kind === 'priority_class_unmapped');
+  const isFresh = status?.data != null && !status.stale;
+  return (
+    <a
+      href={viewAddress('data', address.scope)}
+      class={`freshness tone-${lostSinceMs !== undefined ? 'failed' : isFresh ? 'ok' : 'warning'}`}
+    >
+      {lostSinceMs === undefined ? ageText(status) : 'No response'}
+      {problems > 0 && (
+        <span class="chip tone-warning">
+          {lacksPriorities ? 'Ranks are uncertain' : count(problems, 'data gap')}
+        </span>
+      )}
+    </a>
+  );
+}
+
+function ageText(status: Status | undefined): string {
+  if (status === undefined) return 'Connecting';
+  return status.data === null ? 'No data yet' : `Data ${durationText(status.data.ageSeconds)} old`;
+}
+
+/** What is wrong with the service or its data, once, at the top of every view. */
+function ServiceNotice() {
+  const { status, lostSinceMs } = useService();
+  if (lostSinceMs !== undefined) {
+    const since = new Date(lostSinceMs).toLocaleTimeString();
+    return (
+      <Notice tone="failed" title="The service does not respond">
+        {`Since ${since}. ${status === undefined ? '' : 'Showing the last data received. '}Retrying…`}
+      </Notice>
+    );
+  }
+  if (status === undefined) return null;
+  const { data, stale, lastRefresh } = status;
+  if (data === null) {
+    return (
+      <Notice title="No data yet">
+        {lastRefresh.error ?? 'The first refresh is running. The page shows the cluster once it is done.'}
+      </Notice>
+    );
+  }
+  if (stale || lastRefresh.outcome === 'failed') {
+    return (
+      <Notice tone="warning" title={stale ? 'The data is old' : 'The last refresh failed'}>
+        {lastRefresh.error ?? 'There was no new data for more than three refresh intervals.'}
+      </Notice>
+    );
+  }
+  if (isHistoryKnown(data)) return null;
+  const progress = historyProgress(knownWindowCoverage(data));
+  return (
+    <Notice title={`${progress.charAt(0).toUpperCase()}${progress.slice(1)}`}>
+      {data.problems.find(({ kind }) => kind === 'window_query_failed')?.message ??
+        `${windowName(data.windowSeconds)} peaks and recommended requests are unknown until then.`}
+    </Notice>
+  );
+}
+
+const root = document.getElementById('page');
+if (root !== null) {
+  // Only for links from elsewhere: the page's own links to a recent eviction mean that time.
+  const present = withoutPresentTime(location.hash, Date.now());
+  if (present !== location.hash) history.replaceState(null, '', present);
+  render(
+    <ServiceProvider>
+      <App />
+    </ServiceProvider>,
+    root,
+  );
+}

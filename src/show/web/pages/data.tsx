@@ -1,0 +1,48 @@
+import { knownWindowCoverage } from '../../../rank/ranking/snapshot.ts';
+import type { Status } from '../../answers/status.ts';
+import { durationText } from '../parts/amount.tsx';
+import { Absent, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
+import { useService } from '../service.tsx';
+
+/** Age and problems of the data. `evictrank check` also lists the inputs. */
+export function DataPage() {
+  const { status } = useService();
+  return (
+    <>
+      <PageHead title="Data" />
+      {status === undefined ? <Absent error={undefined} what="status" /> : <StatusView status={status} />}
+    </>
+  );
+}
+
+function StatusView({ status: { version, data, lastRefresh } }: { readonly status: Status }) {
+  const { durationSeconds } = lastRefresh;
+  return (
+    <>
+      <Facts
+        facts={{
+          Version: version,
+          'Last refresh': durationSeconds === null ? null : `took ${durationSeconds.toFixed(1)} s`,
+          Age: data !== null && durationText(data.ageSeconds),
+          'History read':
+            data !== null &&
+            (knownWindowCoverage(data) === undefined
+              ? 'unknown'
+              : `${Math.floor(100 * data.windowCoverageRatio)}%`),
+        }}
+      />
+      {data !== null && (
+        <Card title={data.problems.length === 0 ? 'No problems' : `Data gaps (${data.problems.length})`}>
+          <ul class="rows">
+            {data.problems.map(({ kind, subject, message, remedy }) => (
+              <li key={`${kind} ${subject}`}>
+                {sentence(message)}
+                <p class="minor">{sentence(remedy)}</p>
+              </li>
+            ))}
+          </ul>
+        </Card>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,112 @@
+import { periodText } from '../../../base/foundation/words.ts';
+import { noRemedyText, otherCauseText, signalText } from '../../../explain/incidents/history-wording.ts';
+import type { PastEviction } from '../../answers/past.ts';
+import { type Address, apiPath, viewAddress } from '../address.ts';
+import { Unknown } from '../parts/amount.tsx';
+import { LastHour } from '../parts/last-hour.tsx';
+import { Answer, Card, Facts, Fold, PageHead, Sentences } from '../parts/layout.tsx';
+import { NodeLink, PodLink } from '../parts/names.tsx';
+import { Queue } from '../parts/queue.tsx';
+import { evictionQueue } from '../parts/queue-layout.ts';
+import { ShortageHour, ShortageOrder } from '../parts/signals.tsx';
+import { Table } from '../parts/table.tsx';
+import { orderColumns } from './pod-columns.tsx';
+
+/** Why one pod was evicted, what used up the memory, and what would have prevented it. */
+export function EvictionPage({ address }: { readonly address: Address }) {
+  const { path, parameters, scope } = address;
+  const wanted = { since: parameters.get('since'), cluster: scope.cluster, before: parameters.get('before') };
+  return (
+    <>
+      <PageHead
+        title={`Why was ${path[2]} evicted?`}
+        trail={[['History', viewAddress('evictions', address.scope)]]}
+      />
+      <Answer to={apiPath(path, wanted)} what="explanation">
+        {(eviction: PastEviction) => <Explained eviction={eviction} />}
+      </Answer>
+    </>
+  );
+}
+
+function Explained({ eviction }: { readonly eviction: PastEviction }) {
+  const { namespace, cluster, node, after, signal, replacement, pressure, memory, remedies, caveats } =
+    eviction;
+  const scope = { cluster, at: after };
+  const why = pressure?.why ?? eviction.why;
+  const otherCause = otherCauseText(eviction);
+  // A pod's own limit has no order.
+  const queue = (otherCause === undefined || pressure !== null) && evictionQueue(eviction);
+  return (
+    <>
+      <section class="card verdict tone-evicting" aria-label="Summary">
+        <h2 class="headline">
+          {eviction.evidence === 'probable' && 'This pod was probably evicted. '}
+          {otherCause ??
+            (signalText(eviction) === null
+              ? 'The eviction signal is unknown.'
+              : `${node} was short of memory.`)}
+        </h2>
+        <p>
+          {otherCause === undefined ? memory.cause : pressure?.cause} {eviction.repeats}
+        </p>
+        {queue && (
+          <Queue
+            queue={queue}
+            scope={scope}
+            subject={`${namespace}/${eviction.pod}`}
+            when="At the last scrape before: "
+          />
+        )}
+        {why !== null && (
+          <p>
+            <strong>Why this pod:</strong> {why}
+          </p>
+        )}
+      </section>
+      <Facts
+        facts={{
+          Evicted: `${periodText(eviction)} UTC`,
+          Node: <NodeLink node={node} {...scope} />,
+          Signal: signalText(eviction),
+          Evidence: eviction.evidence,
+          'Replaced by':
+            replacement === null ? (
+              <Unknown text="no other pod" />
+            ) : (
+              <PodLink namespace={namespace} pod={replacement} cluster={cluster} />
+            ),
+        }}
+      />
+      <div class="columns">
+        {pressure && <ShortageHour pressure={pressure} />}
+        {otherCause === undefined && (
+          <Card title="The hour before (UTC)">
+            <LastHour memory={memory} scope={scope} signal={signal} />
+          </Card>
+        )}
+        {remedies.length + eviction.replay.length > 0 && (
+          <Card title="What would have prevented it">
+            {remedies.length > 0 ? <Sentences sentences={remedies} /> : <p>{noRemedyText}</p>}
+            {eviction.replay.length > 0 && (
+              <Fold title="How this was tested" isFolded>
+                <p>{eviction.replay.join(' ')}</p>
+              </Fold>
+            )}
+          </Card>
+        )}
+      </div>
+      {pressure && <ShortageOrder pressure={pressure} scope={scope} />}
+      {otherCause === undefined && (
+        <Fold title="Eviction order just before" isFolded={Boolean(queue)}>
+          <Table
+            label="Eviction order"
+            columns={orderColumns}
+            rows={eviction.order.map((one) => ({ ...one, node, ...scope }))}
+          />
+        </Fold>
+      )}
+      <Sentences title="Caveats" sentences={caveats} />
+    </>
+  );
+}

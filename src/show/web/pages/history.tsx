@@ -1,0 +1,136 @@
+import { useState } from 'preact/hooks';
+import { compareText } from '../../../base/foundation/text.ts';
+import { parseDurationMs } from '../../../base/foundation/time.ts';
+import { count } from '../../../base/foundation/words.ts';
+import { spanText } from '../../../explain/dangers/wording.ts';
+import { searchMatcher } from '../../../rank/cluster/workload-name.ts';
+import type { KillList, KillRow } from '../../answers/kills.ts';
+import type { EvictionList, EvictionRow } from '../../answers/past.ts';
+import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
+import { AbsentEnds } from '../parts/absent-ends.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
+import { IncidentRow } from '../parts/incident-row.tsx';
+import { type Ends, type Incident, incidentsOf } from '../parts/incidents.ts';
+import { PageHead, Sentences } from '../parts/layout.tsx';
+import { useResource, useService } from '../service.tsx';
+
+const rowsAtOnce = 30;
+/** The cause of an eviction costs Prometheus a replay of its node. */
+const maxExplainedEvictions = 3;
+
+/** Evictions and OOM kills, with a row for each incident. */
+export function HistoryPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
+  const since = address.parameters.get('since') ?? '7d';
+  const search = address.parameters.get('search') ?? '';
+  const namespace = address.parameters.get('namespace') ?? '';
+  const evicted = useResource<EvictionList>(apiPath(['evictions'], { since, cluster }));
+  const killed = useResource<KillList>(apiPath(['kills'], { since, cluster }));
+  const { evictions = [], unattributed = [] } = evicted.data ?? {};
+  const { kills = [] } = killed.data ?? {};
+  const ends = filtered({ evictions, unattributed, kills }, search, namespace);
+  const namespaces = new Set(
+    [...evictions, ...kills, { namespace }].map((row) => row.namespace).filter(Boolean),
+  );
+  const totals = [
+    evicted.data &&
+      count(
+        ends.unattributed.reduce((sum, row) => sum + row.count, ends.evictions.length),
+        'eviction',
+      ),
+    killed.data && count(ends.kills.length, 'OOM kill'),
+  ].filter(Boolean);
+  const caveats = new Set([evicted, killed].flatMap(({ data }) => data?.caveats ?? []));
+  return (
+    <>
+      <PageHead title="History">
+        <a class="button" href={viewAddress('message', address.scope)}>
+          Explain a message
+        </a>
+        <ClusterField address={address} />
+        <SelectField
+          label="Time"
+          value={since}
+          options={[
+            ['1d', 'Last day'],
+            ['7d', 'Last 7 days'],
+            ['30d', 'Last 30 days'],
+          ]}
+          onChange={(next) => replaceParameters(address, { since: next })}
+        />
+      </PageHead>
+      <div class="toolbar">
+        <SearchField
+          label="Filter by name or node"
+          value={search}
+          onChange={(text) => replaceParameters(address, { search: text })}
+        />
+        <SelectField
+          label="Namespace"
+          value={namespace}
+          options={[
+            ['', 'All namespaces'],
+            ...[...namespaces].sort(compareText).map((name) => [name, name] as const),
+          ]}
+          onChange={(next) => replaceParameters(address, { namespace: next })}
+        />
+        <p role="status">{totals.length > 0 && `${totals.join(' and ')} found`}</p>
+      </div>
+      <Incidents incidents={incidentsOf(ends)} since={since} />
+      <AbsentEnds evictions={evicted} kills={killed} />
+      <Sentences sentences={[...caveats]} />
+    </>
+  );
+}
+
+/** Evictions without a pod always stay, because they may be of any name. */
+function filtered({ evictions, unattributed, kills }: Ends, search: string, namespace: string): Ends {
+  const isSearched = searchMatcher(search);
+  const isWanted = (row: EvictionRow | KillRow): boolean =>
+    (namespace === '' || row.namespace === namespace) &&
+    (isSearched({ ...row, name: row.pod, workload: row.workload ?? undefined }) ||
+      row.node?.includes(search.trim()) === true);
+  return { evictions: evictions.filter(isWanted), unattributed, kills: kills.filter(isWanted) };
+}
+
+function Incidents({
+  incidents,
+  since,
+}: {
+  readonly incidents: readonly Incident[];
+  readonly since: string;
+}) {
+  const [shown, show] = useState(rowsAtOnce);
+  const data = useService().status?.data;
+  if (incidents.length === 0) return null;
+  const endMs = data ? Date.parse(data.evaluatedAt) + 1000 * data.ageSeconds : Date.now();
+  const period = { since, endMs, lengthMs: parseDurationMs(since) ?? 1 };
+  const explained = (['evictions', 'kills'] as const).flatMap((kind) =>
+    incidents.filter((one) => one[kind].length > 0).slice(0, maxExplainedEvictions),
+  );
+  return (
+    <section class="card dangers" aria-label="Incidents">
+      <div class="incident incident--axis minor" aria-hidden="true">
+        <p class="timeline__days">
+          <span>{spanText(period.lengthMs)} ago</span> <span>now</span>
+        </p>
+      </div>
+      <ol>
+        {incidents.slice(0, shown).map((incident) => (
+          <IncidentRow
+            key={incident.key}
+            incident={incident}
+            period={period}
+            isExplained={explained.includes(incident)}
+          />
+        ))}
+      </ol>
+      {incidents.length > shown && (
+        <button type="button" class="dangers__more" onClick={() => show(shown + rowsAtOnce)}>
+          {incidents.length - shown} more
+        </button>
+      )}
+    </section>
+  );
+}

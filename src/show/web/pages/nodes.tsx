@@ -1,0 +1,206 @@
+import { compareText } from '../../../base/foundation/text.ts';
+import { count } from '../../../base/foundation/words.ts';
+import { SIGNALS } from '../../../base/kubelet/threshold.ts';
+import { describeDays } from '../../../explain/advice/nodes/node-outlook.ts';
+import { resourceTitles } from '../../../explain/advice/words/signal-wording.ts';
+import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
+import type { NodeList, NodeRow } from '../../answers/nodes.ts';
+import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
+import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
+import { Answer, PageHead } from '../parts/layout.tsx';
+import { SortedTable } from '../parts/long-table.tsx';
+import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
+import { bytesColumn, type Column } from '../parts/table.tsx';
+
+/** All nodes: those in danger, then the least headroom first. */
+export function NodesPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
+  const search = address.parameters.get('search') ?? '';
+  const pool = address.parameters.get('pool') ?? '';
+  return (
+    <>
+      <PageHead title="Nodes">
+        <ClusterField address={address} />
+      </PageHead>
+      <Answer to={apiPath(['nodes'], { cluster })} what="nodes">
+        {({ nodes }: NodeList) => {
+          const rows = nodes.filter((row) => matches(row, search) && (pool === '' || row.pool === pool));
+          const pools = [...new Set([pool, ...nodes.map((row) => row.pool ?? '')])]
+            .filter(Boolean)
+            .sort(compareText);
+          return (
+            <>
+              <div class="toolbar">
+                <SearchField
+                  label="Filter by node or next pod"
+                  value={search}
+                  onChange={(text) => replaceParameters(address, { search: text })}
+                />
+                {pools.length > 0 && (
+                  <SelectField
+                    label="Pool"
+                    value={pool}
+                    options={[['', 'All pools'], ...pools.map((name) => [name, name] as const)]}
+                    onChange={(name) => replaceParameters(address, { pool: name })}
+                  />
+                )}
+                <p role="status">
+                  {rows.length < nodes.length && `${wholeText(rows.length)} of `}
+                  {wholeText(nodes.length)} nodes
+                </p>
+                <MemoryLegend parts={memoryParts(rows.filter(({ complete }) => complete))} />
+              </div>
+              <SortedTable label="Nodes" address={address} columns={columns} rows={rows} />
+            </>
+          );
+        }}
+      </Answer>
+    </>
+  );
+}
+
+function matches({ node, cluster = '', nextPod }: NodeRow, search: string): boolean {
+  const next = nextPod === null ? '' : `${nextPod.namespace}/${nextPod.pod}`;
+  return `${cluster} ${node} ${next}`.toLowerCase().includes(search.trim().toLowerCase());
+}
+
+/** Mostly used by the system, the kubelet and the container runtime. */
+function outsidePodsBytes(node: NodeRow): number | undefined {
+  return node.complete ? memoryParts([node]).find(({ tone }) => tone === 'system')?.bytes : undefined;
+}
+
+type WorstSignal = Pick<NodeRow, 'signal' | 'signals'>;
+
+function worstHeadroom({ signal, signals }: WorstSignal): number | null {
+  return signals.find((row) => row.signal === signal)?.headroom ?? null;
+}
+
+function WorstHeadroom(row: WorstSignal) {
+  const headroom = worstHeadroom(row);
+  if (headroom === null) return <Unknown />;
+  return (
+    <strong class={headroom < 0 ? 'alarming tone-evicting' : ''}>
+      {signalAmountText(headroom, row.signal)}
+    </strong>
+  );
+}
+
+const memoryColumns: readonly Column<NodeRow>[] = [
+  bytesColumn<NodeRow>('Lowest', ({ history }) => history?.lowestHeadroomBytes ?? null, {
+    width: '100px',
+    isSmallestFirst: true,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <Bytes
+          value={history.isUpperBound ? null : history.lowestHeadroomBytes}
+          atMost={history.lowestHeadroomBytes}
+        />
+      ),
+  }),
+  {
+    label: 'At threshold',
+    kind: 'number',
+    width: '108px',
+    value: ({ history }) => history?.daysAtThreshold ?? null,
+    cell: ({ history }) =>
+      history === null ? (
+        <Unknown />
+      ) : (
+        <span title={describeDays(history)}>
+          {history.daysAtThreshold} of {count(history.daysWithData, 'day')}
+        </span>
+      ),
+  },
+  bytesColumn('System services', outsidePodsBytes, { width: '92px' }),
+  {
+    label: 'Over request',
+    kind: 'number',
+    width: '125px',
+    value: ({ complete, groups }) => (complete ? (groups.exceeds_request ?? 0) : null),
+    cell: ({ complete, groups, pods }) => (
+      <>
+        {complete ? (groups.exceeds_request ?? 0) : <Unknown />} of {pods} pods
+      </>
+    ),
+  },
+];
+
+/** In the row of another signal, a bare value would be read as a value of that signal. */
+function withMemoryLabel(column: Column<NodeRow>): Column<NodeRow> {
+  return {
+    ...column,
+    cell: (row) => (
+      <>
+        {column.cell?.(row)}
+        {row.signal !== 'memory.available' && (
+          <div>
+            <small class="minor">memory</small>
+          </div>
+        )}
+      </>
+    ),
+  };
+}
+
+const columns: readonly Column<NodeRow>[] = [
+  {
+    label: 'Node',
+    kind: 'name',
+    width: '16%',
+    value: (row) => `${row.cluster ?? ''} ${row.node}`,
+    cell: (row) => (
+      <>
+        <NodeLink {...row} /> {row.state !== 'fine' && <StateChip state={row.state} />}{' '}
+        {row.signal !== 'memory.available' && (
+          <span class={`chip tone-${row.state}`} title={row.signal}>
+            {resourceTitles[SIGNALS[row.signal].resource]}
+          </span>
+        )}
+      </>
+    ),
+  },
+  bytesColumn<NodeRow>('Headroom', worstHeadroom, {
+    width: '110px',
+    isSmallestFirst: true,
+    cell: ({ headroomBytes, headroomIsUpperBound, ...row }) =>
+      row.signal !== 'memory.available' ? (
+        <WorstHeadroom {...row} />
+      ) : (
+        <strong class={(headroomBytes ?? 0) < 0 ? 'alarming tone-evicting' : ''}>
+          <Bytes value={headroomIsUpperBound ? null : headroomBytes} atMost={headroomBytes} />
+        </strong>
+      ),
+  }),
+  {
+    label: 'Next eviction',
+    kind: 'long',
+    width: '21%',
+    value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
+    cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
+      nextPod === null ? (
+        <Unknown
+          text={
+            (memoryException && exceptionNames[memoryException]) ??
+            (complete && signal === 'memory.available' ? 'none' : 'unknown: data is missing')
+          }
+        />
+      ) : (
+        <>
+          {orderWarning !== null && signal === 'memory.available' && (
+            <span class="minor" title={orderWarning}>
+              uncertain:{' '}
+            </span>
+          )}
+          <PodLink {...nextPod} cluster={cluster} />
+        </>
+      ),
+  },
+  { label: 'Pool', width: '10%', value: ({ pool }) => pool },
+  { label: 'Memory', kind: 'long', cell: (row) => <MemoryBar node={row} /> },
+  ...memoryColumns.map(withMemoryLabel),
+];

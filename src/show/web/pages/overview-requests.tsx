@@ -1,0 +1,94 @@
+/** The part of the overview that is about requests: a line for each further view, and the workloads with the highest ratios. */
+import type { JSX } from 'preact';
+import { overRequestSentence } from '../../../explain/advice/words/wording.ts';
+import { planHeadline } from '../../../plan/review/plan-totals.ts';
+import type { NodeRow } from '../../answers/nodes.ts';
+import type { PoolList } from '../../answers/pools.ts';
+import type { WorkloadRatioRow, WorkloadRatios } from '../../answers/workload-ratios.ts';
+import { apiPath, formatAddress } from '../address.ts';
+import { Unknown } from '../parts/amount.tsx';
+import { Absent } from '../parts/layout.tsx';
+import { GroupChip, WorkloadLink } from '../parts/names.tsx';
+import { type Column, Table } from '../parts/table.tsx';
+import { type Resource, useResource } from '../service.tsx';
+import { Ratio } from './pod-columns.tsx';
+
+interface RequestsProps {
+  readonly cluster: string | null;
+  /** Undefined while loading. */
+  readonly nodes: readonly NodeRow[] | undefined;
+}
+
+function podsLine(nodes: RequestsProps['nodes']): string {
+  if (nodes === undefined) return '…';
+  return overRequestSentence(
+    nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0),
+    nodes.map(({ memoryException }) => memoryException),
+  );
+}
+
+function planLine({ data, error }: Resource<PoolList>): string {
+  if (data === undefined && error === undefined) return '…';
+  return data?.plan
+    ? planHeadline(data.plan, data.plan.workloads)
+    : 'The requests to change are not known yet.';
+}
+
+function capacityLine({ data, error }: Resource<PoolList>): string {
+  if (data === undefined && error === undefined) return '…';
+  const [first, ...others] = data?.capacity ?? [];
+  if (first === undefined) return 'The capacity of the pools is not known yet.';
+  if (others.length > 0) return `Each of the ${others.length + 1} clusters has its own review of capacity.`;
+  const [verdict = '', offer = ''] = first.summary;
+  const canShrink = first.pools.some(
+    (pool) => pool.removableNodes.length + pool.removableNodesAfterPlan.length > 0,
+  );
+  // One pool may be short of memory while another can shrink, so the verdict stays.
+  return canShrink ? `${verdict} ${offer}` : verdict;
+}
+
+const columns: readonly Column<WorkloadRatioRow>[] = [
+  { label: 'Workload', kind: 'name', cell: (row) => <WorkloadLink {...row} /> },
+  { label: 'Pods', kind: 'number', value: ({ replicas }) => replicas },
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    cell: (row) => <Ratio {...row} isLowerBound={row.isOfRunningPods} />,
+  },
+  { label: 'QoS class', value: ({ qosClass, replicas }) => (replicas > 0 ? qosClass : '') },
+  {
+    label: 'Group now',
+    cell: ({ group, replicas }) => (replicas > 0 ? <GroupChip group={group} /> : 'no pod now'),
+  },
+  { label: 'Earliest rank', kind: 'number', cell: ({ rank }) => rank ?? <Unknown text="no rank" /> },
+];
+
+function HighestRatios({ cluster }: Pick<RequestsProps, 'cluster'>): JSX.Element | null {
+  const { data, error } = useResource<WorkloadRatios>(apiPath(['workload-ratios'], { cluster }));
+  if (data === undefined) return <Absent error={error} what="workloads" />;
+  if (data.workloads.length === 0) return null;
+  const title = 'Workloads with the highest ratios';
+  return (
+    <>
+      <h2>{title}</h2>
+      <Table label={title} columns={columns} rows={data.workloads} />
+    </>
+  );
+}
+
+export function OverviewRequests({ cluster, nodes }: RequestsProps): JSX.Element {
+  const pools = useResource<PoolList>(apiPath(['pools'], { cluster }));
+  const lines = { Pods: podsLine(nodes), Workloads: planLine(pools), Capacity: capacityLine(pools) };
+  return (
+    <section class="card requests" aria-label="Requests">
+      <ul class="rows">
+        {Object.entries(lines).map(([view, text]) => (
+          <li key={view}>
+            <span>{text}</span> <a href={formatAddress([view.toLowerCase()], { cluster })}>{view}</a>
+          </li>
+        ))}
+      </ul>
+      <HighestRatios cluster={cluster} />
+    </section>
+  );
+}

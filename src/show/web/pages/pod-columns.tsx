@@ -1,0 +1,199 @@
+import type { ComponentChildren } from 'preact';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { hoursText } from '../../../explain/advice/words/ratio-wording.ts';
+import type { Basis } from '../../../rank/ranking/snapshot.ts';
+import type { PodHistory } from '../../answers/pod-history.ts';
+import type { PodList } from '../../answers/pods.ts';
+import type { Scope } from '../address.ts';
+import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
+import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
+import { bytesColumn, type Column } from '../parts/table.tsx';
+import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
+
+type ListedField = 'danger' | 'shortHistoryHours' | 'higherWorkloadRatio' | keyof PodHistory;
+type PodRow = Omit<PodList['pods'][number], 'priorityClass' | 'cluster' | 'kernelRank' | ListedField> & Scope;
+type ListedPod = PodRow & Pick<PodList['pods'][number], ListedField>;
+
+const columns = {
+  rank: {
+    label: '#',
+    kind: 'number',
+    width: '52px',
+    order: 'rank',
+    isSmallestFirst: true,
+    cell: ({ rank, tied }) => rankCell(rank, tied),
+  },
+  pod: {
+    label: 'Pod',
+    kind: 'name',
+    order: 'pod',
+    cell: (row) => <PodLink {...row} />,
+  },
+  distance: {
+    label: 'Evicted after',
+    kind: 'number',
+    width: '150px',
+    order: 'distance',
+    isSmallestFirst: true,
+    cell: (row) => <EvictedAfter {...row} />,
+  },
+  group: { label: 'Group', width: '140px', order: 'group', cell: ({ group }) => <GroupChip group={group} /> },
+  priority: {
+    label: 'Priority',
+    kind: 'number',
+    width: '100px',
+    order: 'priority',
+    value: ({ priority }) => priority,
+  },
+  used: bytesColumn<PodRow>('Used', ({ usageBytes }) => usageBytes, { order: 'usage' }),
+  request: bytesColumn<PodRow>('Request', ({ requestBytes }) => requestBytes, { order: 'request' }),
+  overRequest: bytesColumn<PodRow>('Over request', ({ overRequestBytes }) => overRequestBytes, {
+    width: '110px',
+    format: differenceText,
+  }),
+  qosClass: { label: 'QoS class', width: '112px', order: 'qos_class', value: ({ qosClass }) => qosClass },
+} satisfies Record<string, Column<PodRow>>;
+
+/** In a table that renders all its rows, the browser gives the names what the other columns leave. */
+function withoutWidth<Row>({ width: _, ...column }: Column<Row>): Column<Row> {
+  return column;
+}
+
+/** A pod in the eviction order of its node, with what the kubelet compares. */
+export const orderColumns: readonly Column<PodRow>[] =
+  Object.values<Column<PodRow>>(columns).map(withoutWidth);
+
+/** The orders of the columns that only one basis shows. */
+const ownOrders: Readonly<Record<Basis, readonly string[]>> = {
+  now: ['usage', 'rank'],
+  peak: ['peak', 'time_over_request', 'peak_rank'],
+};
+
+/** A pod in the list of all nodes. The sorted column is always shown. */
+export function listColumns(basis: Basis, sort: string): readonly Column<ListedPod>[] {
+  const hidden = ownOrders[basis === 'now' ? 'peak' : 'now'].filter(
+    (order) => order !== sort.replace('-', ''),
+  );
+  return allListColumns.filter(({ order = '' }) => !hidden.includes(order));
+}
+
+/** The widths are for a dense table. */
+const allListColumns: readonly Column<ListedPod>[] = [
+  columns.pod,
+  {
+    ...columns.distance,
+    label: 'Nearest danger',
+    width: '178px',
+    order: 'danger',
+    cell: (row) => <NearestDanger {...row} />,
+  },
+  { ...columns.used, width: '70px' },
+  { ...columns.request, width: '70px' },
+  bytesColumn('Peak', ({ peakBytes }) => peakBytes, { width: '70px', order: 'peak' }),
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '120px',
+    order: 'peak_request_ratio',
+    cell: (row) => <PeakRatio {...row} />,
+  },
+  {
+    label: 'Hours over request',
+    kind: 'number',
+    width: '78px',
+    order: 'time_over_request',
+    cell: ({ timeOverRequestRatio }) => percentCell(timeOverRequestRatio, 0),
+  },
+  { ...columns.qosClass, width: '92px' },
+  { ...columns.group, width: '122px' },
+  { ...columns.priority, width: '78px' },
+  { ...columns.rank, label: 'Memory rank', width: '66px' },
+  {
+    ...columns.rank,
+    label: 'Rank at peak',
+    width: '64px',
+    order: 'peak_rank',
+    cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
+  },
+  {
+    label: 'Node',
+    kind: 'long',
+    width: '14.5%',
+    order: 'node',
+    cell: (row) => <NodeLink {...row} />,
+  },
+];
+
+/** A pod in the view of its workload. */
+export const replicaColumns: readonly Column<ListedPod>[] = allListColumns
+  .filter(({ order = '' }) =>
+    ['pod', 'usage', 'peak_request_ratio', 'qos_class', 'group', 'rank', 'node'].includes(order),
+  )
+  .map(withoutWidth);
+
+const overClass = 'toned tone-exceeds_request';
+
+interface RatioProps {
+  readonly ratio: number | null;
+  readonly requestBytes: number | null;
+  readonly isLowerBound?: boolean;
+}
+
+export function Ratio({ ratio, requestBytes, isLowerBound }: RatioProps): ComponentChildren {
+  if (requestBytes === 0) return <span class={overClass}>no request</span>;
+  if (ratio === null || !isLowerBound) return percentCell(ratio, 1);
+  return <span title="The peak of replaced pods is not known yet">≥ {percentCell(ratio, 1)}</span>;
+}
+
+function PeakRatio({
+  requestBytes,
+  peakRequestRatio,
+  shortHistoryHours: hours,
+  higherWorkloadRatio,
+}: ListedPod): ComponentChildren {
+  return (
+    <>
+      <Ratio ratio={peakRequestRatio} requestBytes={requestBytes} />
+      {hours && peakRequestRatio !== null && (
+        <span class="minor" title="The pod has only this much history">
+          {' '}
+          ({hoursText(hours)})
+        </span>
+      )}
+      {higherWorkloadRatio && <div class="small">workload {percentCell(higherWorkloadRatio, 1)}</div>}
+    </>
+  );
+}
+
+function percentCell(ratio: number | null, overAbove: number): ComponentChildren {
+  if (ratio === null) return <Unknown />;
+  return <span class={ratio > overAbove ? overClass : ''}>{percentText(ratio)}</span>;
+}
+
+function rankCell(rank: number | null, isTied: boolean): ComponentChildren {
+  return rank === null ? <Unknown text="no rank" /> : `${rank}${isTied ? '=' : ''}`;
+}
+
+/** An amount without a name is memory. */
+function NearestDanger(row: ListedPod) {
+  const danger = otherDanger(row);
+  if (danger === undefined) return <EvictedAfter {...row} />;
+  return (
+    <>
+      <CauseChip danger={danger} /> <Distance danger={danger} />
+    </>
+  );
+}
+
+/** How much more memory the node's pods can use before this one is evicted. */
+function EvictedAfter({ group, distanceBytes, distanceAtMostBytes, at }: PodRow) {
+  if (group === 'protected') return <>never</>;
+  if (distanceBytes === 0) return <span class="chip tone-evicting">{at ? 'at once' : 'now'}</span>;
+  if (distanceBytes === null && distanceAtMostBytes === null) return <Unknown />;
+  return (
+    <>
+      <Bytes value={distanceBytes} atMost={distanceAtMostBytes} />
+      <span class="minor"> more</span>
+    </>
+  );
+}

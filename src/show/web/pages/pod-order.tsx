@@ -1,0 +1,148 @@
+import type { ComponentChildren } from 'preact';
+import { requestText, windowName } from '../../../base/foundation/words.ts';
+import { isHelpful } from '../../../explain/advice/remedies/helpful-change.ts';
+import { preemptionEffect } from '../../../explain/advice/remedies/side-effects.ts';
+import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import { formatAddress, type Scope } from '../address.ts';
+import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
+import { UsageBar } from '../parts/bars.tsx';
+import { Card } from '../parts/layout.tsx';
+import { GroupChip } from '../parts/names.tsx';
+import { type Column, Table } from '../parts/table.tsx';
+import { useHistoryKnown, useService } from '../service.tsx';
+import { podParameter } from './scenario.tsx';
+
+type Counterfactual = PodExplanation['explanation']['counterfactuals'][number];
+
+export interface PodProps {
+  readonly pod: PodExplanation;
+  readonly scope: Scope;
+}
+
+/** Why the pod has its rank for memory, now and at peaks, and what would change it. */
+export function MemoryOrder({ pod: { explanation, ...pod }, scope }: PodProps) {
+  const isHistoryKnown = useHistoryKnown();
+  const windowSeconds = useService().status?.data?.windowSeconds ?? 0;
+  const isPast = scope.at !== null;
+  return (
+    <>
+      <p>{explanation.distance.sentence}</p>
+      <div class="columns">
+        <Place
+          title={isPast ? 'At that time' : 'Now'}
+          isPast={isPast}
+          place={pod.now}
+          explanation={explanation.now}
+        />
+        {isHistoryKnown && (
+          <Place
+            title={`With all pods at their ${windowName(windowSeconds)} peaks`}
+            isPast={isPast}
+            place={pod.peak}
+            explanation={explanation.peak}
+          >
+            <OverRequest ratio={pod.timeOverRequestRatio} />
+          </Place>
+        )}
+      </div>
+      {changes(explanation).length > 0 && (
+        <Card title="What would change it">
+          <Table
+            label="Changes"
+            columns={changeColumns(['nodes', pod.node, 'simulate'], `${pod.namespace}/${pod.pod}`, scope)}
+            rows={changes(explanation)}
+          />
+          {explanation.counterfactuals.some(
+            ({ change }) => (change.priority ?? -Infinity) > (explanation.now.values?.priority ?? Infinity),
+          ) && <p class="minor">{preemptionEffect}</p>}
+        </Card>
+      )}
+    </>
+  );
+}
+
+/** The rank of the pod, and what decides it. */
+function Place({
+  title,
+  isPast,
+  place,
+  explanation: { rank, rankedPods, neighbors, tiedWith },
+  children,
+}: {
+  readonly title: string;
+  readonly isPast: boolean;
+  readonly place: PodExplanation['now'];
+  readonly explanation: PodExplanation['explanation']['now'];
+  readonly children?: ComponentChildren;
+}) {
+  return (
+    <Card title={title} tools={<GroupChip group={place.group} />}>
+      <p class="lead">{rank === null ? 'No rank' : `Rank ${rank} of ${rankedPods}`}</p>
+      <UsageBar usageBytes={place.usageBytes} requestBytes={place.requestBytes} />
+      <p>
+        {isPast ? 'Used' : 'Uses'} <Bytes value={place.usageBytes} /> of <Bytes value={place.requestBytes} />{' '}
+        requested (
+        <Bytes value={place.overRequestBytes} format={differenceText} />
+        ). {children}
+      </p>
+      <ul>
+        {neighbors.map(({ other, sentence }) => (
+          <li key={other}>{sentence}</li>
+        ))}
+        {tiedWith.length > 0 && (
+          <li>Tied with {tiedWith.join(', ')}: the kubelet may evict any of them first.</li>
+        )}
+      </ul>
+    </Card>
+  );
+}
+
+function OverRequest({ ratio }: { readonly ratio: number | null }) {
+  if (ratio === null) return null;
+  const percent = (100 * ratio).toFixed(ratio > 0 && ratio < 0.1 ? 1 : 0);
+  return <>It was over its request in {percent}% of the hours.</>;
+}
+
+/** Omits changes that don't help. */
+function changes(explanation: PodExplanation['explanation']): readonly Counterfactual[] {
+  const { counterfactuals, now } = explanation;
+  return counterfactuals.filter((one) =>
+    one.kind === 'request'
+      ? one.now.rank !== now.rank || one.now.group !== now.group
+      : one.kind === 'priority' && isHelpful(one, explanation),
+  );
+}
+
+/** @param simulator path of the simulator of its node. */
+function changeColumns(
+  simulator: readonly string[],
+  name: string,
+  scope: Scope,
+): readonly Column<Counterfactual>[] {
+  return [
+    { label: 'Change of this pod alone', kind: 'name', value: ({ sentence }) => sentence },
+    { label: 'Then, with current use', cell: ({ now }) => <PlaceText place={now} /> },
+    { label: 'With all pods at their peaks', cell: ({ peak }) => <PlaceText place={peak} /> },
+    {
+      label: 'Try',
+      cell: ({ sentence, change: { priority, requestBytes } }) => {
+        const request = requestBytes === undefined ? undefined : requestText(requestBytes);
+        const pod = podParameter({ name, priority: priority?.toString(), request });
+        return (
+          <a href={formatAddress(simulator, { ...scope, pod })}>
+            Simulate<span class="only-read">: {sentence}</span>
+          </a>
+        );
+      },
+    },
+  ];
+}
+
+function PlaceText({ place }: { readonly place: Counterfactual['peak'] }) {
+  if (place === null) return <Unknown />;
+  return (
+    <>
+      {place.rank !== null && `${place.rank} of ${place.rankedPods}`} <GroupChip group={place.group} />
+    </>
+  );
+}

@@ -1,0 +1,204 @@
+import type { ComponentChildren } from 'preact';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
+import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
+import type { DangerRow } from '../../answers/dangers.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodLead } from '../../answers/pod-lead.ts';
+import type { PodPeaks } from '../../answers/pods.ts';
+import type { WorkloadList } from '../../answers/workloads.ts';
+import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
+import { CommandStep } from '../parts/actions.tsx';
+import { priorityText } from '../parts/amount.tsx';
+import { ContainerUses } from '../parts/container-use.tsx';
+import { EvictedPod } from '../parts/evicted-pods.tsx';
+import { Kills, LastKill } from '../parts/kills.tsx';
+import { Answer, Card, capitalized, Facts, Fold, Notice, PageHead } from '../parts/layout.tsx';
+import { NodeLink } from '../parts/names.tsx';
+import { PastNotice } from '../parts/past-notice.tsx';
+import { PeakChart } from '../parts/peak-chart.tsx';
+import { Queue } from '../parts/queue.tsx';
+import { dangerQueue } from '../parts/queue-layout.ts';
+import { TimePicker } from '../parts/time.tsx';
+import { useHistoryKnown, useResource } from '../service.tsx';
+import { MemoryOrder, type PodProps } from './pod-order.tsx';
+import { Resources } from './pod-resources.tsx';
+
+/** The danger of a pod and one step, then why it has its rank and what would change that. */
+export function PodPage({ address }: { readonly address: Address }) {
+  const { path, scope } = address;
+  const [, namespace = '', pod = ''] = path;
+  return (
+    <>
+      <PageHead
+        title={pod}
+        trail={[
+          ['Pods', viewAddress('pods', scope)],
+          [namespace, formatAddress(['pods'], { namespace, cluster: scope.cluster })],
+        ]}
+      >
+        <TimePicker address={address} />
+      </PageHead>
+      <PastNotice address={address} />
+      <Answer
+        to={apiPath(path, scope)}
+        what="pod"
+        ifMissing={<EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />}
+      >
+        {(data: PodExplanation) => <Explained pod={data} scope={scope} />}
+      </Answer>
+    </>
+  );
+}
+
+const tones: Readonly<Record<PodLead['level'], string>> = { bad: 'evicting', watch: 'tight', safe: 'fine' };
+
+/** A safe pod needs no other place in line, so it leads with the review's advice instead. */
+function leadingStep({ verdict, limitActions }: PodExplanation): PodLead['steps'][number] | undefined {
+  return verdict?.level === 'safe' && limitActions.length === 0 ? undefined : verdict?.steps[0];
+}
+
+function Explained({ pod, scope }: PodProps) {
+  const { explanation, verdict, namespace } = pod;
+  const isKilled = verdict?.state === 'oom_killed';
+  const isAboutLimit = verdict?.kind === 'memory_limit' || isKilled;
+  // Only the current window is kept, so a past time has no peaks.
+  const peaks = useHistoryKnown() && scope.at === null && <Peaks pod={pod} scope={scope} />;
+  const wasKilled = explanation.resources?.containers.some(
+    (container) => container.lastTerminatedReason === oomKilledReason,
+  );
+  const otherSteps = verdict?.steps.filter((step) => step !== leadingStep(pod)) ?? [];
+  return (
+    <>
+      <Lead pod={pod}>
+        {isKilled && <LastKill cluster={scope.cluster} namespace={namespace} name={pod.workload.name} />}
+        {isAboutLimit ? peaks : <OwnQueue pod={pod} scope={scope} kind={verdict?.kind ?? 'memory'} />}
+      </Lead>
+      {explanation.cautions.map((text) => (
+        <Notice key={text} tone="warning">
+          {text}
+        </Notice>
+      ))}
+      <Whereabouts pod={pod} scope={scope} />
+      {!isAboutLimit && peaks && <Card title="Highest memory use in each hour">{peaks}</Card>}
+      <ContainerUses containers={pod.containers} />
+      <div>
+        {otherSteps.length > 0 && (
+          <Fold title="Other steps" isFolded>
+            {otherSteps.map((step) => (
+              <CommandStep key={step.command} step={step} />
+            ))}
+          </Fold>
+        )}
+        {scope.at === null && wasKilled && !isKilled && (
+          <Kills cluster={scope.cluster} namespace={namespace} name={pod.pod} />
+        )}
+        <Fold title="Why it has its rank for memory" isFolded>
+          <MemoryOrder pod={pod} scope={scope} />
+        </Fold>
+        {explanation.resources !== null && <Resources resources={explanation.resources} />}
+      </div>
+    </>
+  );
+}
+
+/** Verdict and cause are those of `evictrank pod`. A past time has only the rank. */
+function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: ComponentChildren }) {
+  const { verdict, explanation, warnings, limitActions } = pod;
+  const step = leadingStep(pod);
+  const others = warnings.filter(
+    ({ cause, sentence }) => cause !== verdict?.kind && sentence !== verdict?.order,
+  );
+  return (
+    <section class={`card verdict tone-${verdict ? tones[verdict.level] : 'system'}`} aria-label="Verdict">
+      {verdict === null ? (
+        <p class="lead">At that time: {explanation.summary}</p>
+      ) : (
+        <h2 class="headline">
+          <span class="chip when">{verdict.word}</span> {capitalized(verdict.reason)}
+        </h2>
+      )}
+      {(verdict?.cause ?? verdict?.order) && (
+        <p>
+          {verdict?.cause} {verdict?.order}
+        </p>
+      )}
+      {children}
+      {others.map(({ cause, sentence }) => (
+        <p key={cause}>{sentence}</p>
+      ))}
+      {limitActions.length === 0 && explanation.whyNoRequest !== null && <p>{explanation.whyNoRequest}</p>}
+      {step && <CommandStep step={step} />}
+      {verdict !== null && limitActions.length === 0 && <ReviewAdvice pod={pod} />}
+    </section>
+  );
+}
+
+/** A pod can be safe now, while its workload has a ratio alert. */
+function ReviewAdvice({ pod: { cluster, namespace, workload } }: Pick<PodProps, 'pod'>): ComponentChildren {
+  const { kind, name } = workload;
+  const advice = useResource<WorkloadList>(
+    apiPath(['workloads'], { cluster, namespace, kind, workload: name }),
+  ).data?.advice;
+  if (!advice) return null;
+  return (
+    <p>
+      The review of its workload says:{' '}
+      <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+    </p>
+  );
+}
+
+/** The queue of its node, with this pod marked. */
+function OwnQueue({ pod, scope, kind }: PodProps & { readonly kind: DangerRow['kind'] }) {
+  const { data } = useResource<NodeDetail>(apiPath(['nodes', pod.node], scope));
+  const queue = data && dangerQueue(data, kind);
+  return queue ? <Queue queue={queue} scope={scope} subject={`${pod.namespace}/${pod.pod}`} /> : null;
+}
+
+function Peaks({ pod: { namespace, pod, containers }, scope }: PodProps) {
+  // A container is killed at its own limit, so the sum over several containers is not drawn.
+  const limitBytes = containers?.length === 1 ? containers[0]?.limitBytes : undefined;
+  return (
+    <Answer to={apiPath(['pods', namespace, pod, 'peaks'], scope)} what="hours">
+      {(peaks: PodPeaks) => <PeakChart {...peaks} limitBytes={limitBytes ?? undefined} />}
+    </Answer>
+  );
+}
+
+function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
+  const { namespace, cluster } = pod;
+  return (
+    <Facts
+      facts={{
+        Node: <NodeLink node={pod.node} {...scope} />,
+        Workload: (
+          <a href={formatAddress(['pods'], { namespace, workload: workload.name, cluster })}>
+            {workload.kind} {workload.name}
+          </a>
+        ),
+        'Peak / request': requestRatioText({
+          ratio: pod.peakRequestRatio,
+          requestBytes: now.requestBytes,
+          hours: pod.shortHistoryHours,
+        }),
+        "Its workload's peak / request":
+          pod.higherWorkloadRatio !== undefined && percentText(pod.higherWorkloadRatio),
+        'QoS class': now.qosClass,
+        Priority: priorityText({ ...now, ...pod }),
+        'If it must not be evicted': scope.at === null && now.group !== 'protected' && (
+          <a
+            href={formatAddress(['protect'], {
+              cluster,
+              namespace,
+              workload: `${workload.kind}/${workload.name}`,
+            })}
+          >
+            Protect this workload
+          </a>
+        ),
+      }}
+    />
+  );
+}

@@ -1,0 +1,140 @@
+import { useRef, useState } from 'preact/hooks';
+import { groupNames } from '../../../explain/advice/words/wording.ts';
+import type { PodList, PodListParameters } from '../../answers/pods.ts';
+import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { priorityText, wholeText } from '../parts/amount.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { EvictedMatches } from '../parts/evicted-pods.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
+import { Absent, PageHead } from '../parts/layout.tsx';
+import { LongTable } from '../parts/long-table.tsx';
+import { useResource } from '../service.tsx';
+import { listColumns } from './pod-columns.tsx';
+
+type Parameter = keyof PodListParameters;
+
+const qosClasses = { Guaranteed: 'Guaranteed', Burstable: 'Burstable', BestEffort: 'BestEffort' };
+
+/** The address uses the parameters of the API. The first option is the default. */
+const choices: readonly (readonly [Parameter, label: string, options: Readonly<Record<string, string>>])[] = [
+  ['group', 'Group', { '': 'All groups', ...groupNames }],
+  ['qos_class', 'QoS class', { '': 'All QoS classes', ...qosClasses }],
+  ['basis', 'Memory use', { now: 'Current use', peak: 'Peaks' }],
+];
+
+/** Only links set these; users can remove them. */
+const linkedFilters: readonly Parameter[] = ['workload', 'node'];
+const filters = ['search', 'namespace', 'min_priority', ...choices.map(([name]) => name), ...linkedFilters];
+
+export function PodsPage({ address }: { readonly address: Address }) {
+  const given = (name: string) => address.parameters.get(name) ?? '';
+  const set = (name: Parameter, value: string) => replaceParameters(address, { [name]: value });
+  const sort = given('sort') || 'danger';
+  const cluster = useCluster(address);
+  const query = {
+    sort,
+    cluster: cluster ?? '',
+    ...Object.fromEntries(filters.map((name) => [name, given(name)])),
+  };
+  const { list, priorities, namespaces, rowAt, show, error } = usePods(query);
+  return (
+    <>
+      <PageHead title="Pods">
+        <ClusterField address={address} />
+      </PageHead>
+      <div class="toolbar">
+        <SearchField
+          label="Filter by name or deploy/name"
+          value={given('search')}
+          onChange={(text) => set('search', text)}
+        />
+        <SelectField
+          label="Namespace"
+          value={given('namespace')}
+          options={[...new Set(['', ...namespaces, given('namespace')])].map((name) => [
+            name,
+            name || 'All namespaces',
+          ])}
+          onChange={(value) => set('namespace', value)}
+        />
+        <SelectField
+          label="Priority"
+          value={given('min_priority')}
+          options={priorityOptions(priorities, given('min_priority'))}
+          onChange={(value) => set('min_priority', value)}
+        />
+        {choices.map(([name, label, options]) => (
+          <SelectField
+            key={name}
+            label={label}
+            value={given(name) || (Object.keys(options)[0] ?? '')}
+            options={Object.entries(options)}
+            onChange={(value) => set(name, value)}
+          />
+        ))}
+        {linkedFilters
+          .filter((name) => given(name) !== '')
+          .map((name) => (
+            <button key={name} type="button" class="button" onClick={() => set(name, '')}>
+              {name}: {given(name)} ×<span class="only-read"> remove filter</span>
+            </button>
+          ))}
+        {list !== undefined && (
+          <p role="status">{list.total === 1 ? '1 pod' : `${wholeText(list.total)} pods`}</p>
+        )}
+      </div>
+      {list?.total === 0 && given('search') !== '' && (
+        <EvictedMatches search={given('search')} namespace={given('namespace')} cluster={cluster} />
+      )}
+      {list === undefined ? (
+        <Absent error={error} what="pods" />
+      ) : (
+        <div class="dense">
+          <LongTable
+            label="Pods"
+            columns={listColumns(given('basis') === 'peak' ? 'peak' : 'now', sort)}
+            count={list.total}
+            rowAt={rowAt}
+            onShow={show}
+            sort={sort}
+            onSort={(next) => set('sort', next)}
+          />
+        </div>
+      )}
+    </>
+  );
+}
+
+/** The priorities in use, and the one in the address. */
+export function priorityOptions(priorities: PodList['priorities'], chosen: string) {
+  const known = new Map(priorities.map((one) => [String(one.priority), priorityText(one)]));
+  if (chosen !== '' && !known.has(chosen)) known.set(chosen, chosen);
+  const options = [...known].map(([value, text]) => [value, `Priority from ${text}`] as const);
+  return [['', 'All priorities'] as const, ...options];
+}
+
+/** More rows are loaded each time this many have been scrolled. As many are kept above the first in view. */
+const stepRows = 100;
+
+function usePods(query: Readonly<Record<string, string>>) {
+  const [first, show] = useState(0);
+  const offset = Math.max(0, (Math.floor(first / stepRows) - 1) * stepRows);
+  const { data, error } = useResource<PodList>(
+    apiPath(['pods'], { ...query, limit: String(4 * stepRows), offset: String(offset) }),
+  );
+  const question = JSON.stringify(query);
+  // Keeps the last answer until the next one arrives: its rows reach beyond the view.
+  const last = useRef<{ readonly question: string; readonly offset: number; readonly list: PodList }>(
+    undefined,
+  );
+  if (data !== undefined) last.current = { question, offset, list: data };
+  const known = last.current?.question === question ? last.current : undefined;
+  return {
+    list: known?.list,
+    priorities: last.current?.list.priorities ?? [],
+    namespaces: last.current?.list.namespaces ?? [],
+    rowAt: (index: number) => known?.list.pods[index - known.offset],
+    show,
+    error,
+  };
+}

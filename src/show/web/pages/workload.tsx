@@ -1,0 +1,165 @@
+/** One workload: its step, its week and its pods. The alerts about workloads link here. */
+
+import type { ComponentChildren } from 'preact';
+import { count } from '../../../base/foundation/words.ts';
+import { ownerNameOf } from '../../../rank/cluster/role.ts';
+import type { KillLead } from '../../answers/kill-lead.ts';
+import type { KillList } from '../../answers/kills.ts';
+import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodList } from '../../answers/pods.ts';
+import { noStepText, usageText } from '../../answers/workload-lead.ts';
+import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
+import type { Address } from '../address.ts';
+import { apiPath, formatAddress, viewAddress } from '../address.ts';
+import { CommandStep } from '../parts/actions.tsx';
+import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
+import { useCluster } from '../parts/cluster-choice.tsx';
+import { KillCause, KillTable } from '../parts/kills.tsx';
+import { Absent, Answer, Card, capitalized, Notice, PageHead, Sentences } from '../parts/layout.tsx';
+import { PeakChart } from '../parts/peak-chart.tsx';
+import { AdviceDetails } from '../parts/request-advice.tsx';
+import { Table } from '../parts/table.tsx';
+import { useResource } from '../service.tsx';
+import { replicaColumns } from './pod-columns.tsx';
+
+const maxPods = 20;
+
+export function WorkloadPage({ address }: { readonly address: Address }): ComponentChildren {
+  const [, namespace = '', name = ''] = address.path;
+  const cluster = useCluster(address);
+  const { data: killed, error } = useResource<KillList>(
+    apiPath(['kills'], { cluster, namespace, name: ownerNameOf(name) }),
+  );
+  return (
+    <>
+      <PageHead
+        title={`${namespace}/${name}`}
+        trail={[['Workloads', viewAddress('workloads', address.scope)]]}
+      />
+      <Answer
+        to={apiPath(['workloads'], {
+          cluster,
+          namespace,
+          workload: name,
+          kind: address.parameters.get('kind'),
+        })}
+        what="workloads"
+      >
+        {({ workloads: [row], advice }: WorkloadList) => {
+          if (row !== undefined) return <Workload row={row} advice={advice} killed={killed} />;
+          return killed?.lead ? (
+            <Killed lead={killed.lead} />
+          ) : (
+            <Notice>No workload of this name has pods now.</Notice>
+          );
+        }}
+      </Answer>
+      {killed === undefined && <Absent error={error} what="OOM kills" />}
+      {killed?.lead && (
+        <Card title="Kills of the last 7 days">
+          <KillTable kills={killed.kills} />
+          <Sentences sentences={killed.caveats} />
+        </Card>
+      )}
+    </>
+  );
+}
+
+function Workload({
+  row,
+  advice,
+  killed,
+}: {
+  readonly row: WorkloadRow;
+  readonly advice: WorkloadList['advice'];
+  readonly killed: KillList | undefined;
+}): ComponentChildren {
+  const { cluster, namespace } = row;
+  const own = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
+  const { data: list, error } = useResource<PodList>(
+    apiPath(['pods'], { ...own, sort: 'danger', limit: String(maxPods) }),
+  );
+  const first = list?.pods[0]?.pod;
+  const explained = useResource<PodExplanation>(
+    killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
+  );
+  const step = explained.data?.limitActions[0];
+  const details = step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />;
+  // A container is killed at its own limit, which the sum over several containers would contradict.
+  const isLimitDrawn = !killed?.lead || explained.data?.containers?.length === 1;
+  const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
+  return (
+    <>
+      {killed?.lead ? (
+        <Killed lead={killed.lead}>
+          <p>
+            {usageText(row)} {advice && (!step || row.status === 'ready') && `${advice.step}.`}
+          </p>
+          {details}
+        </Killed>
+      ) : (
+        <section
+          class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
+          aria-label="Verdict"
+        >
+          <h2 class="headline">{advice?.step ?? noStepText(row)}</h2>
+          <p>{usageText(row)}</p>
+          {row.alertCondition && (
+            <p>
+              <AlertMark condition={row.alertCondition} /> {conditionText(row.alertCondition)}
+            </p>
+          )}
+          {details}
+        </section>
+      )}
+      {first && (
+        <Card title="Highest pod of each hour">
+          <Answer to={apiPath(['pods', namespace, first, 'workload-peaks'], { cluster })} what="peaks">
+            {(week: WorkloadPeaks) => (
+              <PeakChart
+                {...week}
+                limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
+                advisedBytes={advice?.requestBytes ?? undefined}
+                killTimesMs={killTimesMs}
+              />
+            )}
+          </Answer>
+        </Card>
+      )}
+      {row.replicas > 0 && (
+        <Card title={`${count(row.replicas, 'pod')}${row.team === null ? '' : ` of team ${row.team}`}`}>
+          {list ? (
+            <Table label="Pods" columns={replicaColumns} rows={list.pods} />
+          ) : (
+            <Absent error={error} what="pods" />
+          )}
+          {list?.pods.some(({ shortHistoryHours }) => shortHistoryHours) && (
+            <p class="minor">
+              A time in parentheses is how much history a young pod has. The workload's peak also covers the
+              pods that were replaced.
+            </p>
+          )}
+          {list?.nextCursor && <a href={formatAddress(['pods'], own)}>All pods</a>}
+        </Card>
+      )}
+    </>
+  );
+}
+
+function Killed({
+  lead,
+  children,
+}: {
+  readonly lead: KillLead;
+  readonly children?: ComponentChildren;
+}): ComponentChildren {
+  return (
+    <section class="card verdict tone-evicting" aria-label="Verdict">
+      <h2 class="headline">
+        <span class="chip when">OOM-KILLED</span> {capitalized(lead.reason)}
+      </h2>
+      <KillCause lead={lead} />
+      {children}
+    </section>
+  );
+}

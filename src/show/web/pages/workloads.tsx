@@ -1,0 +1,324 @@
+import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { compareText } from '../../../base/foundation/text.ts';
+import { count } from '../../../base/foundation/words.ts';
+import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import {
+  heldRequestText,
+  keepsRequest,
+  noteWithCommand,
+  planStatusIds,
+  statusName,
+} from '../../../explain/sizing/plan-entry.ts';
+import { aboveLimitText, totalsOf } from '../../../plan/review/totals.ts';
+import { kindMatcher, searchMatcher } from '../../../rank/cluster/workload-name.ts';
+import type { EvictionList } from '../../answers/past.ts';
+import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
+import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { AlertMark } from '../parts/alert-mark.tsx';
+import { Bytes, Unknown } from '../parts/amount.tsx';
+import { UsageBar } from '../parts/bars.tsx';
+import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { Download } from '../parts/download.tsx';
+import { SearchField, SelectField } from '../parts/fields.tsx';
+import { TotalFigures } from '../parts/figure.tsx';
+import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
+import { SortedTable } from '../parts/long-table.tsx';
+import { WorkloadLink } from '../parts/names.tsx';
+import { bytesColumn, type Column } from '../parts/table.tsx';
+import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
+import { weekDays } from '../parts/week.ts';
+import { advisedChangeBytes, inReviewOrder } from '../parts/workload-order.ts';
+import { plannedTotalsOf } from '../parts/workload-totals.ts';
+import { useResource } from '../service.tsx';
+
+/** Findings and recommended requests, most urgent first. */
+export function WorkloadsPage({ address }: { readonly address: Address }) {
+  const cluster = useCluster(address);
+  const namespace = address.parameters.get('namespace');
+  return (
+    <>
+      <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />
+      <Answer to={apiPath(['workloads'], { cluster, include: 'idle' })} what="workloads">
+        {(list: WorkloadList) => <Workloads list={list} address={address} />}
+      </Answer>
+    </>
+  );
+}
+
+function Workloads({ list, address }: { readonly list: WorkloadList; readonly address: Address }) {
+  const given = (name: string) => address.parameters.get(name) ?? '';
+  const [search, namespace, kind] = [given('search'), given('namespace'), given('kind')];
+  const cluster = useCluster(address);
+  const team = given('team');
+  const teams = valuesOf(list.workloads, 'team');
+  const isKind = kindMatcher(kind);
+  const isFound = searchMatcher(search);
+  // A week is costly for Prometheus, so it is read once for each hour of data.
+  const evicted = useResource<EvictionList>(
+    apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
+    undefined,
+    list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length),
+  );
+  const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? [])
+    .filter((row) => namespace === '' || row.namespace === namespace)
+    .filter((row) => team === '' || row.team === team)
+    .filter((row) => kind === '' || isKind(row.workloadKind))
+    .filter((row) =>
+      isFound({
+        namespace: row.namespace,
+        name: row.workload,
+        workload: { kind: row.workloadKind, name: row.workload },
+      }),
+    );
+  const pathOf = (format: string): string =>
+    apiPath(['workloads'], { format, cluster, namespace, kind, team });
+  return (
+    <>
+      <UnknownNamespace address={address} workloads={list.workloads} />
+      {rows.length > 0 && <Totals rows={rows} hasPlan={list.plan !== null} />}
+      <Exceptions rows={rows} unused={list.unusedExceptions} />
+      <div class="toolbar">
+        <SearchField
+          label="Filter by name or deploy/name"
+          value={search}
+          onChange={(text) => replaceParameters(address, { search: text })}
+        />
+        <ClusterField address={address} />
+        {(teams.length > 0 || team !== '') && (
+          <SelectField
+            label="Team"
+            value={team}
+            options={[['', 'All teams'], ...teams]}
+            onChange={(text) => replaceParameters(address, { team: text })}
+          />
+        )}
+        <SelectField
+          label="Namespace"
+          value={namespace}
+          options={[['', 'All namespaces'], ...valuesOf(list.workloads, 'namespace')]}
+          onChange={(text) => replaceParameters(address, { namespace: text })}
+        />
+        <SelectField
+          label="Kind"
+          value={kind}
+          options={[['', 'All kinds'], ...valuesOf(list.workloads, 'workloadKind')]}
+          onChange={(text) => replaceParameters(address, { kind: text })}
+        />
+        <a class="button" href={pathOf('csv')} download="workloads.csv">
+          Download CSV
+        </a>
+        <Download label="Download report" path={pathOf('html')} file="review.html" />
+        <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
+        <a class="button" href={formatAddress(['protect'], { namespace, cluster })}>
+          Protect
+        </a>
+        <p role="status">{count(rows.length, 'workload')}</p>
+      </div>
+      <p class="minor">
+        Requests are the pod's total, including sidecars. Open a workload for the amount to set in its
+        manifest.
+      </p>
+      <SortedTable
+        label="Workloads"
+        address={address}
+        columns={list.plan === null ? withoutPlan : withStatuses}
+        rows={rows}
+      />
+    </>
+  );
+}
+
+export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {
+  const values = [...new Set(rows.flatMap((row) => row[field] ?? []))].sort(compareText);
+  return values.map((value) => [value, value] as const);
+}
+
+function Totals({ rows, hasPlan }: { readonly rows: readonly WorkloadRow[]; readonly hasPlan: boolean }) {
+  const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
+  return (
+    <>
+      <TotalFigures totals={hasPlan ? plannedTotalsOf(rows) : totalsOf(rows)} isPlan={hasPlan} />
+      {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
+    </>
+  );
+}
+
+/** The decisions in the settings, with their reasons. */
+function Exceptions({
+  rows,
+  unused,
+}: {
+  readonly rows: WorkloadList['workloads'];
+  readonly unused: readonly string[];
+}) {
+  const excepted = rows.filter(({ exception }) => exception !== null);
+  if (excepted.length + unused.length === 0) return null;
+  return (
+    <Card title="Exceptions">
+      <ul class="rows">
+        {excepted.map(({ cluster, namespace, workloadKind, workload, exception }) => (
+          <li key={`${cluster} ${namespace} ${workloadKind} ${workload}`}>
+            <strong>
+              {namespace}/{workload}
+            </strong>{' '}
+            {exception}
+          </li>
+        ))}
+        {unused.map((name) => (
+          <li key={name}>
+            <strong>{name}</strong> applies to no workload that has pods now
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+function Findings({ row }: { readonly row: WorkloadRow }) {
+  const {
+    findings,
+    noRecommendation,
+    confidence,
+    oomKills,
+    cluster,
+    namespace,
+    workloadKind: kind,
+    workload,
+  } = row;
+  const [first, ...others] = findings;
+  const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
+  if (first === undefined) return <span class="small">{doubt}</span>;
+  const rest = others.map(({ title }) => ` Also ${title}.`).join('');
+  return (
+    <details class="finding">
+      <summary>
+        {capitalized(first.title)}
+        {others.length > 0 && <span class="minor"> +{others.length}</span>}
+      </summary>
+      <span class="small">
+        {sentence(first.numbers)} {sentence(first.remedy)}
+        {rest}{' '}
+        {oomKills ? (
+          <a href={formatAddress(['workloads', namespace, workload], { cluster, kind })}>
+            Cause of each kill
+          </a>
+        ) : null}
+      </span>
+    </details>
+  );
+}
+
+/** The status in the plan with its reason, then the findings. */
+function Status({ row }: { readonly row: WorkloadRow }) {
+  const { status, statusNote, plannedChangeBytes } = row;
+  return (
+    <>
+      {status !== null && (
+        <div>
+          <strong>{statusName({ status, changeBytes: plannedChangeBytes ?? 0 })}</strong>
+          {statusNote !== null && (
+            <span class="small">{sentence(noteWithCommand(statusNote).replace(/\.$/, ''))}</span>
+          )}
+        </div>
+      )}
+      {status !== 'unsafe' && <Findings row={row} />}
+    </>
+  );
+}
+
+/** Only what a patch changes has an arrow. */
+function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly hasPlan: boolean }) {
+  const { recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status } = row;
+  if (bytes === null) return <Unknown text={noRecommendation ?? 'unknown'} />;
+  if (row.killFixRequestBytes !== null)
+    return (
+      <>
+        <strong class="amount">→ {formatMebibytes(row.killFixRequestBytes)}</strong>
+        <div class="small">and a higher limit</div>
+      </>
+    );
+  if (bytes === requestBytes || keepsRequest({ status, requestBytes: row.plannedRequestBytes ?? undefined }))
+    return <span class="minor">{heldRequestText(status, requestBytes ?? bytes, bytes)}</span>;
+  const patched = hasPlan ? row.plannedRequestBytes : bytes;
+  const aboveLimit = limitToRaiseBytes === null ? '' : `> limit ${formatMebibytes(limitToRaiseBytes)}`;
+  return (
+    <>
+      {patched === null ? (
+        <span class="minor">{formatMebibytes(row.advisedRequestBytes ?? bytes)}</span>
+      ) : (
+        <strong class="amount">→ {formatMebibytes(patched)}</strong>
+      )}
+      {aboveLimit !== '' && (
+        <div class="small">
+          {patched !== null && patched !== bytes && `${formatMebibytes(bytes)} `}
+          {aboveLimit}
+        </div>
+      )}
+    </>
+  );
+}
+
+/** The recommended amount is always in the unit of manifests. */
+const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
+  {
+    label: 'Workload',
+    kind: 'name',
+    width: '15.5%',
+    value: (row) => `${row.namespace}/${row.workload}`,
+    cell: (row) => <WorkloadLink {...row} />,
+  },
+  {
+    label: 'Status',
+    kind: 'long',
+    value: ({ status }) => status && planStatusIds.indexOf(status),
+    cell: (row) => <Status row={row} />,
+  },
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '116px',
+    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
+    cell: (row) => (
+      <>
+        {requestRatioText(workloadRatio(row))}
+        {row.alertCondition && (
+          <div>
+            <AlertMark condition={row.alertCondition} />
+          </div>
+        )}
+      </>
+    ),
+  },
+  {
+    label: 'Peak',
+    kind: 'long',
+    width: '13%',
+    value: (row) => row.peakBytes,
+    cell: ({ peakBytes, requestBytes }) => (
+      <div class="peak">
+        <UsageBar usageBytes={peakBytes} requestBytes={requestBytes} />
+        <Bytes value={peakBytes} format={formatAmount} />
+      </div>
+    ),
+  },
+  bytesColumn('Request', (row) => row.requestBytes, { format: formatAmount }),
+  {
+    label: 'Recommended',
+    kind: 'long',
+    width: '130px',
+    value: (row) => row.recommendedRequestBytes,
+    cell: (row) => <Recommended row={row} hasPlan={hasPlan} />,
+  },
+  bytesColumn(
+    'Total change',
+    (row) => (hasPlan && row.changeBytes !== null ? advisedChangeBytes(row) : row.changeBytes),
+    {
+      width: '120px',
+      format: (bytes) => `${bytes > 0 ? '+' : ''}${formatAmount(bytes).replace('-', '−')}`,
+    },
+  ),
+  { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
+  { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
+];
+
+const [withStatuses, withoutPlan] = [columnsFor(true), columnsFor(false)];

@@ -1,0 +1,139 @@
+import type { ComponentChildren } from 'preact';
+import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { mebibyte } from '../../../base/foundation/byte-units.ts';
+import { bytesText } from './amount.tsx';
+
+/** Start and end of a bar; Infinity = the top. */
+type Reach = readonly [fromBytes: number, toBytes: number];
+
+/** Amounts over time, one bar per step, compared with a line. */
+export function BarChart({
+  layers,
+  line,
+  limitBytes,
+  advisedBytes,
+  curve = [],
+  isSolid,
+  marks,
+  killedSteps = [],
+  words,
+  scaleText = bytesText,
+  children,
+}: {
+  /** Tone → bars, one per step. */
+  readonly layers: Readonly<Record<string, readonly Reach[]>>;
+  /** `isFloor` puts its text below it, because the bars end above it. */
+  readonly line: { readonly bytes: number; readonly text: string; readonly isFloor?: true } | undefined;
+  /** A second line, at which the kernel kills. */
+  readonly limitBytes?: number | undefined;
+  /** A third line shows the advised request. */
+  readonly advisedBytes?: number | undefined;
+  /** A line with an amount for each step. It has a gap at an unknown amount. */
+  readonly curve?: readonly (number | null | undefined)[];
+  /** Without gaps between the bars. */
+  readonly isSolid?: true;
+  readonly marks: readonly (string | undefined)[];
+  readonly killedSteps?: readonly number[];
+  readonly words: string;
+  /** For amounts that are not bytes. */
+  readonly scaleText?: (amount: number) => string;
+  readonly children: ComponentChildren;
+}) {
+  const amounts = Object.values(layers).flatMap((reaches) => reaches.map(([, to]) => to));
+  const topBytes = roundTop(
+    Math.max(
+      line?.bytes ?? 0,
+      limitBytes ?? 0,
+      advisedBytes ?? 0,
+      ...curve.map((bytes) => bytes ?? 0),
+      ...amounts.filter(Number.isFinite),
+    ),
+  );
+  const y = (bytes: number) => Math.round(1000 * (1 - Math.min(1, bytes / topBytes))) / 10;
+  return (
+    <figure class="chart">
+      <div class="chart__scale" aria-hidden="true">
+        <span>{scaleText(topBytes)}</span>
+        <span>{scaleText(topBytes / 2)}</span>
+        <span>0</span>
+      </div>
+      <div class="chart__area">
+        <svg viewBox={`0 0 ${marks.length} 100`} preserveAspectRatio="none" role="img" aria-label={words}>
+          {Object.entries(layers).map(([name, reaches]) => (
+            <path
+              key={name}
+              class={`tone-${name}`}
+              d={reaches
+                .map(([from, to], step) =>
+                  to > from ? `M${step} ${y(from)}V${y(to)}h${isSolid ? 1 : '.9'}V${y(from)}z` : '',
+                )
+                .join('')}
+            />
+          ))}
+          {curve.length > 0 && (
+            <path
+              class="chart__curve"
+              d={curve
+                .map((bytes, step) =>
+                  bytes == null ? '' : `${curve[step - 1] == null ? 'M' : 'L'}${step} ${y(bytes)}h1`,
+                )
+                .join('')}
+            />
+          )}
+        </svg>
+        {line !== undefined && (
+          <span
+            class={`chart__line${line.isFloor ? ' chart__line--floor' : ''}`}
+            style={{ top: `${y(line.bytes)}%` }}
+            aria-hidden="true"
+          >
+            <span>
+              {line.text} {scaleText(line.bytes)}
+            </span>
+          </span>
+        )}
+        {limitBytes !== undefined && (
+          <span class="chart__line chart__line--limit" style={{ top: `${y(limitBytes)}%` }}>
+            <span>limit {scaleText(limitBytes)}</span>
+          </span>
+        )}
+        {advisedBytes !== undefined && (
+          <span class="chart__line chart__line--advised" style={{ top: `${y(advisedBytes)}%` }}>
+            <span>advised {formatMebibytes(advisedBytes)}</span>
+          </span>
+        )}
+        {killedSteps.map((step) => (
+          <span
+            key={step}
+            class="mark mark--killed chart__kill"
+            style={{ left: `${(100 * (step + 0.5)) / marks.length}%` }}
+          />
+        ))}
+        {marks.map(
+          (mark, step) =>
+            // A label at the end would not fit.
+            mark !== undefined &&
+            step < 0.9 * marks.length && (
+              <span
+                key={mark}
+                class="chart__mark"
+                style={{ left: `${(100 * step) / marks.length}%` }}
+                aria-hidden="true"
+              >
+                {mark}
+              </span>
+            ),
+        )}
+      </div>
+      <figcaption>{children}</figcaption>
+    </figure>
+  );
+}
+
+/** A round number slightly above the highest bar whose half is round, too. */
+function roundTop(bytes: number): number {
+  const wanted = bytes * 1.08;
+  let unit = 2 * mebibyte;
+  while (wanted / unit > 10) unit *= 2;
+  return Math.max(1, Math.ceil(wanted / unit)) * unit;
+}

@@ -1,0 +1,37 @@
+import { enumerate } from '../../../base/foundation/words.ts';
+import { type Address, replaceParameters } from '../address.ts';
+import { useService } from '../service.tsx';
+import { SelectField } from './fields.tsx';
+import { Notice } from './layout.tsx';
+
+/** The cluster in the address. A service without named clusters ignores it, because a scrape may add the label to alerts. */
+export function useCluster({ scope }: Address): string | null {
+  return useService().status?.data?.clusters.length === 0 ? null : scope.cluster;
+}
+
+export function ClusterField({ address }: { readonly address: Address }) {
+  const served = useService().status?.data?.clusters ?? [];
+  const chosen = useCluster(address);
+  const names = chosen === null || served.includes(chosen) ? served : [...served, chosen];
+  if (names.length < 2) return null;
+  return (
+    <SelectField
+      label="Cluster"
+      value={chosen ?? ''}
+      options={[['', 'All clusters'], ...names.map((name) => [name, name] as const)]}
+      onChange={(cluster) => replaceParameters(address, { cluster })}
+    />
+  );
+}
+
+/** In a fleet, a link can reach the wrong instance, whose empty lists would look like good news. */
+export function OtherClusterNotice({ address }: { readonly address: Address }) {
+  const served = useService().status?.data?.clusters;
+  const chosen = useCluster(address);
+  if (served === undefined || chosen === null || served.includes(chosen)) return null;
+  return (
+    <Notice tone="warning" title={`No current data for cluster ${chosen}`}>
+      {`This instance serves ${enumerate(served)}. Open the same view on the instance that serves ${chosen}.`}
+    </Notice>
+  );
+}

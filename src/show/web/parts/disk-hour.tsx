@@ -1,0 +1,41 @@
+import { amountText } from '../../../explain/advice/words/signal-wording.ts';
+import type { NodeDisk } from '../../answers/node-disk.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import { apiPath, type Scope } from '../address.ts';
+import { useResource } from '../service.tsx';
+import { BarChart } from './bar-chart.tsx';
+import { Absent, Card } from './layout.tsx';
+
+/** How the filesystem of the node's worst signal filled up. Nothing if Prometheus doesn't measure it. */
+export function DiskHour({ node, scope }: { readonly node: NodeDetail; readonly scope: Scope }) {
+  const { signal } = node;
+  const { mount, threshold } = node.signals.find((one) => one.signal === signal) ?? {};
+  const { data, error } = useResource<NodeDisk>(
+    mount && apiPath(['nodes', node.node, 'disk'], { ...scope, signal }),
+  );
+  if (mount === undefined || data?.points.length === 0) return null;
+  const text = (amount: number): string => amountText(amount, signal);
+  const [first, last] = [data?.points[0], data?.points.at(-1)];
+  return (
+    <Card
+      title={`Available on ${mount.mountPoint} in the ${scope.at === null ? 'last hour' : 'hour before'} (UTC)`}
+    >
+      {data === undefined || first === undefined || last === undefined ? (
+        <Absent error={error} what="the last hour" />
+      ) : (
+        <BarChart
+          layers={{ within_request: data.points.map(({ available }) => [0, available]) }}
+          line={threshold ? { bytes: threshold, text: 'evictions begin below', isFloor: true } : undefined}
+          marks={data.points.map(({ at }) =>
+            /:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined,
+          )}
+          words={`${signal} in this hour`}
+          scaleText={text}
+        >
+          From {text(first.available)} at {first.at.slice(11, 16)} to {text(last.available)} at{' '}
+          {last.at.slice(11, 16)}
+        </BarChart>
+      )}
+    </Card>
+  );
+}

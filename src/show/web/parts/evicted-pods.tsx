@@ -1,0 +1,45 @@
+import { count, periodText } from '../../../base/foundation/words.ts';
+import { searchMatcher } from '../../../rank/cluster/workload-name.ts';
+import type { EvictionList, EvictionRow } from '../../answers/past.ts';
+import { apiPath, formatAddress } from '../address.ts';
+import { useResource } from '../service.tsx';
+import { Notice } from './layout.tsx';
+
+interface Wanted {
+  readonly cluster: string | null | undefined;
+  readonly namespace: string;
+}
+
+/** Newest first; none while they load, or if the source has no history. */
+function useEvictions({ cluster, namespace }: Wanted): readonly EvictionRow[] {
+  const { data } = useResource<EvictionList>(apiPath(['evictions'], { since: '7d', cluster, namespace }));
+  return data?.evictions ?? [];
+}
+
+/** Leads from a pod that is gone to its eviction. */
+export function EvictedPod({ pod, ...wanted }: Wanted & { readonly pod: string }) {
+  const eviction = useEvictions(wanted).find((one) => one.pod === pod);
+  if (eviction === undefined) return null;
+  const { namespace, node, cluster, before } = eviction;
+  return (
+    <Notice>
+      This pod was {eviction.evidence === 'probable' && 'probably '}evicted from {node} on{' '}
+      {periodText(eviction)} UTC:{' '}
+      <a href={formatAddress(['evictions', namespace, pod], { cluster, before })}>see why</a>
+    </Notice>
+  );
+}
+
+/** Leads from a search that finds no pod to the evictions that it finds. */
+export function EvictedMatches({ search, ...wanted }: Wanted & { readonly search: string }) {
+  const isSearched = searchMatcher(search);
+  const found = useEvictions(wanted).filter((one) => isSearched({ ...one, name: one.pod }));
+  if (found.length === 0) return null;
+  return (
+    <Notice>
+      The search matches{' '}
+      <a href={formatAddress(['evictions'], { ...wanted, search })}>{count(found.length, 'eviction')}</a> in
+      the last 7 days.
+    </Notice>
+  );
+}

@@ -1,0 +1,87 @@
+import { count } from '../../../base/foundation/words.ts';
+import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
+import type { KillLead } from '../../answers/kill-lead.ts';
+import type { KillList, KillRow } from '../../answers/kills.ts';
+import { apiPath, formatAddress } from '../address.ts';
+import { useResource } from '../service.tsx';
+import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
+import { NodeLink } from './names.tsx';
+import { bytesColumn, type Column, Table } from './table.tsx';
+
+const maxShownKills = 10;
+
+interface KillChoice {
+  readonly cluster: string | null | undefined;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The OOM kills of one pod or workload. It renders nothing if there were none. */
+export function Kills(choice: KillChoice) {
+  const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
+  if (data === undefined) return <Absent error={error} what="OOM kills" />;
+  const { kills, caveats } = data;
+  if (kills.length === 0) return null;
+  return (
+    <Fold title={count(kills.length, 'OOM kill')} isFolded>
+      <p>Last kill: {kills[0]?.reason}</p>
+      <KillTable kills={kills} />
+      <Sentences sentences={caveats} />
+    </Fold>
+  );
+}
+
+export function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead }) {
+  return (
+    <>
+      <p>{cause}</p>
+      <p>
+        <strong>{fix}</strong>
+      </p>
+    </>
+  );
+}
+
+/** Why the last container of a pod or workload was killed, with a link to all its kills. */
+export function LastKill({ cluster, namespace, name }: KillChoice) {
+  const lead = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data?.lead;
+  if (lead === undefined) return null;
+  return (
+    <>
+      <p>
+        {capitalized(lead.reason)}{' '}
+        <a href={formatAddress(['workloads', namespace, name], { cluster })}>All kills</a>
+      </p>
+      <KillCause lead={lead} />
+    </>
+  );
+}
+
+export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
+  return (
+    <>
+      <Table label="OOM kills" columns={columns} rows={kills.slice(0, maxShownKills)} />
+      {kills.length > maxShownKills && <p class="minor">And {kills.length - maxShownKills} earlier ones.</p>}
+    </>
+  );
+}
+
+const columns: readonly Column<KillRow>[] = [
+  { label: 'Pod', kind: 'name', value: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { label: 'Container', value: ({ container }) => container },
+  {
+    label: 'Killed (UTC)',
+    kind: 'long',
+    width: '160px',
+    value: ({ time }) => time?.slice(0, 16).replace('T', ' ') ?? null,
+  },
+  {
+    label: 'Node',
+    kind: 'long',
+    value: ({ node }) => node,
+    cell: ({ node, cluster, time }) =>
+      node !== null && <NodeLink node={node} cluster={cluster} at={time ?? undefined} />,
+  },
+  { label: 'Cause', value: ({ cause }) => killCauseNames[cause] },
+  bytesColumn('Used before', ({ usedBytes }) => usedBytes),
+];

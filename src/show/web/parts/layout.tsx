@@ -1,0 +1,242 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useId, useRef } from 'preact/hooks';
+import type { NodeState } from '../../../rank/ranking/signal-row.ts';
+import { useAddress, viewAddress } from '../address.ts';
+import { ProblemError, useResource } from '../service.tsx';
+import { Unknown } from './amount.tsx';
+
+/** The heading of a view. It gets the focus when the view changes, so that screen readers announce it. */
+export function PageHead({
+  title,
+  subject,
+  trail = [],
+  isHidden,
+  children,
+}: {
+  readonly title: string;
+  /** Follows the title. A filter may change it without losing the focus. */
+  readonly subject?: string | undefined;
+  readonly trail?: readonly (readonly [text: string, address: string])[];
+  /** Only screen readers get the heading. */
+  readonly isHidden?: true;
+  readonly children?: ComponentChildren;
+}) {
+  const heading = useRef<HTMLHeadingElement>(null);
+  const fullTitle = subject === undefined ? title : `${title} ${subject}`;
+  useEffect(() => {
+    document.title = `${fullTitle} · evictrank`;
+  }, [fullTitle]);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: another title is another view.
+  useEffect(() => {
+    // Not on the first view, so that the page opens at the top.
+    if (hasMoved) {
+      heading.current?.focus({ preventScroll: true });
+      scrollTo(0, 0);
+    }
+    hasMoved = true;
+  }, [title]);
+  return (
+    <div class={`page-head${isHidden ? ' page-head--hidden' : ''}`}>
+      <div>
+        {trail.length > 0 && (
+          <nav aria-label="Path" class="minor">
+            {trail.map(([text, address]) => (
+              <span key={address}>
+                <a href={address}>{text}</a>
+                <span aria-hidden="true"> / </span>
+              </span>
+            ))}
+          </nav>
+        )}
+        <h1 ref={heading} tabIndex={-1} class={isHidden && 'only-read'}>
+          {fullTitle}
+        </h1>
+      </div>
+      <div class="toolbar">{children}</div>
+    </div>
+  );
+}
+
+let hasMoved = false;
+
+export function Card({
+  title,
+  tools,
+  tone,
+  children,
+}: {
+  readonly title: string;
+  readonly tone?: NodeState | undefined;
+  readonly tools?: ComponentChildren;
+  readonly children: ComponentChildren;
+}) {
+  const id = useId();
+  return (
+    <section class={`card${tone === undefined ? '' : ` verdict tone-${tone}`}`} aria-labelledby={id}>
+      <div class="card__head">
+        <h2 id={id}>{title}</h2>
+        {tools}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+/** What is fine, in one line that opens. Without `isFolded`, only the content. */
+export function Fold({
+  title,
+  isFolded,
+  children,
+}: {
+  readonly title: string;
+  readonly isFolded: boolean;
+  readonly children: ComponentChildren;
+}) {
+  if (!isFolded) return <>{children}</>;
+  return (
+    <details class="fold">
+      <summary>{title}</summary>
+      <div>{children}</div>
+    </details>
+  );
+}
+
+export function Notice({
+  tone,
+  title,
+  children,
+}: {
+  readonly tone?: 'warning' | 'failed';
+  readonly title?: string;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <div class={`notice tone-${tone}`} role={tone === 'failed' ? 'alert' : 'status'}>
+      {title !== undefined && <strong>{title}</strong>}
+      <span>{children}</span>
+    </div>
+  );
+}
+
+/** Shown while data is loading, or if loading failed. */
+export function Absent({ error, what }: { readonly error: Error | undefined; readonly what: string }) {
+  const { scope } = useAddress();
+  if (error === undefined) {
+    return (
+      <p class="minor" role="status">
+        Loading {what}…
+      </p>
+    );
+  }
+  if (error.name === 'TimeoutError') {
+    return <Notice tone="failed">Loading {what} timed out. The page retries after the next refresh.</Notice>;
+  }
+  // If the service does not respond or has no data yet, the notice at the top says so.
+  if (!(error instanceof ProblemError) || error.problem.status === 503) return null;
+  const { status, title, detail } = error.problem;
+  if (status !== 400) {
+    return (
+      <Notice tone="failed" title={title}>
+        {detail}
+        {status === 409 && (
+          <>
+            : <a href={viewAddress('data', scope)}>see why</a>
+          </>
+        )}
+      </Notice>
+    );
+  }
+  // What was typed is wrong: the names of the API's fields would not help.
+  return <Notice tone="failed">{detail.replaceAll(/(^|; )[\w.]+: /g, '$1')}</Notice>;
+}
+
+/** Renders an answer of the API, or why it is missing. */
+export function Answer<T>({
+  to,
+  what,
+  ifMissing,
+  children,
+}: {
+  readonly to: string;
+  readonly what: string;
+  /** Shown below "Not found". */
+  readonly ifMissing?: ComponentChildren;
+  readonly children: (data: T) => ComponentChildren;
+}) {
+  const { data, error } = useResource<T>(to);
+  const isMissing = error instanceof ProblemError && error.problem.status === 404;
+  return (
+    <>
+      {data === undefined ? <Absent error={error} what={what} /> : children(data)}
+      {isMissing && ifMissing}
+    </>
+  );
+}
+
+/** The answer in one sentence, and what else to know. */
+export function Result({
+  lead,
+  notes,
+  children,
+}: {
+  readonly lead: string;
+  readonly notes: readonly string[];
+  readonly children?: ComponentChildren;
+}) {
+  return (
+    <section class="card verdict" aria-label="Result">
+      <p class="lead" role="status">
+        {lead}
+      </p>
+      {children}
+      {notes.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+    </section>
+  );
+}
+
+/** Named values. null = unknown; false = omitted. */
+export function Facts({ facts }: { readonly facts: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(facts)
+        .filter(([, value]) => value !== false)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value ?? <Unknown />}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
+export function capitalized(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+/** Turns a lower-case phrase of the API into a sentence. */
+export function sentence(text: string): string {
+  return `${capitalized(text)}.`;
+}
+
+export function Sentences({
+  title,
+  sentences,
+}: {
+  readonly title?: string;
+  readonly sentences: readonly string[];
+}) {
+  if (sentences.length === 0) return null;
+  return (
+    <>
+      {title !== undefined && <h3>{title}</h3>}
+      <ul>
+        {sentences.map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -1,0 +1,61 @@
+/** Names of nodes, pods, groups and states, the same on all views. */
+
+import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { pastStateNames, stateNames } from '../../../explain/advice/nodes/node-state.ts';
+import { groupNames } from '../../../explain/advice/words/wording.ts';
+import type { NodeState } from '../../../rank/ranking/signal-row.ts';
+import { formatAddress, type Scope } from '../address.ts';
+import { useService } from '../service.tsx';
+
+export function GroupChip({ group }: { readonly group: ComparatorGroup | null }) {
+  return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
+}
+
+export function StateChip({ state, at }: Pick<Scope, 'at'> & { readonly state: NodeState }) {
+  return <span class={`chip tone-${state}`}>{(at ? pastStateNames : stateNames)[state]}</span>;
+}
+
+/** Tells equal names apart, if the service has several clusters. */
+function ClusterTag({ cluster, isPrefix = false }: Scope & { readonly isPrefix?: boolean }) {
+  const clusters = useService().status?.data?.clusters ?? [];
+  if (!cluster || clusters.length < 2) return null;
+  // Dense tables hide minor text.
+  return isPrefix ? <span>{`${cluster}: `}</span> : <span class="minor">{` ${cluster}`}</span>;
+}
+
+export function NodeLink({ node, cluster, at }: Scope & { readonly node: string }) {
+  return (
+    <a href={formatAddress(['nodes', node], { cluster, at })}>
+      {node}
+      <ClusterTag cluster={cluster} />
+    </a>
+  );
+}
+
+export function WorkloadLink({
+  namespace,
+  workload,
+  workloadKind: kind,
+  cluster,
+}: Scope & Record<'namespace' | 'workload', string> & { readonly workloadKind?: string }) {
+  return (
+    <a href={formatAddress(['workloads', namespace, workload], { kind, cluster })}>
+      <ClusterTag cluster={cluster} isPrefix />
+      {namespace}/<strong>{workload}</strong>
+    </a>
+  );
+}
+
+interface PodName {
+  readonly namespace: string;
+  readonly pod: string;
+}
+
+export function PodLink({ namespace, pod, cluster, at }: Scope & PodName) {
+  return (
+    <a href={formatAddress(['pods', namespace, pod], { cluster, at })}>
+      <ClusterTag cluster={cluster} isPrefix />
+      {namespace}/<strong>{pod}</strong>
+    </a>
+  );
+}

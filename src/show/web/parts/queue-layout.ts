@@ -1,0 +1,158 @@
+/** Where the pods of a node are in the picture of its queue. */
+
+import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { SIGNALS, type Signal, type StarvedResource } from '../../../base/kubelet/threshold.ts';
+import type { DangerKind } from '../../../explain/dangers/danger.ts';
+import type { NodeDetail } from '../../answers/nodes.ts';
+import type { PastEviction } from '../../answers/past.ts';
+import type { NodeSignal } from '../../answers/signals.ts';
+import type { Simulation } from '../../answers/simulation.ts';
+
+export interface QueuedPod {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly rank: number | null;
+  readonly isProtected: boolean;
+  readonly usage: number;
+  /** The part of `usage` above the request. */
+  readonly over: number;
+  readonly isEvicted?: boolean;
+}
+
+/** Amounts are in the unit of the signal. */
+export interface QueueLayout {
+  readonly signal: Signal;
+  /** In use, but by none of `pods`. */
+  readonly rest: number;
+  /** What a simulation adds to `rest` and `pods`. */
+  readonly added?: number;
+  /** False if pods may be part of `rest`. */
+  readonly isComplete: boolean;
+  /** From left to right: the last one is evicted first. */
+  readonly pods: readonly QueuedPod[];
+  /** Pods that have no block, because their usage is unknown. */
+  readonly unknownPods: number;
+  readonly used: number;
+  /** From the last block to the line; negative = passed, null = unknown. */
+  readonly left: number | null;
+  readonly isUpperBound: boolean;
+  /** What happens at the line. */
+  readonly lineName: string;
+}
+
+/** A pod of any order of the API. */
+interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'rank' | 'isEvicted'> {
+  readonly group: ComparatorGroup | null;
+  readonly usage: number | null;
+  readonly request: number | null;
+}
+
+type MemoryPod = Omit<ListedPod, 'usage' | 'request'> &
+  Readonly<Record<'usageBytes' | 'requestBytes', number | null>>;
+
+const byMemory = (pod: MemoryPod): ListedPod => ({
+  ...pod,
+  usage: pod.usageBytes,
+  request: pod.requestBytes,
+});
+
+function blockOf({ namespace, pod, rank, group, usage, request, isEvicted = false }: ListedPod): QueuedPod[] {
+  if (usage === null) return [];
+  const over = group === 'exceeds_request' ? Math.max(0, usage - (request ?? usage)) : 0;
+  return [{ namespace, pod, rank, isProtected: group === 'protected', isEvicted, usage, over }];
+}
+
+/** Undefined if the node's own usage is unknown. */
+function layOut(row: NodeSignal | undefined, listed: readonly ListedPod[]): QueueLayout | undefined {
+  if (row === undefined || row.capacity === null || row.available === null) return undefined;
+  const pods = listed.flatMap(blockOf).reverse();
+  const ofPods = pods.reduce((sum, { usage }) => sum + usage, 0);
+  // Node and pods are measured at slightly different times, so the difference may be negative.
+  const rest = Math.max(0, row.capacity - row.available - ofPods);
+  const unknownPods = listed.length - pods.length;
+  return {
+    signal: row.signal,
+    rest,
+    isComplete: unknownPods === 0 && listed.length > 0,
+    pods,
+    unknownPods,
+    used: rest + ofPods,
+    left: row.softHeadroom ?? row.headroom,
+    isUpperBound: false,
+    lineName: lineName(row),
+  };
+}
+
+export function queueLayout(node: NodeDetail, signal: Signal): QueueLayout | undefined {
+  const row = node.signals.find((one) => one.signal === signal);
+  if (signal !== 'memory.available') return layOut(row, pressurePods(node, signal));
+  const queue = layOut(row, node.pods.map(byMemory));
+  return (
+    queue && {
+      ...queue,
+      isComplete: queue.unknownPods === 0 && node.complete,
+      isUpperBound: node.headroomIsUpperBound,
+    }
+  );
+}
+
+/** At the last scrape before the eviction. */
+export function evictionQueue({
+  namespace,
+  pod,
+  lastReading,
+  pressure,
+  order,
+}: PastEviction): QueueLayout | undefined {
+  const listed: readonly ListedPod[] = pressure?.order ?? order.map(byMemory);
+  const marked = listed.map((one) => ({ ...one, isEvicted: one.namespace === namespace && one.pod === pod }));
+  const queue = layOut(lastReading, marked);
+  // The answer does not say whether the order has all pods.
+  return queue && { ...queue, isComplete: false };
+}
+
+/** With the changes, before the first eviction. Only the hard threshold is simulated. */
+export function simulatedQueue(node: NodeDetail, result: Simulation): QueueLayout | undefined {
+  const measured = queueLayout(node, 'memory.available');
+  const row = node.signals.find(({ signal }) => signal === 'memory.available');
+  if (measured === undefined || row === undefined) return undefined;
+  const [first] = result.evictions;
+  const changed = {
+    ...row,
+    available: first ? first.availableBeforeBytes : result.availableBytes,
+    headroom: first ? first.headroomBeforeBytes : result.headroomBytes,
+    threshold: result.thresholdBytes,
+    softHeadroom: undefined,
+  };
+  const evicted = result.evictions.map((one) => ({ ...one, isEvicted: true }));
+  const queue = layOut(changed, [...evicted, ...result.survivors].map(byMemory));
+  if (queue === undefined) return undefined;
+  const added = Math.max(0, queue.rest - measured.rest);
+  return { ...queue, rest: queue.rest - added, added, isUpperBound: measured.isUpperBound };
+}
+
+const resources: Readonly<Partial<Record<DangerKind, StarvedResource>>> = {
+  memory: 'memory',
+  disk: 'ephemeral-storage',
+  inodes: 'inodes',
+  pids: 'pids',
+};
+
+/** Undefined if the answer about the node has no order for this kind of danger. */
+export function dangerQueue(node: NodeDetail, kind: DangerKind): QueueLayout | undefined {
+  const signal = ([node.signal, node.pressureOrder?.signal, 'memory.available'] as const).find(
+    (one) => one !== undefined && SIGNALS[one].resource === resources[kind],
+  );
+  return signal && queueLayout(node, signal);
+}
+
+function lineName({ threshold, softHeadroom }: NodeSignal): string {
+  if (softHeadroom !== undefined) return 'soft threshold';
+  return threshold === 0 ? 'nothing left' : 'evictions start';
+}
+
+function pressurePods({ pressureOrder: order }: NodeDetail, signal: Signal): readonly ListedPod[] {
+  if (order?.signal !== signal) return [];
+  const unknown = { rank: null, group: null, usage: null, request: null };
+  return [...order.pods, ...order.unknownPods.map((name) => ({ ...name, ...unknown }))];
+}

@@ -1,0 +1,120 @@
+/** The evictions and OOM kills of a week, on one line for each workload. */
+
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { dayMs } from '../../../base/foundation/time.ts';
+import { count } from '../../../base/foundation/words.ts';
+import { viewAddress } from '../address.ts';
+import { AbsentEnds } from './absent-ends.tsx';
+import { Fold, Sentences } from './layout.tsx';
+import { type End, type Week, weekDays } from './week.ts';
+
+const weekMs = weekDays * dayMs;
+/** Ends that are closer in time share a mark. */
+const slots = 84;
+const maxLanes = 4;
+
+interface Mark extends End {
+  readonly kind: 'evicted' | 'killed';
+}
+
+const sumOf = (ends: readonly End[]): number => ends.reduce((sum, end) => sum + end.count, 0);
+
+/** Which of `parts` equal parts of the week has this end. NaN if its time is unknown. */
+function partOf({ atMs }: End, nowMs: number, parts: number): number {
+  return Math.max(0, Math.min(parts - 1, Math.floor(parts * (1 - (nowMs - atMs) / weekMs))));
+}
+
+export function Timeline({ week, cluster }: { readonly week: Week; readonly cluster: string | null }) {
+  const { nowMs, evictions, kills, caveats } = week;
+  const lanes = lanesOf([
+    ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
+    ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
+  ]);
+  return (
+    <section class="card" aria-label="Evictions and OOM kills">
+      <h2>
+        <a href={viewAddress('evictions', { cluster })}>
+          <span class="mark mark--evicted" /> Evicted <span class="mark mark--killed" /> OOM-killed
+        </a>
+      </h2>
+      {lanes.length > 0 && (
+        <div class="timeline">
+          {lanes.map(([name, marks]) => (
+            <Lane key={name} name={name} marks={marks} nowMs={nowMs} />
+          ))}
+          <p class="timeline__days" aria-hidden="true">
+            <span>−{weekDays}d</span> <span>now</span>
+          </p>
+        </div>
+      )}
+      {evictions.data?.length === 0 && kills.data?.length === 0 && <p>None found this week.</p>}
+      <AbsentEnds evictions={evictions} kills={kills} />
+      {caveats.length > 0 && (
+        <Fold title="Caveats" isFolded>
+          <Sentences sentences={caveats} />
+        </Fold>
+      )}
+    </section>
+  );
+}
+
+type NamedMarks = readonly [name: string, marks: readonly Mark[]];
+
+/** The lane with the most ends comes first. The last lane has all the rest. */
+function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
+  const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, own]) => sumOf(own), {
+    isDescending: true,
+  });
+  if (lanes.length <= maxLanes) return lanes;
+  const rest = lanes.slice(maxLanes - 1);
+  return [...lanes.slice(0, maxLanes - 1), [`${rest.length} others`, rest.flatMap(([, own]) => own)]];
+}
+
+interface LaneProps {
+  readonly name: string;
+  readonly marks: readonly Mark[];
+  readonly nowMs: number;
+}
+
+function Lane({ name, marks, nowMs }: LaneProps) {
+  const total = (kind: Mark['kind']): number => sumOf(marks.filter((mark) => mark.kind === kind));
+  const words = `${count(total('evicted'), 'eviction')}, ${count(total('killed'), 'OOM kill')}`;
+  const dated = marks.filter(({ atMs }) => !Number.isNaN(atMs));
+  const shown = new Map(dated.map((mark) => [`${mark.kind} ${partOf(mark, nowMs, slots)}`, mark]));
+  return (
+    <>
+      <span class="timeline__name">{name}</span>
+      <span class="timeline__lane" role="img" aria-label={words} title={words}>
+        {[...shown].map(([key, mark]) => (
+          <span
+            key={key}
+            class={`mark mark--${mark.kind}`}
+            style={{ left: `${(100 * (partOf(mark, nowMs, slots) + 0.5)) / slots}%` }}
+          />
+        ))}
+      </span>
+    </>
+  );
+}
+
+interface DayBarsProps {
+  readonly ends: readonly End[];
+  readonly nowMs: number;
+  readonly tone: string;
+}
+
+export function DayBars({ ends, nowMs, tone }: DayBarsProps) {
+  const days = Array.from({ length: weekDays }, (_, day) =>
+    sumOf(ends.filter((end) => partOf(end, nowMs, weekDays) === day)),
+  );
+  const most = Math.max(1, ...days);
+  return (
+    <div class={`day-bars tone-${tone}`} role="img" aria-label={`By day, oldest first: ${days.join(', ')}`}>
+      {days.map((sum, day) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: the index is the day
+        <span key={day} style={{ height: `${(100 * sum) / most}%` }} />
+      ))}
+    </div>
+  );
+}

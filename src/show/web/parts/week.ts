@@ -1,0 +1,70 @@
+/** The evictions and OOM kills of the last seven days, in one form. */
+
+import { workloadName } from '../../../explain/dangers/wording.ts';
+import { fullName } from '../../../rank/cluster/names.ts';
+import type { DangerList } from '../../answers/dangers.ts';
+import type { KillList, KillRow } from '../../answers/kills.ts';
+import type { EvictionList } from '../../answers/past.ts';
+import { apiPath } from '../address.ts';
+import { useResource } from '../service.tsx';
+
+export const weekDays = 7;
+
+export interface End {
+  /** The workload, or the node if the pods are unknown. */
+  readonly name: string;
+  /** NaN = unknown. */
+  readonly atMs: number;
+  readonly count: number;
+}
+
+export interface WeekOfEnds {
+  readonly data: readonly End[] | undefined;
+  readonly error: Error | undefined;
+}
+
+export interface Week {
+  readonly nowMs: number;
+  readonly evictions: WeekOfEnds;
+  readonly kills: WeekOfEnds;
+  readonly caveats: readonly string[];
+}
+
+/** A week is costly for Prometheus, so it is read this rarely unless the list of dangers has a new end. */
+const keptMs = 15 * 60_000;
+
+export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | null): Week {
+  const nowMs = Date.parse(evaluatedAt);
+  const lastEnd = dangers
+    .map(({ lastEndAt }) => lastEndAt ?? '')
+    .sort()
+    .at(-1);
+  const version = `${Math.floor(nowMs / keptMs)} ${lastEnd}`;
+  const query = { since: `${weekDays}d`, cluster };
+  const evicted = useResource<EvictionList>(apiPath(['evictions'], query), undefined, version);
+  const killed = useResource<KillList>(apiPath(['kills'], query), undefined, version);
+  return {
+    nowMs,
+    evictions: { data: evicted.data && evictionEnds(evicted.data), error: evicted.error },
+    kills: { data: killed.data?.kills.map((kill) => endOf(kill, kill.time)), error: killed.error },
+    caveats: [...new Set([...(evicted.data?.caveats ?? []), ...(killed.data?.caveats ?? [])])],
+  };
+}
+
+function evictionEnds({ evictions, unattributed }: EvictionList): readonly End[] {
+  return [
+    ...evictions.map((eviction) => endOf(eviction, eviction.before)),
+    ...unattributed.map(({ cluster, node, before, count }) => ({
+      name: fullName({ cluster, name: node }),
+      atMs: Date.parse(before),
+      count,
+    })),
+  ];
+}
+
+type EndedPod = Pick<KillRow, 'cluster' | 'namespace' | 'pod' | 'workload'>;
+
+function endOf({ cluster, namespace, pod, workload }: EndedPod, time: string | null): End {
+  const name = workloadName({ namespace, name: pod, workload: workload ?? undefined });
+  return { name: fullName({ cluster, name }), atMs: Date.parse(time ?? ''), count: 1 };
+}

@@ -1,0 +1,45 @@
+/** The API's workloads in the order of the review. */
+
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { isForMemory } from '../../../explain/incidents/evictions.ts';
+import { mostUrgentFirst } from '../../../plan/review/change-order.ts';
+import { joinKey } from '../../../rank/cluster/keys.ts';
+import type { EvictionRow } from '../../answers/past.ts';
+import type { WorkloadRow } from '../../answers/workloads.ts';
+
+export function advisedChangeBytes({
+  killFixRequestBytes,
+  requestBytes,
+  replicas,
+  plannedChangeBytes,
+}: WorkloadRow): number {
+  return killFixRequestBytes === null
+    ? (plannedChangeBytes ?? 0)
+    : replicas * (killFixRequestBytes - (requestBytes ?? 0));
+}
+
+/** Changes are not grouped by status, because in a long table that would bury a decision below all patches. */
+export function inReviewOrder(
+  rows: readonly WorkloadRow[],
+  evictions: readonly EvictionRow[],
+): readonly WorkloadRow[] {
+  const evicted = groupBy(
+    evictions.filter(({ signal, possibleSignals = [] }) =>
+      isForMemory({ signal: signal ?? undefined, possibleSignals }),
+    ),
+    ({ cluster, namespace, workload }) => joinKey(cluster, namespace, workload.kind, workload.name),
+  );
+  const changes = rows.flatMap((row) => {
+    if (row.status === null) return [];
+    const key = joinKey(row.cluster, row.namespace, row.workloadKind, row.workload);
+    return {
+      row,
+      patchBytes: row.plannedChangeBytes ?? 0,
+      advisedBytes: advisedChangeBytes(row) || (row.changeBytes ?? 0),
+      ends: (row.oomKills ?? 0) + (evicted.get(key)?.length ?? 0),
+      timeOverRatio: row.excessTimeRatio ?? row.timeOverRequestRatio ?? 0,
+      excessBytes: row.replicas * ((row.peakBytes ?? 0) - (row.requestBytes ?? 0)),
+    };
+  });
+  return [...mostUrgentFirst(changes).map(({ row }) => row), ...rows.filter(({ status }) => status === null)];
+}

@@ -1,0 +1,135 @@
+/** Requests to the service: its status every few seconds, everything else whenever there is new data. */
+import { type ComponentChildren, createContext } from 'preact';
+import { useContext, useEffect, useRef, useState } from 'preact/hooks';
+import { arePeaksKnown } from '../../rank/ranking/snapshot.ts';
+import type { ProblemDetails } from '../answers/schema.ts';
+import type { Status } from '../answers/status.ts';
+
+/** The service rejected a request and gave a reason. */
+export class ProblemError extends Error {
+  override readonly name = 'ProblemError';
+  readonly problem: ProblemDetails;
+
+  constructor(problem: ProblemDetails) {
+    super(problem.detail);
+    this.problem = problem;
+  }
+}
+
+const timeoutMs = 30_000;
+
+/** POST if there is a body. @throws ProblemError; any other error if the service does not respond. */
+async function request<T>(path: string, body?: string): Promise<T> {
+  const response = await fetch(path, {
+    method: body === undefined ? 'GET' : 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: body ?? null,
+    signal: AbortSignal.timeout(timeoutMs),
+  });
+  if (response.ok) return (await response.json()) as T;
+  throw await problemIn(response);
+}
+
+/** Why a request failed. */
+export async function problemIn(response: Response): Promise<ProblemError> {
+  const { status, statusText, headers } = response;
+  const isProblem = headers.get('content-type')?.startsWith('application/problem+json') === true;
+  const detail = `A proxy answered ${status} ${statusText}.`;
+  return new ProblemError(isProblem ? await response.json() : { status, title: 'Unexpected answer', detail });
+}
+
+interface ServiceState {
+  readonly status: Status | undefined;
+  /** Undefined while the service responds. */
+  readonly lostSinceMs: number | undefined;
+  /** Changes whenever answers may have changed. */
+  readonly generation: string;
+}
+
+const unknown: ServiceState = { status: undefined, lostSinceMs: undefined, generation: '' };
+const Service = createContext<ServiceState>(unknown);
+
+export function ServiceProvider({ children }: { readonly children: ComponentChildren }) {
+  const [state, setState] = useState(unknown);
+  useEffect(() => watchService(setState), []);
+  return <Service.Provider value={state}>{children}</Service.Provider>;
+}
+
+export function useService(): ServiceState {
+  return useContext(Service);
+}
+
+/** False until most of the window has been read. Until then, peaks and recommendations are unknown. */
+export function useHistoryKnown(): boolean {
+  return arePeaksKnown(useService().status?.data ?? { windowCoverageRatio: 0 });
+}
+
+const pollMs = 5_000;
+/** A restart takes a second or two. */
+const retryMs = 1_000;
+
+function watchService(change: (next: (before: ServiceState) => ServiceState) => void): void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let failures = 0;
+  const ask = async () => {
+    let waitMs = retryMs;
+    try {
+      const status = await request<Status>('api/v1/status');
+      // After an outage, everything is requested again, even if the data is the same.
+      const generation = `${status.data?.evaluatedAt} ${failures}`;
+      change(() => ({ status, lostSinceMs: undefined, generation }));
+      if (status.data !== null) waitMs = pollMs;
+    } catch {
+      failures++;
+      change((before) => ({ ...before, lostSinceMs: before.lostSinceMs ?? Date.now() }));
+    }
+    schedule(waitMs);
+  };
+  const schedule = (waitMs: number) => {
+    clearTimeout(timer);
+    timer = setTimeout(ask, waitMs);
+  };
+  void ask();
+  // Browsers slow down a tab in the background. Refresh when the user returns to it.
+  document.addEventListener('visibilitychange', () => {
+    if (document.visibilityState === 'visible') schedule(0);
+  });
+}
+
+export interface Resource<T> {
+  /** The last good answer. Kept while a newer one is requested and while the service does not respond. */
+  readonly data: T | undefined;
+  readonly error: Error | undefined;
+}
+
+const nothing = { data: undefined, error: undefined };
+
+/**
+ * An answer of the API, requested again whenever there is new data. Without a path, nothing is requested.
+ * @param version for costly answers: a good one is kept until this changes.
+ */
+export function useResource<T>(path: string | undefined, body?: string, version?: string): Resource<T> {
+  const { generation } = useService();
+  const question = `${path} ${body}`;
+  const [answer, setAnswer] = useState<Resource<T> & { readonly question?: string }>(nothing);
+  const failedIn = useRef('');
+  if (answer.error !== undefined) failedIn.current = generation;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new generation may have another answer
+  useEffect(() => {
+    if (path === undefined) return undefined;
+    let isSuperseded = false;
+    request<T>(path, body).then(
+      (data) => isSuperseded || setAnswer({ question, data, error: undefined }),
+      (error: Error) =>
+        isSuperseded ||
+        setAnswer((before) => {
+          const isKept = before.question === question && !(error instanceof ProblemError);
+          return { question, data: isKept ? before.data : undefined, error };
+        }),
+    );
+    return () => {
+      isSuperseded = true;
+    };
+  }, [question, version === undefined ? generation : `${version} ${failedIn.current}`]);
+  return answer.question === question ? answer : nothing;
+}

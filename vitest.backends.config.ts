@@ -3,7 +3,7 @@ import { programsOf, testFilesOf } from './test/support/test-sets.ts';
 import { commonSettings } from './vitest.config.ts';
 
 /** Slow tests are chosen by folder, because some start Prometheus through a script, which no import shows. */
-const slowSubjects = /^test\/(ledger|prometheus|service|demo|dashboards|alerts)\//;
+const slowSubjects = /^test\/(\w+\/)?(ledger|prometheus|service|demo|dashboards|alerts)\//;
 
 /** `npm run test:backends`: runs the tests that use real servers on newer versions than Debian 12 has. */
 export default defineConfig({

@@ -5,7 +5,7 @@ import { commonSettings } from './vitest.config.ts';
 export default defineConfig({
   test: {
     ...commonSettings,
-    include: ['test/soak/**/*.soak.ts'],
+    include: ['test/long/soak/**/*.soak.ts'],
     maxWorkers: 1,
     // A Prometheus that answers many tiny queries otherwise spends much of its time on garbage and idle threads.
     env: { ...commonSettings.env, GOGC: '800', GOMAXPROCS: '1' },

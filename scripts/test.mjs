@@ -1,7 +1,7 @@
 // `npm test` and `npm run test:slow`: installs what a set of tests needs, builds, and runs the set.
 // The first argument is the set: fast, slow or all. Except for slow, it first checks format, lint and types.
 // Only the slow tests need system packages. On a terminal it asks before it installs them, unless it gets `--yes`.
-// Further arguments go to vitest: `npm test -- test/kubelet -t threshold`.
+// Further arguments go to vitest: `npm test -- test/base/kubelet -t threshold`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isBuilt } from './build-stamp.mjs';

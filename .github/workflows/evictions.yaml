@@ -14,4 +14,4 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: npm ci
       - run: npm run build
-      - run: node test/real-cluster/run.mjs kind.ts
+      - run: node test/long/real-cluster/run.mjs kind.ts

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { manyKeys, pods, refusedFiles, run, save } from '../../test/cli/large-files.ts';
-import { startSession } from '../../test/cli/session.ts';
+import { manyKeys, pods, refusedFiles, run, save } from '../../test/show/cli/large-files.ts';
+import { startSession } from '../../test/show/cli/session.ts';
 
 const session = startSession();
 afterAll(session.end);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stages, startUntil } from '../../test/service/stages.ts';
+import { stages, startUntil } from '../../test/show/service/stages.ts';
 
 it.each(stages)(
   'the service exits within 20 seconds of SIGTERM while it %s',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseQuantity } from '../../src/base/foundation/quantity.ts';
 import { explainPastedText } from '../../src/explain/messages/findings.ts';
-import { errorOf } from '../../test/fuzz/error-of.ts';
+import { errorOf } from '../../test/long/fuzz/error-of.ts';
 
 /** Some regular expressions take seconds on long texts because of backtracking, and block all other requests. */
 describe('a long text is parsed quickly', () => {

@@ -14,7 +14,7 @@ import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { workloadsWithPods } from '../../src/show/service/metrics/sum-gauges.ts';
-import { testFirstRelease } from '../alerts/first-release.ts';
+import { testFirstRelease } from '../show/alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueExceptions } from '../support/review.ts';
 import { compactAnswers } from './compact-answers.ts';

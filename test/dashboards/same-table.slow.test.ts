@@ -12,7 +12,7 @@ import { formatMebibytes } from '../../src/base/foundation/byte-text.ts';
 import type { PodList } from '../../src/show/answers/pods.ts';
 import type { WorkloadList } from '../../src/show/answers/workloads.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { startServiceAt, type TestService } from '../support/service.ts';

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, only, requiredValues } from './helm.ts';
 

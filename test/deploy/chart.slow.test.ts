@@ -10,7 +10,7 @@ import { requireTool } from '../../demo/tools.ts';
 import { chartSettings, chartSettingsFile } from '../../scripts/docs/chart-settings.ts';
 import { readChartValues } from '../../scripts/docs/chart-values.ts';
 import { loadConfig, options } from '../../src/base/config/options.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { missingBuild } from '../support/build.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { runProcess } from '../support/process.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findFreePort } from '../../demo/loopback.ts';
-import { createAuthority, issueCertificate } from '../prometheus/certificates.ts';
+import { createAuthority, issueCertificate } from '../base/prometheus/certificates.ts';
 import { startProcess } from '../support/process.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, only, settingsOf, type Values } from './helm.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { requireTool } from '../../demo/tools.ts';
-import { type SessionResult, startSession } from '../cli/session.ts';
+import { type SessionResult, startSession } from '../show/cli/session.ts';
 import { missingProgram } from '../support/test-programs.ts';
 import { Helm, objectsOf, only, requiredValues } from './helm.ts';
 

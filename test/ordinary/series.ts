@@ -20,7 +20,7 @@ const defaultStepMs = 4 * minuteMs;
 const storageclass = 'standard-rwo';
 const driver = 'pd.csi.storage.gke.io';
 
-/** The chart's rules are in test/collectors/collectors.ts. kube-state-metrics exports no labels by default. */
+/** The chart's rules are in test/rank/collectors/collectors.ts. kube-state-metrics exports no labels by default. */
 function isDropped({ __name__: metric = '', id, pod }: Labels): boolean {
   return (Boolean(id) && !pod) || /^(container_(spec.*|memory_mapped_file)|kube_\w+_labels)$/.test(metric);
 }

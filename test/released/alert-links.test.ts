@@ -5,7 +5,7 @@ import { missing, releases } from './releases.ts';
 const read = (file: string) => readFileSync(file, 'utf8');
 const found = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, part = '']) => part);
 
-// test/web/views.slow.test.ts opens the page of each section, and each view that today's alerts link to.
+// test/show/web/views.slow.test.ts opens the page of each section, and each view that today's alerts link to.
 const runbook = read('alerts/RUNBOOK.md');
 const sections = found(runbook, /^## (\w+)$/gm);
 const classicSections = found(read('alerts/classic/RUNBOOK.md'), /^## (\w+)$/gm);

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { environmentName } from '../../src/base/config/load.ts';
 import { options } from '../../src/base/config/options.ts';
 import { valueAt } from '../../src/base/foundation/maps.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { missingFields } from './fields.ts';
 import { missing, recorded, releases } from './releases.ts';
 

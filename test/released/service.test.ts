@@ -6,7 +6,7 @@ import { createPodChooser } from '../../src/show/service/metrics/pods-at-risk.ts
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';
 import { openApiDocument } from '../../src/show/service/openapi.ts';
-import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
+import { nodeOf, podOf, snapshotOf } from '../rank/ranking/sample-snapshot.ts';
 import { missing, releases } from './releases.ts';
 
 interface Schema {

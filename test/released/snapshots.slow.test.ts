@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readSnapshotFile } from '../../src/sources/snapshot-file/file.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { recorded, releases } from './releases.ts';
 
 const session = startSession();

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { recorded } from './releases.ts';
 import {
   brokenTables,

@@ -7,7 +7,7 @@ import type { Ledger } from '../../src/rank/ledger/ledger.ts';
 import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
 import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 import { readWindowFile, writeWindowFile } from '../../src/sources/ledger/window-file.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 import { recorded } from './releases.ts';
 
 const session = startSession();

@@ -3,9 +3,9 @@ import { createExtraRunner } from '../../src/rank/inputs/refresh/extra-runner.ts
 import type { Snapshot } from '../../src/rank/ranking/snapshot.ts';
 import { cpu } from '../../src/sources/extras/cpu.ts';
 import { applyExtras, applyExtrasOnce } from '../../src/sources/extras/snapshot-extra.ts';
-import { clientFor } from '../prometheus/settings.ts';
-import { nodeOf, podOf, snapshotOf } from '../ranking/sample-snapshot.ts';
-import { mi } from '../review/sample-review.ts';
+import { clientFor } from '../base/prometheus/settings.ts';
+import { mi } from '../plan/review/sample-review.ts';
+import { nodeOf, podOf, snapshotOf } from '../rank/ranking/sample-snapshot.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { plainScope as scope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseQuantity, quantityToNumber } from '../../src/base/foundation/quantity.ts';
-import { startSession } from '../cli/session.ts';
-import { recordedText } from '../kubernetes-1.34/recordings.ts';
+import { recordedText } from '../real-kubelets/kubernetes-1.34/recordings.ts';
+import { startSession } from '../show/cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 

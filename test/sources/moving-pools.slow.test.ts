@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { gi } from '../../demo/cluster/units.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
-import { ago } from '../ledger/world.ts';
-import { loopAt, named } from '../service/loop-at.ts';
+import { ago } from '../rank/ledger/world.ts';
+import { loopAt, named } from '../show/service/loop-at.ts';
 import { on, only, present, range, seriesFor, store } from './pool-store.ts';
 
 const within = { request: gi(12), usage: gi(10) };

@@ -10,8 +10,8 @@ import { nodeDays } from '../../src/sources/extras/node-outlook.ts';
 import { createLedgerReader } from '../../src/sources/ledger/reader.ts';
 import { createPipeline } from '../../src/sources/pipeline.ts';
 import { refreshOnce } from '../../src/sources/refresh-once.ts';
-import { clusterFlags } from '../cli/placement-cluster.ts';
-import { startSession } from '../cli/session.ts';
+import { clusterFlags } from '../show/cli/placement-cluster.ts';
+import { startSession } from '../show/cli/session.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
 /** Yesterday at noon. */

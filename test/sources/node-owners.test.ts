@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { nowMs } from '../ledger/world.ts';
+import { nowMs } from '../rank/ledger/world.ts';
 import { store } from './pool-store.ts';
 
 /** A node with one pod. Amounts are in GiB. */

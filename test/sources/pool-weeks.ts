@@ -4,7 +4,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { ago, nowMs } from '../ledger/world.ts';
+import { ago, nowMs } from '../rank/ledger/world.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { only, range } from './pool-store.ts';
 

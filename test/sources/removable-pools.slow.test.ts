@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { gi, mi } from '../../demo/cluster/units.ts';
-import { ago } from '../ledger/world.ts';
-import { loopAt, named } from '../service/loop-at.ts';
+import { ago } from '../rank/ledger/world.ts';
+import { loopAt, named } from '../show/service/loop-at.ts';
 import { on, only, range, seriesFor, store } from './pool-store.ts';
 import { present, weekOf } from './pool-weeks.ts';
 

@@ -5,7 +5,7 @@ import type { KubernetesPod } from '../../src/base/kubernetes/objects.ts';
 import { isPatchable } from '../../src/explain/sizing/workload-patch.ts';
 import { objectWorkloadLookup } from '../../src/rank/cluster/owner.ts';
 import { findUnexportedLabels } from '../../src/show/check/workload-labels.ts';
-import { clientFor } from '../prometheus/settings.ts';
+import { clientFor } from '../base/prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { nowMs, type RevisedPod, refresherOf, seriesOfPod } from './revised-cluster.ts';

@@ -5,7 +5,7 @@ import type { PodExplanation } from '../../src/show/answers/pod-explanation.ts';
 import type { PodList } from '../../src/show/answers/pods.ts';
 import type { Protection } from '../../src/show/answers/protection.ts';
 import type { WorkloadList } from '../../src/show/answers/workloads.ts';
-import { type Session, startSession } from '../cli/session.ts';
+import { type Session, startSession } from '../show/cli/session.ts';
 import { missingBuild } from '../support/build.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../../demo/cluster/description.ts';
 import { type PodSpec, usageOf } from '../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../demo/cluster/units.ts';
-import type { Session } from '../cli/session.ts';
+import type { Session } from '../show/cli/session.ts';
 import { clusterOf } from '../support/cluster.ts';
 
 const templateHash = '7d9f8c6b54';

@@ -1,6 +1,6 @@
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import type { reviewDocument } from '../../src/show/cli/review/document.ts';
-import { startSession } from '../cli/session.ts';
+import { startSession } from '../show/cli/session.ts';
 
 export type ReviewJson = ReturnType<typeof reviewDocument>;
 

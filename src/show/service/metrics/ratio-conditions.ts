@@ -1,4 +1,4 @@
-/** The expressions of the two ratio alerts, applied to the service's gauges. test/alerts/teams.slow.test.ts compares them with Prometheus. */
+/** The expressions of the two ratio alerts, applied to the service's gauges. test/show/alerts/teams.slow.test.ts compares them with Prometheus. */
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { minHours } from '../../../explain/sizing/lasting-excess.ts';

@@ -1,0 +1,128 @@
+import { expect, test } from 'vitest';
+import { loadConfig } from '../../../src/base/config/options.ts';
+import { createDialect } from '../../../src/base/prometheus/dialects.ts';
+import { clientFor, failureOf, QUERY } from './settings.ts';
+import { ONE_SAMPLE, sendJson, startWireServer } from './wire-server.ts';
+
+test('sends all parameters in the URL with GET', async () => {
+  const { url, requests } = await startWireServer((response) => sendJson(response, ONE_SAMPLE));
+  await clientFor(`${url}?key=1`, { prometheusHttpMethod: 'GET' }).instant({ ...QUERY, query: 'a + b' });
+  expect(requests).toMatchObject([
+    {
+      method: 'GET',
+      body: '',
+      path: '/api/v1/query?key=1&query=a%20%2B%20b&time=1700000000.123&timeout=30000ms&stats=all',
+    },
+  ]);
+});
+
+test('stops sending a parameter that the backend rejects', async () => {
+  const { url, requests } = await startWireServer((response, { form }) => {
+    if (!form.has('stats')) return sendJson(response, ONE_SAMPLE);
+    sendJson(
+      response,
+      { error: { code: 400, message: 'Unknown name "stats": Cannot bind query parameter.' } },
+      400,
+    );
+  });
+  const client = clientFor(url);
+  await Promise.all([client.instant(QUERY), client.instant(QUERY)]);
+  await client.instant(QUERY);
+  expect(requests).toHaveLength(5);
+});
+
+test.each([
+  ['stats', 2],
+  ['dedup', 1],
+])('gives up if the backend always complains about %s', async (name, count) => {
+  const { url, requests } = await startWireServer((response) =>
+    sendJson(response, { error: `unknown parameter "${name}"` }, 400),
+  );
+  expect((await failureOf(clientFor(url, { prometheusDialect: 'thanos' }).instant(QUERY))).kind).toBe(
+    'bad_query',
+  );
+  expect(requests).toHaveLength(count);
+});
+
+const parametersFor = (url: string, dialect: string, query: Record<string, string>) =>
+  createDialect(
+    loadConfig({ flags: { 'prometheus.url': url, 'prometheus.dialect': dialect }, environment: {} }),
+  ).complete(query);
+
+test('has only documented parameters for Google', () => {
+  const parameters = parametersFor('https://monitoring.googleapis.com/v1', 'prometheus', {
+    query: 'up',
+    time: '1',
+  });
+  expect(Object.keys(parameters)).toEqual(['query', 'time', 'timeout']);
+});
+
+test.each([
+  [400, { error: { code: 'BadRequest', message: 'why' } }, '"why"'],
+  [400, [{ error: { message: 'why' } }], '"why"'],
+  [403, { Message: 'why' }, '"why"'],
+  [200, { status: 'error', error: { message: 'why' } }, '"why"'],
+  [500, { error: { code: 13 } }, 'without a message'],
+])('reads the message of %i %j', async (status, body, said) => {
+  const { url } = await startWireServer((response) => sendJson(response, body, status));
+  expect((await failureOf(clientFor(url).instant(QUERY))).message).toContain(`answered ${status} ${said}`);
+});
+
+test('waits as long as Retry-After says', async () => {
+  const timesMs: number[] = [];
+  const { url } = await startWireServer((response) => {
+    if (timesMs.push(performance.now()) === 1) response.writeHead(429, { 'retry-after': '1' }).end();
+    else sendJson(response, ONE_SAMPLE);
+  });
+  await clientFor(url, {}, { retryDelaysMs: [1] }).instant(QUERY);
+  expect(timesMs[1]).toBeGreaterThan(Number(timesMs[0]) + 950);
+});
+
+test.each([
+  { 'retry-after': '120' },
+  { 'retry-after': 'Tue, 14 Nov 2023 22:15:00 GMT', date: 'Tue, 14 Nov 2023 22:13:00 GMT' },
+])('fails at once if %j is after the timeout', async (headers) => {
+  const { url, requests } = await startWireServer((response) => response.writeHead(429, headers).end());
+  const error = await failureOf(clientFor(url, {}, { retryDelaysMs: [1] }).instant(QUERY));
+  expect(error).toMatchObject({ kind: 'rate_limited', message: expect.stringContaining('a retry in 120 s') });
+  expect(requests).toHaveLength(1);
+});
+
+test('keeps backing off after a 429 without Retry-After', async () => {
+  const timesMs: number[] = [];
+  const { url } = await startWireServer((response) => {
+    if (timesMs.push(performance.now()) <= 6) response.writeHead(429).end('too many outstanding requests');
+    else sendJson(response, ONE_SAMPLE);
+  });
+  await clientFor(url, {}, { retryDelaysMs: [5, 10] }).instant(QUERY);
+  expect(Number(timesMs[6]) - Number(timesMs[5])).toBeGreaterThan(150);
+});
+
+test.each([
+  { status: 429, wantKind: 'rate_limited', wantRequests: 3 },
+  { status: 503, wantKind: 'unavailable', wantRequests: 2 },
+])(
+  'reports a $status that never ends as such, not as a timeout',
+  async ({ status, wantKind, wantRequests }) => {
+    const { url, requests } = await startWireServer((response) => response.writeHead(status).end());
+    const client = clientFor(url, { prometheusTimeoutMs: 2250 }, { retryDelaysMs: [250] });
+    const { kind } = await failureOf(client.instant(QUERY));
+    expect([kind, requests.length]).toEqual([wantKind, wantRequests]);
+  },
+);
+
+test('restores the case of known label values only', async () => {
+  const given = [
+    { pod: 'running', phase: 'running' },
+    { owner_kind: 'REPLICASET' },
+    { owner_kind: 'myKind' },
+  ];
+  const data = { result: given.map((metric) => ({ metric, value: [1, '1'] })) };
+  const { url } = await startWireServer((response) => sendJson(response, { status: 'success', data }));
+  const { rows } = await clientFor(url).instant({ ...QUERY, query: 'a or max by (owner_kind) (b)' });
+  expect(rows.map(({ labels }) => labels)).toEqual([
+    { pod: 'running', phase: 'Running' },
+    { owner_kind: 'ReplicaSet' },
+    { owner_kind: 'myKind' },
+  ]);
+});

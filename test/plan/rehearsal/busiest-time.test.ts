@@ -1,0 +1,184 @@
+import { expect, test } from 'vitest';
+import { gi } from '../../../demo/cluster/units.ts';
+import { hourAt } from '../../../src/base/foundation/time.ts';
+import type { PrometheusClient } from '../../../src/base/prometheus/client.ts';
+import { PrometheusError } from '../../../src/base/prometheus/failures.ts';
+import { joinKey } from '../../../src/rank/cluster/keys.ts';
+import type { PoolWeek } from '../../../src/rank/ledger/pool-week.ts';
+import { capacityRows } from '../../../src/show/answers/pool-rows.ts';
+import { poolWeek as weekExtra } from '../../../src/sources/extras/pool-facts.ts';
+import { applyExtrasOnce } from '../../../src/sources/extras/snapshot-extra.ts';
+import { todaysRequests } from '../../../src/sources/extras/todays-requests.ts';
+import { pools } from '../../../src/sources/pools/capacity-extras.ts';
+import { plainScope } from '../../support/plain-scope.ts';
+import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
+
+const api = { name: 'api', request: 2 };
+const nodes = nodesOf(4, { pods: [api] });
+
+test.each([
+  { name: 'the same pods', added: { memory: gi(28) }, cutPods: 4, wantRemovable: 2 },
+  { name: 'a job next to them', added: { memory: gi(28 + 4), pods: 1 }, cutPods: 4, wantRemovable: 1 },
+  {
+    name: 'fewer pods, one of them a job',
+    added: { memory: gi(28), pods: -1 },
+    cutPods: 3,
+    wantRemovable: 1,
+  },
+])(
+  'a lowered request counts with its new amount; the week had $name',
+  ({ added, cutPods, wantRemovable }) => {
+    const { snapshot, pool } = sample(nodes, busier(added, 120));
+    expect(pool?.removableNodes).toEqual([]);
+    const week = snapshot.poolWeek as PoolWeek;
+    const moments = [...(week.pools.get('')?.get('main')?.moments ?? [])];
+    const cuts = moments.map(
+      ([atMs, { requests }]) => [atMs, requests?.memory === gi(8) ? 0 : -gi(7) * cutPods] as const,
+    );
+    const poolWeek = { ...week, addedBytes: new Map([[joinKey('', 'main'), new Map(cuts)]]) };
+    expect(sample(nodes, undefined, { poolWeek }).pool?.removableNodes).toHaveLength(wantRemovable);
+  },
+);
+
+test.each([{ isRaise: true }, { isRaise: false }])(
+  'until changed requests are read, the figures that need them are absent: %j',
+  ({ isRaise }) => {
+    const { snapshot } = sample(nodes);
+    const change = {
+      key: 'api',
+      isBuiltIn: true,
+      hours: { first: 0, last: 1 },
+      todayBytes: gi(2),
+      todayPods: 4,
+      successorKey: 'api',
+      lastCutHour: 1,
+    };
+    const workloads = snapshot.workloads.map((summary) => ({
+      ...summary,
+      changedRequests: [{ ...change, creator: summary.workload, isRaise }],
+    }));
+    const poolWeek = todaysRequests.applyMissing?.({ ...snapshot, workloads }).poolWeek;
+    const { pool, cluster } = sample(nodes, undefined, { poolWeek });
+    const absent = {
+      peakRequestedRatio: undefined,
+      busiest: undefined,
+      spareNodes: undefined,
+      verdict: undefined,
+    };
+    for (const row of [pool, cluster])
+      expect(row).toMatchObject({ ...absent, peakRatio: 0.1, spareNodesNow: 3 });
+    expect(pool?.removalLimit.kind).toBe('missing_data');
+    const full = nodesOf(4, { pods: [{ ...api, request: 9 }] });
+    expect(sample(full, undefined, { poolWeek }).summary).toContain('no room for a node failure');
+  },
+);
+
+test('a raise shortens the offer, but changes no reported figure', () => {
+  const { snapshot, pool } = sample(nodes, busier({ memory: gi(2), pods: 8 }));
+  expect(pool?.removableNodes).not.toEqual([]);
+  const week = snapshot.poolWeek as PoolWeek;
+  const moments = [...(week.pools.get('')?.get('main')?.moments ?? [])];
+  const raises = moments.map(
+    ([atMs, { requests }]) => [atMs, requests?.memory === gi(8) ? 0 : gi(36)] as const,
+  );
+  const poolWeek = { ...week, addedBytes: new Map([[joinKey('', 'main'), new Map(raises)]]) };
+  const raised = sample(nodes, undefined, { poolWeek });
+  expect(raised.pool).toMatchObject({
+    peakRequestedRatio: 0.25,
+    spareNodes: pool?.spareNodes,
+    removableNodes: [],
+  });
+  expect(raised.summary).toMatch(/^Enough memory/);
+});
+
+test.each([
+  { name: 'started this morning', runs: (hoursAgo: number) => hoursAgo < 3, wantLimit: 'grew' },
+  { name: 'started two days ago', runs: (hoursAgo: number) => hoursAgo < 48, wantLimit: 'last_nodes' },
+  {
+    name: 'runs at this hour each day',
+    runs: (hoursAgo: number) => hoursAgo % 24 < 3,
+    wantLimit: 'last_nodes',
+  },
+])('next to a service that $name, the offer ends with $wantLimit', ({ runs, wantLimit }) => {
+  const past: Past = (today, hoursAgo) =>
+    runs(hoursAgo) ? today : { ...today, requests: { ...today.requests, memory: gi(4), pods: 2 } };
+  expect(sample(nodes, past).pool?.removalLimit.kind).toBe(wantLimit);
+});
+
+test('the answer has the error of a failed query for the history', async () => {
+  const snapshot = { ...sample(nodes).snapshot, poolWeek: undefined };
+  const error = new PrometheusError(
+    { kind: 'timeout', message: 'timed out' },
+    { id: 'pool_week', url: 'http://x' },
+  );
+  const failing = { ...weekExtra, isReady: () => true, run: () => Promise.reject(error) };
+  const read = await applyExtrasOnce<object>(
+    [failing, { ...pools, needs: [failing] }],
+    { client: {} as PrometheusClient, scope: plainScope },
+    { snapshot },
+  );
+  expect(capacityRows(read.snapshot.capacity ?? [], 86_400)[0]?.summary[0]).toMatch(
+    /^Whether there is enough memory is unknown. The query for the history of pools failed: .*timed out/,
+  );
+});
+
+test('a cut needs no room, even next to a few huge pods of the busiest time', () => {
+  const oversized = nodesOf(8, {
+    size: 16,
+    pods: [
+      { ...api, peak: 1 },
+      { ...api, peak: 1 },
+    ],
+  });
+  expect(sample(oversized, busier({ memory: gi(84), pods: 7 })).entry('api')?.status).toBe('ready');
+});
+
+test('the pods of a job that runs while replicas are scaled down keep their size', () => {
+  const byDay = nodesOf(8, {
+    pods: [
+      { ...api, request: 0.5 },
+      { ...api, request: 0.5 },
+    ],
+  });
+  const past: Past = (today, hoursAgo) =>
+    busier(hoursAgo < 52 ? { memory: gi(28 - 6), pods: 14 - 12 } : { memory: -gi(6), pods: -12 }, 8)(
+      today,
+      hoursAgo,
+    );
+  const scaledToZero = sample(
+    nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 2 }] }),
+  ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
+  expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(3);
+});
+
+test.each([
+  { name: 'one pod', pods: 1, wantRemovable: 6 },
+  { name: 'ten pods', pods: 10, wantRemovable: 2 },
+])('a removal leaves room for the raise of a job with $name', ({ pods, wantRemovable }) => {
+  const { workloads, evaluatedAtMs } = sample(
+    nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', request: 0.25, peak: 2 }] }),
+  ).snapshot;
+  const lastRun = { replicas: 0, lastHour: hourAt(evaluatedAtMs) - 48, lastNode: 'n0' };
+  const scaledToZero = workloads.map((job) => ({ ...job, ...lastRun, recommendedRequestBytes: gi(2.5) }));
+  const byDay = nodesOf(8, { pods: [{ ...api, request: 0.75 }] });
+  const past = busier({ memory: gi(0.25 * pods), pods });
+  expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(wantRemovable);
+});
+
+test('a small job does not explain a large pod of the past', () => {
+  const even = nodesOf(6, { size: 16, pods: [api, api] });
+  const past: Past = (today, hoursAgo) =>
+    busier(hoursAgo < 52 ? { memory: gi(11), pods: 2 } : { memory: -gi(16), pods: -8 }, 8)(today, hoursAgo);
+  const scaledToZero = sample(
+    nodesOf(1, { pods: [{ name: 'backup', kind: 'CronJob', request: 0.125 }] }),
+  ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
+  expect(sample(even, past, { scaledToZero }).pool?.removableNodes).toEqual([]);
+});
+
+test('three replicas in three pools keep no third node in any', () => {
+  const spread = Array.from({ length: 9 }, (_, i) => ({
+    label: `zone-${i % 3}`,
+    pods: [{ name: 'web', request: 1 }, ...(i < 3 ? [api] : [])],
+  }));
+  expect(sample(spread).cluster?.pools.map(({ removableNodes }) => removableNodes.length)).toEqual([1, 1, 1]);
+});

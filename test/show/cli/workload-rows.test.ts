@@ -1,0 +1,171 @@
+/** The terminal's table of `pods`, whose rows have the ratios of workloads. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
+import type { PodSpec } from '../../../demo/cluster/pod.ts';
+import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
+import { loadConfig } from '../../../src/base/config/options.ts';
+import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
+import { layoutOf } from '../../../src/show/cli/terminal/terminal.ts';
+import { workloadTable } from '../../../src/show/cli/views/ratio-table.ts';
+import { workloadRows } from '../../../src/show/cli/views/workload-rows.ts';
+import { readPrometheus } from '../../../src/sources/prometheus.ts';
+import { readWorkloadPeaks } from '../../../src/sources/workloads/peaks.ts';
+import { ago, flaky, inMi, nowMs } from '../../rank/ledger/world.ts';
+import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
+import { clusterOf } from '../../support/cluster.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { startSession } from './session.ts';
+
+/** Amounts are in MiB, and the life is in hours ago. */
+interface Story {
+  readonly life?: readonly [from: number, until?: number];
+  readonly request?: number;
+  readonly usage: number;
+  /** Its usage between 14 and 13 hours ago. */
+  readonly night?: number;
+  readonly kind?: string;
+}
+
+/** A Deployment's pod is named `namespace/workload-hash-suffix`, and any other `namespace/workload-suffix`. */
+function pod(path: string, story: Story): PodSpec {
+  const { life: [from, until] = [40], request = 1000, usage, night = usage, kind = 'Deployment' } = story;
+  const [namespace = '', name = ''] = path.split('/');
+  const owner = name.replace(/-\w+$/, '');
+  const isDeployed = kind === 'Deployment';
+  const usageAt = (ms: number): number => mi(ms > ago(14) && ms < ago(13) ? night : usage);
+  return {
+    namespace,
+    name,
+    incarnation: String(from),
+    node: 'n1',
+    owner: { kind: isDeployed ? 'ReplicaSet' : kind, name: owner },
+    workload: { kind, name: isDeployed ? owner.replace(/-\w+$/, '') : owner },
+    containers: [{ ...(request > 0 && { request: mi(request) }), usage: usageAt }],
+    createdMs: ago(from),
+    deletedMs: until === undefined ? undefined : ago(until),
+  };
+}
+
+const pods = [
+  pod('moved/importer-6f7c-x2kq9', { life: [40, 7], usage: 420, night: 4100 }),
+  pod('moved/importer-6f7c-m4cv8', { life: [7], usage: 420 }),
+  pod('idle/worker-6f7c-x2kq9', { usage: 300, night: 4000 }),
+  ...Array.from({ length: 45 }, (_, i) =>
+    pod(`busy/service${i}-6f7c-b7n4d`, { life: [2], request: 500, usage: i < 8 ? 560 : 330 }),
+  ),
+  ...[10, 50, 30, 20, 40].map((usage) => pod(`free/tool${usage}-6f7c-b7n4d`, { request: 0, usage })),
+
+  pod('cases/undone-6f7c-x2kq9', { life: [40, 15], usage: 500 }),
+  pod('cases/undone-9d8b-p5wz7', { life: [15, 12], usage: 3000 }),
+  pod('cases/undone-6f7c-m4cv8', { life: [12], usage: 500 }),
+  pod('cases/raised-6f7c-x2kq9', { life: [40, 2], request: 250, usage: 800 }),
+  pod('cases/raised-9d8b-m4cv8', { life: [2], usage: 790 }),
+  pod('cases/young-6f7c-x2kq9', { life: [6.5, 3], usage: 450 }),
+  pod('cases/young-9d8b-m4cv8', { life: [3], usage: 450 }),
+  pod('cases/api-6f7c-x2kq9', { usage: 600 }),
+  pod('cases/api-migrate-p5wz7', { life: [20, 19], usage: 660, kind: 'Job' }),
+  pod('cases/api-worker-6f7c-x2kq9', { life: [40, 5], usage: 700 }),
+  pod('cases/api-worker-9d8b-m4cv8', { life: [5], usage: 650 }),
+  pod('cases/db-0', { life: [40, 7], usage: 300, night: 900, kind: 'StatefulSet' }),
+  pod('cases/db-0', { life: [7], usage: 300, kind: 'StatefulSet' }),
+
+  pod('ci/runner-x2kq9-b7n4d', { life: [20, 19], usage: 950, kind: 'Job' }),
+  pod('ci/runner-m4cv8-b7n4d', { life: [1], usage: 200, kind: 'Job' }),
+  pod('ci/runner-p5wz7-b7n4d', { life: [1], usage: 100, kind: 'Job' }),
+];
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: mi(64_000) }], pods });
+  const period = { startMs: ago(26), endMs: nowMs, usageStepMs: 4 * minuteMs, recentMs: hourMs };
+  prometheus = await startPrometheusWith(seriesOf(cluster, period));
+});
+afterAll(() => prometheus?.stop());
+
+async function run(line: string, isTerminal = true): Promise<string> {
+  const environment = { NO_COLOR: '1', LANG: 'C.UTF-8' };
+  const session = startSession({ nowMs, isTerminal, columns: 200, environment });
+  const flags = [`--prometheus.url=${prometheus.url}`, '--window.duration=24h'];
+  return (await session.run(...line.split(' '), ...flags).finally(session.end)).stdout;
+}
+
+/** Each row up to its QoS class. */
+const rowsOf = (screen: string): string[] =>
+  screen.match(/^\w+\/.*?(?= +(Burstable|BestEffort))/gm)?.map((row) => row.replaceAll(/ +/g, ' ')) ?? [];
+
+test('starts with the highest ratios, although their pods are idle or gone', async () => {
+  const screen = await run('pods');
+  expect(rowsOf(screen)).toEqual([
+    'moved/importer ×1 410%',
+    'idle/worker ×1 400%',
+    ...[0, 1, 2, 3, 4, 5, 6, 7].map((i) => expect.stringMatching(`^busy/service${i} ×1 112% \\(\\d h\\)$`)),
+    'free/tool50 ×1 no request',
+    'free/tool40 ×1 no request',
+    'free/tool30 ×1 no request',
+  ]);
+  expect(screen.replaceAll('\n', ' ')).toContain(
+    '45 more workloads, and 2 smaller workloads without a request',
+  );
+});
+
+test('follows a raise, leaves out a rollback and similar names, and marks only a young workload', async () => {
+  expect(rowsOf(await run('pods -n cases'))).toEqual([
+    'cases/db ×1 90%',
+    'cases/raised ×1 80%',
+    'cases/api-worker ×1 70%',
+    'cases/api ×1 60%',
+    'cases/undone ×1 50%',
+    expect.stringMatching(/^cases\/young ×1 45% \(\d h\)$/),
+  ]);
+});
+
+test('gives a family of runs one row', async () => {
+  expect(rowsOf(await run('pods -n ci'))).toEqual([expect.stringMatching(/^ci\/runner ×2 95%/)]);
+});
+
+test('tells the same workload in two clusters apart', () => {
+  const nodes = ['prod', 'staging'].map((cluster) =>
+    nodeOf({
+      cluster,
+      pods: [
+        podOf({ cluster, namespace: 'shop', name: 'api-1', workload: { kind: 'Deployment', name: 'api' } }),
+      ],
+    }),
+  );
+  const layout = layoutOf({ isOutputTerminal: true, environment: { NO_COLOR: '1' }, columns: 120 });
+  const { shown } = workloadRows(
+    snapshotOf(nodes).nodes.flatMap((node) => node.pods),
+    undefined,
+  );
+  expect(rowsOf(workloadTable(shown, undefined, layout).join('\n'))).toEqual([
+    expect.stringMatching(/^prod\/shop\/api ×1/),
+    expect.stringMatching(/^staging\/shop\/api ×1/),
+  ]);
+});
+
+test("keeps a pod's own ratio, and gives a person that of its workload too", async () => {
+  expect(rowsOf(await run('pods -n moved deploy/importer'))).toEqual([
+    expect.stringMatching(/^moved\/importer-6f7c-m4cv8 42% \(\d h\) 410%$/),
+  ]);
+  expect(await run('pods -n cases deploy/api-worker')).not.toContain('WORKLOAD');
+  const piped = await run('pods -n moved -o wide', false);
+  expect(piped).toContain(' 42% ');
+  expect(piped).not.toContain('410%');
+});
+
+test('reads the history only if replaced pods were clearly higher, and keeps the estimate if that fails', async () => {
+  const flags = { 'prometheus.url': prometheus.url, 'window.duration': '24h' };
+  const config = loadConfig({ flags, environment: {} });
+  const wire = flaky(prometheus.url);
+  const backend = { client: wire.client, scope: queryScope(config) };
+  const source = { kind: 'prometheus', config, priorityClassFiles: [] } as const;
+  const { snapshot } = await readPrometheus(source, backend, { atMs: nowMs, extras: [] });
+  const read = (name: string) => {
+    const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.workload.name === name);
+    return readWorkloadPeaks({ snapshot, pods: own.map(({ pod }) => pod) }, backend);
+  };
+  wire.fails = (id) => id !== 'pod_peak';
+  expect((await read('api-worker')).failure).toBeUndefined();
+  const { peaks, failure } = await read('importer');
+  expect([inMi(peaks[0]?.peakBytes), failure]).toEqual([4100, expect.stringContaining('timed out')]);
+});

@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { nodeListOf } from '../../../../src/show/answers/nodes.ts';
+import { disabledMetricWarnings } from '../../../../src/show/service/metrics/disabled.ts';
+import { renderSnapshot } from '../../../../src/show/service/metrics/render.ts';
+import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
+
+describe('--metrics.disable', () => {
+  const pods = [podOf({ name: 'a', uid: 'u1', priority: 7, usageBytes: 100, requestBytes: 400 })];
+  const snapshot = snapshotOf([nodeOf({ pods })], { peaks: { a: 700 } });
+  const series = (...disabled: string[]): string[] =>
+    [...renderSnapshot(snapshot, 0, disabled)]
+      .join('')
+      .replaceAll('namespace="default",pod="a",node="n1",', '')
+      .match(/^evictrank_.*/gm) ?? [];
+  const omittedBy = (name: string) => series().filter((line) => !series(name).includes(line));
+
+  it('omits the classic series and labels, which are exported by default', () => {
+    expect(omittedBy('classic')).toMatchInlineSnapshot(`
+      [
+        "evictrank_pod_comparator_group{basis="peak",group="exceeds_request"} 1",
+        "evictrank_pod_memory_over_request_bytes{basis="now"} -300",
+        "evictrank_pod_memory_over_request_bytes{basis="peak"} 300",
+        "evictrank_pod_memory_usage_request_ratio{basis="now"} 0.25",
+        "evictrank_pod_info{qos_class="Burstable",priority_class="",workload_kind="Deployment",workload="a",uid="u1",priority="7"} 1",
+        "evictrank_node_memory_peak_bytes{node="n1"} 700",
+        "evictrank_node_eviction_threshold_bytes{node="n1"} 100",
+        "evictrank_node_qos_order_inversions{node="n1"} 0",
+        "evictrank_priority_pods{priority="7",priority_class=""} 1",
+      ]
+    `);
+    expect(series('classic').join('\n')).toMatch(/^evictrank_pod_info\{.*workload="\w*"\} 1$/m);
+  });
+
+  it('omits a metric by name', () => {
+    expect(omittedBy('evictrank_node_complete')).toEqual(['evictrank_node_complete{node="n1"} 1']);
+  });
+
+  it('warns of no name that it omits, but of those about the service itself', () => {
+    const names = series().map((line) => line.replace(/[{ ].*/, ''));
+    expect(disabledMetricWarnings([...names, 'evictrank_workload_plan_change_bytes'])).toEqual([]);
+    expect(disabledMetricWarnings(['evictrank_source_up'])).toHaveLength(1);
+  });
+
+  it('warns of names without effect', () => {
+    expect(disabledMetricWarnings(['classic', 'evictrank_pod_info', 'pod_info'])).toEqual([
+      expect.stringContaining('=pod_info has no effect'),
+    ]);
+  });
+});
+
+describe('QoS classes in the list of nodes', () => {
+  const rowWith = (change: Partial<Parameters<typeof podOf>[0]>) => {
+    const same = { usageBytes: 100, requestBytes: 400, priority: 0 };
+    const pods = [
+      podOf({ name: 'a', qosClass: 'Guaranteed', ...same }),
+      podOf({ name: 'b', qosClass: 'Burstable', ...same, ...change }),
+    ];
+    return nodeListOf(snapshotOf([nodeOf({ pods })])).nodes[0];
+  };
+
+  it('counts pods by class', () => {
+    expect(rowWith({})?.qosClasses).toEqual({ Guaranteed: 1, Burstable: 1 });
+  });
+
+  it.each([
+    ['is evicted later', { priority: 1 }, 1],
+    ['is evicted first', { priority: -1 }, 0],
+    ['is tied', {}, 0],
+    ['is never evicted', { isStatic: true }, 0],
+    ['is unknown', { qosClass: undefined }, undefined],
+  ])('counts inversions if the lower class %s', (_, change, inversions) => {
+    expect(rowWith(change)?.qosOrderInversions).toBe(inversions);
+  });
+});

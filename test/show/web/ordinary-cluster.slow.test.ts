@@ -1,0 +1,48 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { buildOrdinaryCluster } from '../../ordinary/cluster.ts';
+import { fixedMoment } from '../../support/moment.ts';
+import { startDemoPage } from './demo-page.ts';
+
+const cluster = buildOrdinaryCluster({ nowMs: fixedMoment() });
+let demo: Awaited<ReturnType<typeof startDemoPage>>;
+beforeAll(async () => {
+  demo = await startDemoPage(cluster);
+});
+afterAll(() => demo?.stop());
+
+test('the first screen has the highest ratios, with class, group and rank', async () => {
+  const page = await demo.open('#/', 'ingress-nginx-controller');
+  await page.getByText('Nothing is in danger now.').waitFor();
+  await page.getByText('25 pods use more than they request, so they are evicted first.').waitFor();
+  expect(await page.locator('.requests li a').allTextContents()).toEqual(['Pods', 'Workloads', 'Capacity']);
+  const first = page
+    .getByRole('table', { name: 'Workloads with the highest ratios' })
+    .locator('tbody tr')
+    .first();
+  expect((await first.locator('td').allTextContents()).join('|')).toMatch(
+    /^\d+\|[2-4]\d\d%\|Burstable\|(over|within) request\|\d+$/,
+  );
+  expect((await first.boundingBox())?.y).toBeLessThan(500);
+  expect(await page.locator('main').textContent()).not.toMatch(/pid\.available|critical now|at risk/);
+});
+
+test.each(['#/pods', '#/nodes'])('%s shows the whole name of each node, which opens it', async (hash) => {
+  const page = await demo.open(hash, 'order-ful', { viewport: { width: 1280, height: 3600 } });
+  const names = page.locator('tbody a[href^="#/nodes/"]');
+  await expect
+    .poll(async () => new Set(await names.allTextContents()))
+    .toEqual(new Set(cluster.nodes.map(({ name }) => name)));
+  const cut = await names.evaluateAll((links) =>
+    links
+      .filter((link) => {
+        const text = link.ownerDocument.createRange();
+        text.selectNodeContents(link);
+        return text.getBoundingClientRect().height > link.getBoundingClientRect().height + 1;
+      })
+      .map((link) => link.textContent),
+  );
+  expect(cut).toEqual([]);
+  const { name = '' } = cluster.nodes[4] ?? {};
+  await names.filter({ hasText: name }).first().click();
+  await page.getByRole('heading', { level: 1, name }).waitFor();
+});

@@ -116,8 +116,9 @@ function Row({ danger }: { readonly danger: DangerRow }) {
   );
 }
 
-/** The bar shows what is left of a memory limit. */
-function titleOf({ kind, when, problem }: DangerRow): string {
+/** The bar shows what is left of a memory limit. A count of kills would need its period, which has no room here. */
+function titleOf({ kind, when, problem, ends }: DangerRow): string {
+  if (kind === 'oom_killed' && ends > 1) return 'OOM-killed repeatedly';
   if (kind !== 'memory_limit') return capitalized(problem);
   return when === 'soon' ? 'OOM kill' : 'Near memory limit';
 }

@@ -1,5 +1,5 @@
 # Alerts about how memory and priorities are handed out.
-rule_files: [../../../alerts/classic/evictrank.rules.yaml]
+rule_files: [../../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 5m
 tests:
   - name: "EvictrankWorkloadRequestWaste: fires, just before, gone"

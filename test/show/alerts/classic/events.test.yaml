@@ -1,6 +1,6 @@
 # Alerts about what has happened already. They have no `for`: just before is the minute before the event.
 # Prometheus 3 leaves out a sample at the very start of a range, so these alerts end a minute earlier than on Prometheus 2.
-rule_files: [../../../alerts/classic/evictrank.rules.yaml]
+rule_files: [../../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 1m
 tests:
   - name: "EvictrankPodsEvicted: fires, just before, gone"

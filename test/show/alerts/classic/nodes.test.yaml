@@ -1,5 +1,5 @@
 # Alerts about the memory of nodes.
-rule_files: [../../../alerts/classic/evictrank.rules.yaml]
+rule_files: [../../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 1m
 tests:
   - name: "EvictrankNodeThresholdPredicted: fires, just before, gone"

@@ -1,5 +1,5 @@
 # Alerts about pods in the eviction order.
-rule_files: [../../../alerts/classic/evictrank.rules.yaml]
+rule_files: [../../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 1m
 tests:
   - name: "EvictrankPodOverRequest: fires, just before, gone"

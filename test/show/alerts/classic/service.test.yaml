@@ -1,5 +1,5 @@
 # Alerts about the service itself. Gone means here that the replica, or the node it reports on, is gone.
-rule_files: [../../../alerts/classic/evictrank.rules.yaml]
+rule_files: [../../../../alerts/classic/evictrank.rules.yaml]
 evaluation_interval: 1m
 tests:
   - name: "EvictrankAbsent: fires, just before, gone"

@@ -346,7 +346,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       (name) => name !== '__name__' && all.every((labels) => name in labels),
     );
     const subjects = new Set(all.map((labels) => shared.map((name) => labels[name]).join()));
-    const filters = JSON.stringify(panel.transformations?.filter(({ id }) => id === 'filterByValue'));
+    const filters = JSON.stringify((panel.transformations ?? []).filter(({ id }) => id === 'filterByValue'));
     const hidden = answers.find(({ target }) => filters.includes(`Value #${target.refId}`));
     const hiddenRows = hidden?.series.filter(isReal).length ?? 0;
     return {

@@ -92,7 +92,7 @@ export function withAlertState(
   const killCounts = countKills(before.killCounts, kills ?? [], sampledUntilMs);
   const alertState: AlertState = {
     nodes: watchNodes(before.nodes, snapshot),
-    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? [], killCounts.counts),
+    countdowns: followCountdowns(before.countdowns, snapshot, kills ?? [], killCounts),
     evictions: evictionsSince((cluster) => reportedUntilMs(known.evictions, cluster) ?? sinceMs, ends),
     kills: (kills ?? [])
       // Skip a kill without earlier scrapes, because it may be of any age.

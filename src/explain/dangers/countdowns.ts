@@ -1,10 +1,12 @@
 /** Keeps the countdown of a container while its growth pauses. The hold of a rule can't do that, because it outlasts the kill. */
+import { hourMs, minuteMs } from '../../base/foundation/time.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { ownerNameOf } from '../../rank/cluster/role.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { PodEnd } from '../incidents/pod-end.ts';
-import type { KillCount } from './kill-counts.ts';
+import { reportedMinutes } from './end-progress.ts';
+import type { KillCount, KillCounts } from './kill-counts.ts';
 
 /** The alert fires after this long, and continues through a pause of up to this long. */
 export const countdownMinutes = { wait: 2, pause: 10 } as const;
@@ -24,7 +26,7 @@ export interface Countdown {
   /** Set only during a pause: until the kill, if the growth has gone on unseen. */
   readonly pausedSecondsLeft?: number | undefined;
   readonly killAtMs: number;
-  /** True if this container of its workload was OOM-killed within `killAlertHours`. */
+  /** True if this container of its workload had an OOM kill that was reported within `killAlertHours`. */
   readonly isRepeated?: boolean | undefined;
 }
 
@@ -36,7 +38,7 @@ export function followCountdowns(
   before: readonly Countdown[],
   snapshot: Snapshot,
   kills: readonly PodEnd[],
-  counts: readonly KillCount[],
+  { counts, startMs = 0 }: KillCounts,
 ): readonly Countdown[] {
   const nowMs = snapshot.evaluatedAtMs;
   const earlier = new Map(before.filter((one) => !wasKilled(one, kills)).map((one) => [keyOf(one), one]));
@@ -48,7 +50,9 @@ export function followCountdowns(
   const paused = [...earlier.values()]
     .filter((one) => isPause(one, nowMs) && podOf(one, snapshot) !== undefined)
     .map((one) => ({ ...one, pausedSecondsLeft: Math.max(0, Math.round((one.killAtMs - nowMs) / 1000)) }));
-  const reported = counts.filter(({ killedAtMs }) => killedAtMs > nowMs - killAlertHours * 3_600_000);
+  // A kill from long before this instance started may have raised no alert.
+  const sinceMs = Math.max(nowMs - killAlertHours * hourMs, startMs - reportedMinutes * minuteMs);
+  const reported = counts.filter(({ killedAtMs }) => killedAtMs > sinceMs);
   return [...growing, ...paused].map((one) => {
     const pod = podOf(one, snapshot);
     const isRepeated = reported.some((kills) => kills.container === one.container && isOwner(kills, pod));

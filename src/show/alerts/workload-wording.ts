@@ -38,7 +38,7 @@ export const overRequestText = [
   lookUp(`${own(metrics.workloadExcessPriority)} >= @priority@`, ' It risks eviction despite its priority.'),
   inMebibytes(
     metrics.workloadNodeHeadroom,
-    ` Evicted {{ .Labels.place }} on its fullest node, if that runs out of memory (${inGibibytesFrom(1024)} left).`,
+    ` Evicted {{ .Labels.place }} if its fullest node runs out of memory (${inGibibytesFrom(1024)} left).`,
   ),
   // This amount is pasted into a manifest, so it keeps its unit.
   inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to {{ .Value }}Mi.'),

@@ -98,6 +98,8 @@ describe('an Alertmanager behind the demo cluster', () => {
     store = await startStore({
       // Includes the samples of the next minutes. With more, the test would wait for the refresh that has the demo's last OOM kill.
       nowMs: Date.now() + 4 * minuteMs,
+      // An indexer was killed 84 minutes ago. If evictrank had reported that, it would mute the next one's countdown.
+      installedMs: 60 * minuteMs,
       ruleFiles: [join(folder, '*.yaml')],
       alertmanagers: [alertmanager.address],
       intervalSeconds: 2,

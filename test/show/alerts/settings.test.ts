@@ -177,7 +177,7 @@ test.each<[string, Series, string]>([
   [
     'the place',
     { [ofShop('node_headroom_bytes').replace('}', ',place="first"}')]: 140 * MiB },
-    '. Evicted first on its fullest node, if that runs out of memory (140Mi left).',
+    '. Evicted first if its fullest node runs out of memory (140Mi left).',
   ],
   [
     'a leak',

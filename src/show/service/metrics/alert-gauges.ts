@@ -53,7 +53,7 @@ export const countdownGauges = {
   }),
   containerGrowingAgain: countdown({
     name: 'evictrank_container_growing_again',
-    help: `Always 1. The container grows into its limit, and this instance saw it OOM-killed in a pod of the same workload in the last ${killAlertHours} hours.`,
+    help: `Always 1. The container grows into its limit, and this instance reported its OOM kill in a pod of the same workload in the last ${killAlertHours} hours.`,
     samples: ({ isRepeated }, add) => add(isRepeated ? 1 : undefined),
   }),
 } as const;

@@ -79,7 +79,7 @@ describe('with 5,000 nodes and 150,000 pods', () => {
     const grid = page.getByRole('img', { name: 'All nodes' });
     expect((await grid.locator('.node-cell--fine').getAttribute('d'))?.match(/M/g)).toHaveLength(nodeCount);
     expect(await page.locator('main :not(.requests *)').count()).toBeLessThan(maxRows);
-    await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(7);
+    await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(10);
     await grid.click({ position: { x: 1, y: 2 } });
     await page.getByRole('heading', { level: 1, name: lastNode }).waitFor();
   });

@@ -1,4 +1,4 @@
-import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
+import { Counter, collectDefaultMetrics, Histogram, Registry, Summary } from 'prom-client';
 import type { QueryObserver } from '../../../base/prometheus/client.ts';
 import type { RefreshState, SnapshotFacts } from '../shared/refresh-state.ts';
 import type { MetricFamily } from './gauge.ts';
@@ -62,11 +62,11 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
   for (const outcome of ['ok', 'failed']) refreshes.inc({ outcome }, 0);
   const evictions = new Counter(define(serviceEvents.evictions));
   for (const rank of evictedRanks) evictions.inc({ rank }, 0);
-  const queryDuration = new Histogram({
-    ...define(serviceEvents.queryDuration),
-    // On a small cluster, the buckets of all queries add up to a series per pod.
-    buckets: isCompact ? [] : [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60],
-  });
+  const ofQueries = define(serviceEvents.queryDuration);
+  // On a small cluster, the buckets of all queries add up to a series per pod. A histogram always has one.
+  const queryDuration = isCompact
+    ? new Summary({ ...ofQueries, percentiles: [] })
+    : new Histogram({ ...ofQueries, buckets: [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60] });
   const querySamples = new Counter(define(serviceEvents.querySamples));
   let state: RefreshState<SnapshotFacts> = {};
 

@@ -43,7 +43,7 @@ interface ServiceSettings extends Pick<ServiceFacts, 'version'> {
 /** Metrics about evictrank itself. */
 export function createServiceMetrics({ version, isCompact }: ServiceSettings): ServiceMetrics {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectDefaultMetrics({ register: registry, ...(isCompact && { gcDurationBuckets: [] }) });
   for (const name of misnamedDefaults) registry.removeSingleMetric(name);
   const events = new Registry();
   /** About a thousand lines that change only with a refresh, so no scrape has to wait for them. */

@@ -108,6 +108,14 @@ describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
     expect(missing(released, text.match(/(?<=^# TYPE )\w+/gm) ?? [])).toEqual([]);
   });
 
+  it('keeps its histograms with compact metrics', async () => {
+    const histogramsWith = async (isCompact: boolean) =>
+      (await createServiceMetrics({ version: '0', isCompact }).text()).match(/^# TYPE \w+ histogram$/gm);
+    const compact = await histogramsWith(true);
+    expect(compact).toContain('# TYPE evictrank_query_duration_seconds histogram');
+    expect(compact).toEqual(await histogramsWith(false));
+  });
+
   it('keeps its rule files and the names of their rules', () => {
     expect(Object.keys(surface.rules).filter((file) => !existsSync(file))).toEqual([]);
     const released = Object.values(surface.rules).flatMap((rules) => rules.map(({ name }) => name));

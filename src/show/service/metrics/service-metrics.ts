@@ -1,4 +1,4 @@
-import { Counter, collectDefaultMetrics, Histogram, Registry, Summary } from 'prom-client';
+import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client';
 import type { QueryObserver } from '../../../base/prometheus/client.ts';
 import type { RefreshState, SnapshotFacts } from '../shared/refresh-state.ts';
 import type { MetricFamily } from './gauge.ts';
@@ -43,7 +43,7 @@ interface ServiceSettings extends Pick<ServiceFacts, 'version'> {
 /** Metrics about evictrank itself. */
 export function createServiceMetrics({ version, isCompact }: ServiceSettings): ServiceMetrics {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry, ...(isCompact && { gcDurationBuckets: [] }) });
+  collectDefaultMetrics({ register: registry });
   for (const name of misnamedDefaults) registry.removeSingleMetric(name);
   const events = new Registry();
   /** About a thousand lines that change only with a refresh, so no scrape has to wait for them. */
@@ -62,11 +62,11 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
   for (const outcome of ['ok', 'failed']) refreshes.inc({ outcome }, 0);
   const evictions = new Counter(define(serviceEvents.evictions));
   for (const rank of evictedRanks) evictions.inc({ rank }, 0);
-  const ofQueries = define(serviceEvents.queryDuration);
-  // On a small cluster, the buckets of all queries add up to a series per pod. A histogram always has one.
-  const queryDuration = isCompact
-    ? new Summary({ ...ofQueries, percentiles: [] })
-    : new Histogram({ ...ofQueries, buckets: [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60] });
+  const queryDuration = new Histogram({
+    ...define(serviceEvents.queryDuration),
+    // On a small cluster, the buckets of all queries add up to a series per pod.
+    buckets: isCompact ? [] : [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60],
+  });
   const querySamples = new Counter(define(serviceEvents.querySamples));
   let state: RefreshState<SnapshotFacts> = {};
 

@@ -1,35 +1,22 @@
-import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
-import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
-import {
-  heldRequestText,
-  keepsRequest,
-  noteWithCommand,
-  planStatusIds,
-  statusName,
-} from '../../../explain/sizing/plan-entry.ts';
 import { aboveLimitText, totalsOf } from '../../../plan/review/totals.ts';
 import { kindMatcher, searchMatcher } from '../../../rank/cluster/workload-name.ts';
 import type { EvictionList } from '../../answers/past.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
-import { AlertMark } from '../parts/alert-mark.tsx';
-import { Bytes, Unknown } from '../parts/amount.tsx';
-import { UsageBar } from '../parts/bars.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { TotalFigures } from '../parts/figure.tsx';
-import { Answer, Card, capitalized, PageHead, sentence } from '../parts/layout.tsx';
+import { Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
-import { WorkloadLink } from '../parts/names.tsx';
-import { bytesColumn, type Column } from '../parts/table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
-import { advisedChangeBytes, inReviewOrder } from '../parts/workload-order.ts';
+import { inReviewOrder } from '../parts/workload-order.ts';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
 import { useResource } from '../service.tsx';
+import { withoutPlan, withStatuses } from './workload-columns.tsx';
 
 /** Findings and recommended requests, most urgent first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
@@ -173,152 +160,3 @@ function Exceptions({
     </Card>
   );
 }
-
-function Findings({ row }: { readonly row: WorkloadRow }) {
-  const {
-    findings,
-    noRecommendation,
-    confidence,
-    oomKills,
-    cluster,
-    namespace,
-    workloadKind: kind,
-    workload,
-  } = row;
-  const [first, ...others] = findings;
-  const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
-  if (first === undefined) return <span class="small">{doubt}</span>;
-  const rest = others.map(({ title }) => ` Also ${title}.`).join('');
-  return (
-    <details class="finding">
-      <summary>
-        {capitalized(first.title)}
-        {others.length > 0 && <span class="minor"> +{others.length}</span>}
-      </summary>
-      <span class="small">
-        {sentence(first.numbers)} {sentence(first.remedy)}
-        {rest}{' '}
-        {oomKills ? (
-          <a href={formatAddress(['workloads', namespace, workload], { cluster, kind })}>
-            Cause of each kill
-          </a>
-        ) : null}
-      </span>
-    </details>
-  );
-}
-
-/** The status in the plan with its reason, then the findings. */
-function Status({ row }: { readonly row: WorkloadRow }) {
-  const { status, statusNote, plannedChangeBytes } = row;
-  return (
-    <>
-      {status !== null && (
-        <div>
-          <strong>{statusName({ status, changeBytes: plannedChangeBytes ?? 0 })}</strong>
-          {statusNote !== null && (
-            <span class="small">{sentence(noteWithCommand(statusNote).replace(/\.$/, ''))}</span>
-          )}
-        </div>
-      )}
-      {status !== 'unsafe' && <Findings row={row} />}
-    </>
-  );
-}
-
-/** Only what a patch changes has an arrow. */
-function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly hasPlan: boolean }) {
-  const { recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status } = row;
-  if (bytes === null) return <Unknown text={noRecommendation ?? 'unknown'} />;
-  if (row.killFixRequestBytes !== null)
-    return (
-      <>
-        <strong class="amount">→ {formatMebibytes(row.killFixRequestBytes)}</strong>
-        <div class="small">and a higher limit</div>
-      </>
-    );
-  if (bytes === requestBytes || keepsRequest({ status, requestBytes: row.plannedRequestBytes ?? undefined }))
-    return <span class="minor">{heldRequestText(status, requestBytes ?? bytes, bytes)}</span>;
-  const patched = hasPlan ? row.plannedRequestBytes : bytes;
-  const aboveLimit = limitToRaiseBytes === null ? '' : `> limit ${formatMebibytes(limitToRaiseBytes)}`;
-  return (
-    <>
-      {patched === null ? (
-        <span class="minor">{formatMebibytes(row.advisedRequestBytes ?? bytes)}</span>
-      ) : (
-        <strong class="amount">→ {formatMebibytes(patched)}</strong>
-      )}
-      {aboveLimit !== '' && (
-        <div class="small">
-          {patched !== null && patched !== bytes && `${formatMebibytes(bytes)} `}
-          {aboveLimit}
-        </div>
-      )}
-    </>
-  );
-}
-
-/** The recommended amount is always in the unit of manifests. */
-const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
-  {
-    label: 'Workload',
-    kind: 'name',
-    width: '15.5%',
-    value: (row) => `${row.namespace}/${row.workload}`,
-    cell: (row) => <WorkloadLink {...row} />,
-  },
-  {
-    label: 'Status',
-    kind: 'long',
-    value: ({ status }) => status && planStatusIds.indexOf(status),
-    cell: (row) => <Status row={row} />,
-  },
-  {
-    label: 'Peak / request',
-    kind: 'number',
-    width: '116px',
-    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
-    cell: (row) => (
-      <>
-        {requestRatioText(workloadRatio(row))}
-        {row.alertCondition && (
-          <div>
-            <AlertMark condition={row.alertCondition} />
-          </div>
-        )}
-      </>
-    ),
-  },
-  {
-    label: 'Peak',
-    kind: 'long',
-    width: '13%',
-    value: (row) => row.peakBytes,
-    cell: ({ peakBytes, requestBytes }) => (
-      <div class="peak">
-        <UsageBar usageBytes={peakBytes} requestBytes={requestBytes} />
-        <Bytes value={peakBytes} format={formatAmount} />
-      </div>
-    ),
-  },
-  bytesColumn('Request', (row) => row.requestBytes, { format: formatAmount }),
-  {
-    label: 'Recommended',
-    kind: 'long',
-    width: '130px',
-    value: (row) => row.recommendedRequestBytes,
-    cell: (row) => <Recommended row={row} hasPlan={hasPlan} />,
-  },
-  bytesColumn(
-    'Total change',
-    (row) => (hasPlan && row.changeBytes !== null ? advisedChangeBytes(row) : row.changeBytes),
-    {
-      width: '120px',
-      format: (bytes) => `${bytes > 0 ? '+' : ''}${formatAmount(bytes).replace('-', '−')}`,
-    },
-  ),
-  { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
-  { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
-];
-
-const [withStatuses, withoutPlan] = [columnsFor(true), columnsFor(false)];

@@ -87,7 +87,7 @@ export function largeHours(peaks: readonly number[], requests: readonly number[]
   return Uint8Array.from(requests, (bytes, i) => Number((peaks[i] ?? 0) >= largeRatio * bytes));
 }
 
-/** Besides the hours with a peak over the request, those are sampled in which the workload may have run only for a part. */
+/** An hour is sampled if it peaked over the request, or if the workload may have run for only a part of it. */
 export function isSampled(requests: readonly number[], i: number, isInRuns: boolean): boolean {
   if (requests[i] !== Infinity) return Number.isFinite(requests[i]);
   const neighbors = [requests[i - 1], requests[i + 1]];

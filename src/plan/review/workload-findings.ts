@@ -172,7 +172,7 @@ export const workloadFindings = {
       hourly.medianBytes < hourly.peakBytes * spikyRatio && {
         numbers: `half of the hours peak at ${readableBytes(hourly.medianBytes)} or less, the highest at ${readableBytes(hourly.peakBytes)}`,
         remedy: largeRaise
-          ? 'find out why it grew before you size it by its peak'
+          ? 'a request for its peak would be partly unused in most hours'
           : 'size it by its peak: an average or a low percentile misses its need',
       },
     explainedBy: ['leak_trend', 'oom_killed', 'one_spike', 'short_history'],

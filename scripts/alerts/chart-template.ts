@@ -1,6 +1,6 @@
 import { parse } from 'yaml';
 import { containerAlerts } from '../../src/show/alerts/container-alerts.ts';
-import { coveringAlerts } from '../../src/show/alerts/default-lines.ts';
+import { coveringAlerts, killAlert } from '../../src/show/alerts/default-lines.ts';
 import { dashboards } from '../../src/show/alerts/links.ts';
 import { watchedNamespaces } from '../../src/show/alerts/promql.ts';
 import { ruleLimits } from '../../src/show/alerts/rule-limits.ts';
@@ -39,6 +39,7 @@ export function chartTemplate(): string {
     valueKinds,
     commonSettings,
     coveringAlerts,
+    killAlert,
     thresholds: Object.fromEntries(thresholds),
     teamJoins,
     teamFilters,

@@ -46,6 +46,7 @@ describe.skipIf(missing !== '')(`the settings of alerts in the chart${missing}`,
   const off = { enabled: false };
   it.each<[string, RuleValues]>([
     ['a critical alert that is off', { alerts: { EvictrankNodeUnderDiskPressure: off } }],
+    ['an alert about kills that is off', { alerts: { EvictrankWorkloadOomKilled: off } }],
     [
       'other waits',
       {

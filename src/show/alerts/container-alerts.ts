@@ -14,7 +14,7 @@ const pod = '{{ $labels.namespace }}/{{ $labels.pod }}';
 const danger = `${metrics.dangerPosition.name}{kind="memory_limit"} and on (cluster, namespace, workload) (${metrics.podInfo.name}{%s} or ${metrics.podComparatorGroup.name}{%[1]s})`;
 
 /** Each kill ends this alert, so a crash loop would reopen it for as long as the alert about the kills fires. */
-const unlessReported = `unless on (${podNameKey}, container) ${metrics.containerGrowingAgain.name}`;
+const unlessReported = `unless on (${podNameKey}, container) ${metrics.containerGrowingAgain.name} # if hasKillAlert`;
 
 const when =
   '{{ $value | humanizeDuration | reReplaceAll " 0s$" "" | printf "in %s" | reReplaceAll "^in 0s$" "at any moment" }}';

@@ -8,6 +8,9 @@ export const cover = '# critical';
 
 export const coveringAlerts = ['EvictrankNodeUnderMemoryPressure', 'EvictrankNodeUnderDiskPressure'] as const;
 
+/** `EvictrankContainerNearingLimit` leaves out what this alert reports, unless users turn it off for everyone. */
+export const killAlert = 'EvictrankWorkloadOomKilled';
+
 export function withoutDefaultWait(expr: string): string {
   return expr.replace(new RegExp(`\\n.* ${defaultWait}`), '');
 }
@@ -25,8 +28,6 @@ export function modesOf({ timeOver, share, exposedOnly }: Readonly<Record<string
   return { hours, share: !hours, exposed: exposedOnly === 'true' };
 }
 
-export function inModes(expr: string, modes: Modes): string {
-  return expr.replace(/(\n.*) # if (\w+)/g, (_, line: string, mode: keyof Modes) =>
-    modes[mode] ? line : '',
-  );
+export function inModes(expr: string, modes: Readonly<Record<string, boolean>>): string {
+  return expr.replace(/(\n.*) # if (\w+)/g, (_, line: string, mode: string) => (modes[mode] ? line : ''));
 }

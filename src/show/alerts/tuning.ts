@@ -1,5 +1,12 @@
 import type { Alert, AlertSetting } from './alert.ts';
-import { coveringAlerts, inModes, modesOf, withoutCover, withoutDefaultWait } from './default-lines.ts';
+import {
+  coveringAlerts,
+  inModes,
+  killAlert,
+  modesOf,
+  withoutCover,
+  withoutDefaultWait,
+} from './default-lines.ts';
 
 // The chart does the same in templates/_rules.tpl. test/deploy/alert-settings.slow.test.ts compares the results.
 
@@ -40,10 +47,11 @@ export function givenSettings(alert: string, overrides: readonly Overrides[]): R
   return Object.fromEntries(overrides.flatMap((one) => Object.entries(one[alert] ?? {})));
 }
 
-/** The enabled alerts with their settings in place. */
+/** The enabled alerts with their settings in place. The general overrides come first, and then those of a team. */
 export function tuned(alerts: readonly Alert[], ...overrides: readonly Overrides[]): readonly Alert[] {
   const valuesOf = (name: string): Record<string, string> => givenSettings(name, overrides);
   const isCovered = coveringAlerts.map(valuesOf).every((one) => one.enabled !== 'false' && !one.for);
+  const hasKillAlert = overrides[0]?.[killAlert]?.enabled !== 'false';
   return alerts.flatMap((alert) => {
     const values = valuesOf(alert.alert);
     const { enabled, severity = alert.severity, keepFiringFor = alert.keepFiringFor, for: duration } = values;
@@ -55,7 +63,8 @@ export function tuned(alerts: readonly Alert[], ...overrides: readonly Overrides
           text.replaceAll(`@${name}@`, toPromql(values[name] ?? threshold.default)),
         template,
       );
-    const expr = filled(inModes(duration ? withoutDefaultWait(whole) : whole, modesOf(values)));
+    const modes = { ...modesOf(values), hasKillAlert };
+    const expr = filled(inModes(duration ? withoutDefaultWait(whole) : whole, modes));
     return [
       {
         ...alert,

@@ -5,6 +5,7 @@ import { holdHours } from '../../explain/sizing/lasting-excess.ts';
 import { belowRequestThresholds, overRequestThresholds } from '../../plan/review/excess.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';
+import { killAlert } from './default-lines.ts';
 import {
   type RuleSettings,
   unlessOfProvider,
@@ -130,7 +131,7 @@ export function workloadAlerts(
       page: 'workload',
     },
     {
-      alert: 'EvictrankWorkloadOomKilled',
+      alert: killAlert,
       severity: 'warning',
       expr: `${maxBy(workloadKey, `${select(metrics.workloadRecentKills.name, watched)} ${unlessStale}`)} > 0\n${unlessOfProvider}`,
       // One notification for a leak that is killed every few hours.

@@ -253,6 +253,7 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     const loop = loopOf({ container: 'app' });
     expect(await firing(countdown, loop)).toEqual([[12, 29]]);
     expect(await firing(countdown, loopOf({ container: 'proxy' }))).toHaveLength(4);
+    expect(await firing(countdown, loop, `${killed}.enabled=false`)).toHaveLength(4);
     const other = { container: 'app', name: 'b', workload: { kind: 'Deployment', name: 'b' } };
     expect(await firing(countdown, loopOf(other))).toEqual([[12, 120]]);
   });

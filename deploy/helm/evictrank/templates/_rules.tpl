@@ -101,7 +101,8 @@ Takes the root context and the text of the PrometheusRule. Returns JSON.
     {{- $_ := set $rule.annotations "description" (replace (printf "@%s@" $key) $value $rule.annotations.description) }}
   {{- end }}
   {{- $byHours := and (hasKey $given "timeOver") (not (hasKey $given "share")) }}
-  {{- range $mode, $isOn := dict "hours" $byHours "share" (not $byHours) "exposed" (eq (get $given "exposedOnly") "true") }}
+  {{- $kills := get (default dict $.alerts) $.template.killAlert | default dict }}
+  {{- range $mode, $isOn := dict "hasKillAlert" (ne (toString $kills.enabled) "false") "hours" $byHours "share" (not $byHours) "exposed" (eq (get $given "exposedOnly") "true") }}
     {{- $expr = regexReplaceAll (printf "(\n.*) # if %s" $mode) $expr (ternary "${1}" "" $isOn) }}
   {{- end }}
   {{- if $name }}

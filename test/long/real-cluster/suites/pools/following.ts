@@ -27,8 +27,7 @@ export async function followReviews(
   }
   const { gitVersion } = await api.get<{ gitVersion: string }>('/version');
   if (range.length === 0) writeProofSection('advice', proofOf(trials, gitVersion));
-  const link = '[Following a review](../test/long/real-cluster/README.md#following-a-review)';
-  console.log(`\nFor docs/evidence.md:\n| Is it safe to follow a review? | ${harmText(trials)} | ${link} |`);
+  console.log(`\nFor the section "Placement" of docs/evidence.md: ${harmText(trials)}`);
   const failures = failuresOf(trials);
   if (failures.length > 0) throw new Error(failures.join('\n'));
 }

@@ -4,8 +4,9 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
+import { ownerNameOf } from '../../rank/cluster/role.ts';
 import { longestLookBackMs, toleratedLagMs } from '../../rank/cluster/store-lag.ts';
-import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedPod, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { UnattributedEvictions } from '../incidents/evictions.ts';
 import { momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
 import { type Countdown, followCountdowns } from './countdowns.ts';
@@ -101,7 +102,8 @@ export function withAlertState(
           kill.afterMs !== undefined && isAfter(kill, reportedUntilMs(known.kills, kill.cluster) ?? 0),
       )
       // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
-      .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs)),
+      .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs))
+      .map((kill) => withOwnerOfRunningPod(kill, snapshot)),
     known,
     killCounts,
   };
@@ -115,6 +117,15 @@ export function afterFailure(snapshot: ServedSnapshot): ServedSnapshot {
   const { alertState = noAlertState } = snapshot;
   const nodes = alertState.nodes.map((one) => ({ ...one, pressure: undefined }));
   return { ...snapshot, alertState: { ...alertState, nodes, evictions: [] } };
+}
+
+/** If the history has no workload for a kill, the present may have it, because a killed pod usually keeps running. */
+function withOwnerOfRunningPod(kill: PodEnd, { nodes }: Snapshot): PodEnd {
+  if (kill.workload !== undefined) return kill;
+  const isKilled = ({ pod }: RankedPod): boolean =>
+    pod.name === kill.name && pod.namespace === kill.namespace && pod.cluster === kill.cluster;
+  const owner = nodes.find(({ pods }) => pods.some(isKilled))?.pods.find(isKilled)?.pod.workload;
+  return owner ? { ...kill, workload: { kind: owner.kind, name: ownerNameOf(owner.name) } } : kill;
 }
 
 function isAfter(end: PodEnd, timeMs: number): boolean {

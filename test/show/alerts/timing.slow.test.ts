@@ -258,6 +258,19 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
     expect(await firing(countdown, loopOf(other))).toEqual([[12, 120]]);
   });
 
+  it.each([
+    ['api-0', { kind: 'StatefulSet', name: 'api' }],
+    ['gone-0', undefined],
+  ])('take the workload of a kill in %s from its running pod if the history lacks it', (name, workload) => {
+    const pods = [podOf({ name: 'api-0', workload: { kind: 'StatefulSet', name: 'api' } })];
+    const kill = { ...endAt(10, 'oom_killed'), name, workload: undefined };
+    const served = serve(
+      () => snapshotOf([nodeOf({ pods })]),
+      (minute) => ({ kills: minute < 10 ? [] : [kill] }),
+    );
+    expect(served[20]?.alertState?.kills).toEqual([{ ...kill, workload }]);
+  });
+
   it("do not count a pause toward the user's wait", async () => {
     expect(await firing(countdown, run(growsUntil(15, healthy)), `${countdown}.for=8m`)).toEqual([]);
   });

@@ -75,9 +75,11 @@ export function requestRatios(
 /** Returns whether the container with the highest peak has no limit today. A sidecar's limit doesn't stop that container. */
 export function isLargestUnlimited(
   current: readonly Template[],
-  containerHours: ReadonlyMap<string, readonly number[]>,
+  containerHours: () => ReadonlyMap<string, readonly number[]>,
 ): boolean {
   const containers = current.flatMap(({ spec }) => spec.containers);
-  const [largest] = sortBy(containers, ({ name }) => -highest(containerHours.get(name) ?? []));
+  // The hours are costly, and matter only if a container has a limit.
+  const hours = containers.some(({ limitBytes }) => limitBytes !== undefined) ? containerHours() : undefined;
+  const [largest] = sortBy(containers, ({ name }) => -highest(hours?.get(name) ?? []));
   return largest !== undefined && largest.limitBytes === undefined;
 }

@@ -148,8 +148,9 @@ const minStepsOver = 2;
 
 /** An hour's single sample counts only next to a longer excess, so that many starts don't add up. */
 function sustainedMinutes(overSteps: OfHours, hour: number): number {
-  const isSustained = [hour - 1, hour, hour + 1].some((one) => overSteps(one, one + 1) >= minStepsOver);
-  return isSustained ? (overSteps(hour, hour + 1) * usageStepMs) / 60_000 : 0;
+  const steps = overSteps(hour, hour + 1);
+  const mostNearby = Math.max(overSteps(hour - 1, hour), steps, overSteps(hour + 1, hour + 2));
+  return mostNearby >= minStepsOver ? (steps * usageStepMs) / 60_000 : 0;
 }
 
 /** Returns the index from which a run is known to have ended, after it was over its request for most of its time. */

@@ -177,7 +177,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     },
     firstHour: window.first,
     kills: killed && killsByHour(killed, window, judge),
-    isUnlimited: () => isLargestUnlimited(current, containerHours()),
+    isUnlimited: () => isLargestUnlimited(current, containerHours),
     measuredHours: measured.all,
     hours,
     containerHours,

@@ -153,9 +153,12 @@ function canMerge(earlier: KillStep, step: KillStep): boolean {
 
 /** Undefined until the pod's spec has been read. */
 function lifeOfKill(named: NamedPods | undefined, kill: KillStep): Life | undefined {
-  if (kill.uid !== undefined) return findLife(named, kill.uid);
+  return kill.uid === undefined ? lifeAtKill(named, kill) : findLife(named, kill.uid);
+}
+
+/** A kill from cAdvisor's counter has no uid, so it belongs to the newest pod of that name that existed at the time. */
+function lifeAtKill(named: NamedPods | undefined, kill: KillStep): Life | undefined {
   const hour = hourAt(kill.atMs - 1);
-  // A kill from cAdvisor's counter has no uid, so it belongs to the newest pod of that name that existed at the time.
   const atThatTime = named?.lives.filter(
     ({ specs, lastHour, createdAtMs = 0 }) =>
       (specs[0]?.fromHour ?? Infinity) <= hour && hour <= lastHour && createdAtMs <= kill.atMs,
@@ -174,12 +177,13 @@ export function killsByTemplate(
   afterMs: number,
 ): ReadonlyMap<Template | undefined, KillStep[]> {
   const byTemplate = new Map<Template | undefined, KillStep[]>();
+  const noKills = (): KillStep[] => [];
   for (const { kills } of killed.values()) {
     const named = kills[0] && pods.get(keyOfKilled(kills[0]));
     for (const kill of kills) {
       if (kill.atMs <= afterMs) continue;
       const life = lifeOfKill(named, kill);
-      valueAt(byTemplate, life && templateAt(life, hourAt(kill.atMs - 1)), () => []).push(kill);
+      valueAt(byTemplate, life && templateAt(life, hourAt(kill.atMs - 1)), noKills).push(kill);
     }
   }
   for (const kills of byTemplate.values()) kills.sort(oldestFirst);

@@ -52,8 +52,9 @@ export function standingsOf(
   const ownerOf = ownerTextLookup();
   const pods = all.filter(({ pod }) => !pod.isStatic);
   const podsOf = groupBy(pods, ({ pod }) => {
-    const family = summaries.get(ownerOf(pod))?.family;
-    return family && summaries.has(workloadText(family)) ? workloadText(family) : ownerOf(pod);
+    const owner = ownerOf(pod);
+    const family = summaries.get(owner)?.family;
+    return family && summaries.has(workloadText(family)) ? workloadText(family) : owner;
   });
   const idleKeys = idle.map(({ workload }) => workloadText(workload));
   return [...new Set([...podsOf.keys(), ...idleKeys])].map((key) =>
@@ -61,13 +62,21 @@ export function standingsOf(
   );
 }
 
+/** The first pod with the highest known amount, or else the first pod. Each refresh asks for this, so it doesn't sort. */
+function highestOf(
+  pods: readonly RankedPod[],
+  amountOf: (pod: RankedPod) => number | undefined,
+): RankedPod | undefined {
+  let [best] = pods;
+  for (const pod of pods) if ((amountOf(pod) ?? -Infinity) > (amountOf(best ?? pod) ?? -Infinity)) best = pod;
+  return best;
+}
+
 function standingOf(pods: readonly RankedPod[], summary: WorkloadPeak | undefined): WorkloadStanding {
-  const largest = sortBy(pods, ({ pod }) => pod.requestBytes, { isDescending: true })[0]?.pod;
+  const largest = highestOf(pods, ({ pod }) => pod.requestBytes)?.pod;
   const { cluster, namespace = '', workload } = largest ?? {};
   const requestBytes = summary?.requestBytes ?? largest?.requestBytes;
-  const peakBytes =
-    summary?.peakBytes ??
-    sortBy(pods, ({ peak }) => peak.usageBytes, { isDescending: true })[0]?.peak.usageBytes;
+  const peakBytes = summary?.peakBytes ?? highestOf(pods, ({ peak }) => peak.usageBytes)?.peak.usageBytes;
   return {
     workload: summary?.workload ?? ({ cluster, namespace, ...workload } as WorkloadKey),
     replicas: pods.length,
@@ -76,7 +85,7 @@ function standingOf(pods: readonly RankedPod[], summary: WorkloadPeak | undefine
     isOfRunningPods: summary?.peakBytes === undefined,
     qosClass: largest?.qosClass,
     group: groupOrder.find((group) => pods.some(({ now }) => now.group === group)),
-    rank: sortBy(pods, ({ now }) => now.rank)[0]?.now.rank,
+    rank: highestOf(pods, ({ now }) => now.rank && -now.rank)?.now.rank,
   };
 }
 

@@ -14,7 +14,9 @@ export interface Message {
 }
 
 const pageYaml = ['docs/ratio-alerts.md', 'docs/reference/alerts.md']
-  .flatMap((page) => [...readFileSync(page, 'utf8').matchAll(/```yaml\n((?:route|receivers|inhibit_rules):[^`]+)```/g)])
+  .flatMap((page) => [
+    ...readFileSync(page, 'utf8').matchAll(/```yaml\n((?:route|receivers|inhibit_rules):[^`]+)```/g),
+  ])
   .map(([, text]) => text)
   .join('');
 

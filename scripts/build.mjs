@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { build, runnerImport } from 'vite';
 import { buildRunbook } from './build-runbook.mjs';
 import { recordBuild, stampOfSources } from './build-stamp.mjs';
+import { minify } from './minify.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -48,12 +49,7 @@ try {
           entryFileNames: '[name].js',
           chunkFileNames: 'show/service/[name].js',
           comments: { legal: true, annotation: false, jsdoc: false },
-          // Functions and classes keep their names, and statements their lines, so that a stack trace can be read.
-          minify: {
-            compress: { keepNames: { function: true, class: true } },
-            mangle: { keepNames: true },
-            codegen: { removeWhitespace: false },
-          },
+          minify,
         },
       },
     },

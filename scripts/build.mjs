@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import { build, runnerImport } from 'vite';
 import { buildRunbook } from './build-runbook.mjs';
 import { recordBuild, stampOfSources } from './build-stamp.mjs';
-import { minify } from './minify.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -20,6 +19,7 @@ const entries = {
 
 const sourceStamp = stampOfSources();
 const license = { fileName: 'licenses.json' };
+const { minify } = (await runnerImport(join(root, 'scripts/minify.ts'), { configFile: false })).module;
 
 // Built in a temporary folder and moved into place when complete, so that programs running from dist/ find their
 // modules.

@@ -16,7 +16,14 @@ const runner = createExtraRunner({
 
 async function refresh() {
   const context = {};
-  const extra = { name: 'plan', what: '', cost: '', keptMinutes: 1, isHeavy: true, run: client.instant };
+  const extra = {
+    name: 'plan',
+    what: '',
+    cost: '',
+    keptMinutes: 1,
+    isHeavy: true as const,
+    run: client.instant,
+  };
   runner.begin(0, 0);
   await runner.run(extra, { client, scope, timeMs: 0 }, context);
   return new WeakRef(context);
@@ -24,7 +31,7 @@ async function refresh() {
 
 const context = await refresh();
 await delay(1);
-gc();
+gc?.();
 process.stdout.write(
   JSON.stringify({ running: runner.firstRuns().length, isKept: Boolean(context.deref()) }),
 );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'vite';
 import { expect, onTestFinished, test } from 'vitest';
-import { minify } from '../../scripts/minify.mjs';
+import { minify } from '../../scripts/minify.ts';
 
 test('in the minified program, a slow extra does not keep the snapshot that it began with', async () => {
   const outDir = mkdtempSync(join(tmpdir(), 'evictrank-minified-'));

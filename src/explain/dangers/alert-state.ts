@@ -4,9 +4,10 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
+import type { Pod } from '../../rank/cluster/pod.ts';
 import { ownerNameOf } from '../../rank/cluster/role.ts';
 import { longestLookBackMs, toleratedLagMs } from '../../rank/cluster/store-lag.ts';
-import { clustersIn, type RankedPod, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { UnattributedEvictions } from '../incidents/evictions.ts';
 import { momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
 import { type Countdown, followCountdowns } from './countdowns.ts';
@@ -91,19 +92,18 @@ export function withAlertState(
     ),
   };
   const killCounts = countKills(before.killCounts, kills ?? [], sampledUntilMs);
+  const reportedKills = (kills ?? [])
+    // Skip a kill without earlier scrapes, because it may be of any age.
+    .filter(
+      (kill) => kill.afterMs !== undefined && isAfter(kill, reportedUntilMs(known.kills, kill.cluster) ?? 0),
+    )
+    // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
+    .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs));
   const alertState: AlertState = {
     nodes: watchNodes(before.nodes, snapshot),
     countdowns: followCountdowns(before.countdowns, snapshot, kills ?? [], killCounts),
     evictions: evictionsSince((cluster) => reportedUntilMs(known.evictions, cluster) ?? sinceMs, ends),
-    kills: (kills ?? [])
-      // Skip a kill without earlier scrapes, because it may be of any age.
-      .filter(
-        (kill) =>
-          kill.afterMs !== undefined && isAfter(kill, reportedUntilMs(known.kills, kill.cluster) ?? 0),
-      )
-      // Wait for the workload of a kill, or it would be reported twice: under the pod's name, and then under the workload's.
-      .filter((kill) => kill.workload !== undefined || !isAfter(kill, nowMs - ownerWaitMs))
-      .map((kill) => withOwnerOfRunningPod(kill, snapshot)),
+    kills: withOwnersOfRunningPods(reportedKills, snapshot),
     known,
     killCounts,
   };
@@ -120,12 +120,16 @@ export function afterFailure(snapshot: ServedSnapshot): ServedSnapshot {
 }
 
 /** If the history has no workload for a kill, the present may have it, because a killed pod usually keeps running. */
-function withOwnerOfRunningPod(kill: PodEnd, { nodes }: Snapshot): PodEnd {
-  if (kill.workload !== undefined) return kill;
-  const isKilled = ({ pod }: RankedPod): boolean =>
-    pod.name === kill.name && pod.namespace === kill.namespace && pod.cluster === kill.cluster;
-  const owner = nodes.find(({ pods }) => pods.some(isKilled))?.pods.find(isKilled)?.pod.workload;
-  return owner ? { ...kill, workload: { kind: owner.kind, name: ownerNameOf(owner.name) } } : kill;
+function withOwnersOfRunningPods(kills: readonly PodEnd[], { nodes }: Snapshot): readonly PodEnd[] {
+  const names = new Set(kills.filter(({ workload }) => workload === undefined).map(({ name }) => name));
+  if (names.size === 0) return kills;
+  const keyOf = ({ cluster, namespace, name }: Pod | PodEnd): string => joinKey(cluster, namespace, name);
+  const running = nodes.flatMap(({ pods }) => pods.filter(({ pod }) => names.has(pod.name)));
+  const owners = new Map(running.map(({ pod }) => [keyOf(pod), pod.workload]));
+  return kills.map((kill) => {
+    const owner = kill.workload === undefined ? owners.get(keyOf(kill)) : undefined;
+    return owner ? { ...kill, workload: { kind: owner.kind, name: ownerNameOf(owner.name) } } : kill;
+  });
 }
 
 function isAfter(end: PodEnd, timeMs: number): boolean {

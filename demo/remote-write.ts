@@ -48,7 +48,8 @@ export async function remoteWrite(
     const request = limit(() => send(batch, samples));
     underWay.add(request);
     void request.finally(() => underWay.delete(request)).catch(() => undefined);
-    if (underWay.size >= limit.concurrency) {
+    // An empty Prometheus may refuse one of two concurrent writes (https://github.com/prometheus/prometheus/pull/18629).
+    if (written.series === 0 || underWay.size >= limit.concurrency) {
       await Promise.race(underWay);
     }
   }

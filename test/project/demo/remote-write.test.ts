@@ -1,4 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { RemoteWriteError, remoteWrite, type WrittenSeries } from '../../../demo/remote-write.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -95,4 +98,23 @@ describe('remote write to a real Prometheus', () => {
       /remote write to http:\/\/127\.0\.0\.1:1 failed/,
     );
   });
+});
+
+test('the first batch is written alone, and later ones overlap', async () => {
+  let open = 0;
+  const overlaps: boolean[] = [];
+  const server = createServer((request, response) => {
+    overlaps.push(++open > 1);
+    request.resume();
+    setTimeout(() => {
+      open--;
+      response.end();
+    }, 300);
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await remoteWrite([...weekOfMinutes(), ...weekOfMinutes()], { url });
+  expect(overlaps.slice(0, 2)).toEqual([false, false]);
+  expect(overlaps).toContain(true);
 });

@@ -32,10 +32,12 @@ describe('names with markup', () => {
     async (hash) => {
       const server = await servePage(hostileSnapshot);
       onTestFinished(() => server.close());
-      const { page, complaints } = await openPage(browser, `${server.url}/${hash}`, { mayComplain: true });
-      await expect.poll(() => page.locator('main').textContent()).toContain(markup);
       // A node's last hour and the week's evictions need a Prometheus, which this service doesn't have.
       const readsPast = hash.includes('nodes/') || hash === '#/workloads';
+      const { page, complaints } = await openPage(browser, `${server.url}/${hash}`, {
+        mayComplain: readsPast,
+      });
+      await expect.poll(() => page.locator('main').textContent()).toContain(markup);
       const expected = readsPast ? [expect.stringContaining('status of 404')] : [];
       await page.waitForLoadState('networkidle');
       await expect.poll(() => [...new Set(complaints)]).toEqual(expected);

@@ -59,7 +59,8 @@ describe('the overview', () => {
     const pods = ranked?.pods.map(({ pod }) => pod) ?? [];
     const full = nodeOf({ name: markup, pods, capacityBytes: 2 ** 33, workingSetBytes: 2 ** 33 });
     const page = await overviewOf(snapshotOf([full]));
-    await page.getByRole('link', { name: markup }).waitFor();
+    const [ofNode, ofWorkload] = [markup, `${markup}/${markup}`];
+    for (const name of [ofNode, ofWorkload]) await page.getByRole('link', { name, exact: true }).waitFor();
     await page.getByRole('button', { name: /Fix|Why/ }).click();
     expect(await page.locator('img').count()).toBe(0);
   });

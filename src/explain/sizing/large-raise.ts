@@ -11,10 +11,6 @@ import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
 
 const minFactor = 3;
 const minAddedBytes = 4096 * mebibyte;
-/** Usage is steady if the median hour reaches this share of the peak… */
-const steadyHourRatio = 2 / 3;
-/** …and each running pod this share. */
-const steadyPodRatio = 0.5;
 
 export interface LargeRaise {
   /** The peak that the request would cover. It leaves out a rare peak. */
@@ -27,12 +23,6 @@ export interface LargeRaise {
 }
 
 export type RaiseFacts = Partial<WorkloadSummary>;
-
-export function isSteady({ hourly, usualPeakBytes }: RaiseFacts, podPeaks: readonly number[]): boolean {
-  const peakBytes = usualPeakBytes ?? hourly?.peakBytes ?? 0;
-  if ((hourly?.medianBytes ?? 0) < peakBytes * steadyHourRatio) return false;
-  return podPeaks.every((bytes) => bytes >= peakBytes * steadyPodRatio);
-}
 
 /** Returns undefined unless the recommendation is a large raise that needs a decision. */
 export function largeRaiseOf(facts: RaiseFacts | undefined): LargeRaise | undefined {

@@ -8,12 +8,12 @@ import { hourAt } from '../../base/foundation/time.ts';
 import { exceptionLookup, recommendWithException } from '../../explain/sizing/exceptions.ts';
 import type { History, PastFacts } from '../../explain/sizing/history.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
-import { isSteady } from '../../explain/sizing/large-raise.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
 import { findOrdinaryDays } from '../../explain/sizing/ordinary-days.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
+import { isSteady } from '../../explain/sizing/steady-usage.ts';
 import {
   comesInRuns,
   exceededRequests,

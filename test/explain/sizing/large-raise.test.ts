@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { planRequest } from '../../../src/explain/advice/planner/pod-request.ts';
 import { killFix } from '../../../src/explain/advice/remedies/kill-fix.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
-import { isSteady, largeRaiseOf } from '../../../src/explain/sizing/large-raise.ts';
+import { largeRaiseOf } from '../../../src/explain/sizing/large-raise.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
 import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
 import { workloadListOf } from '../../../src/show/answers/workloads.ts';
@@ -30,17 +30,6 @@ test.each([
   });
   expect(raise !== undefined).toBe(wantLarge);
 });
-
-test.each([
-  { median: 6000, podPeaks: [9000, 4500], wantSteady: true },
-  { median: 5999, podPeaks: [9000], wantSteady: false },
-  { median: 9000, podPeaks: [9000, 4499], wantSteady: false },
-])(
-  'a median of $median and pods at $podPeaks are steady: $wantSteady',
-  ({ median, podPeaks, wantSteady }) => {
-    expect(isSteady({ hourly: weekOf(median, 9000) }, podPeaks.map(mi))).toBe(wantSteady);
-  },
-);
 
 test('the API, the alerts and the pod ask about a large raise, and the metrics keep its amount', () => {
   const { snapshot } = samplePlan({ feed: { request: 1024, peak: 10_000, facts: { isUnbounded: true } } });

@@ -11,8 +11,8 @@ import { missing, recorded, releases } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and the newest recorded one is from January 2. */
-const laterSession = startSession({ nowMs: Date.parse('2027-01-03T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from January 3. */
+const laterSession = startSession({ nowMs: Date.parse('2027-01-04T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 // Most releases share their commands and inputs, so each command line runs once, and is compared with every release.
@@ -96,6 +96,7 @@ const withReviews = [
   '7b1f6f5',
   'ac31aaf',
   '4e8971d',
+  '17bbbf7',
 ];
 
 it.each(withReviews)('compares a review with the one that %s wrote', async (commit) => {

@@ -42,6 +42,7 @@ const commits = [
   '7b1f6f5',
   'ac31aaf',
   '4e8971d',
+  '17bbbf7',
 ];
 
 export const releases = commits.map((commit) => ({

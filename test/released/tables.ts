@@ -23,6 +23,7 @@ export const releasesWithTables: readonly string[] = [
   '7b1f6f5',
   'ac31aaf',
   '4e8971d',
+  '17bbbf7',
 ];
 
 /** The tables that a release wrote to a pipe: from files, and from a Prometheus with the demo's cluster. */

@@ -144,12 +144,16 @@ function* playTrials({ pool, changes }: Stage, heldBack: Shortages): Steps<Outco
   return { shortages: new Map(), withoutSurge };
 }
 
-/** Only an excess that the plan wants to cover, or can't judge, counts. Any other excess threatens every restart alike, and holding back won't end it. */
+/**
+ * Only an excess that the plan wants to cover, or can't judge, counts. Any other excess, such as a rare peak above a raised
+ * request, threatens every restart alike, and holding back won't end it.
+ */
 function isOverloaded({ node, pods }: Host, changes: Changes): boolean {
-  const usageOf = ({ workload, peakBytes, requests, isRequestUnknown }: ModelPod): number =>
-    peakBytes > memoryIn(requests) && (isRequestUnknown || changes.has(workload.key))
-      ? peakBytes
-      : Math.min(peakBytes, memoryIn(requests));
+  function usageOf({ workload, peakBytes, requests, isRequestUnknown }: ModelPod): number {
+    const change = changes.get(workload.key);
+    if (change?.isRaise) return Math.min(peakBytes, change.requestBytes);
+    return change || isRequestUnknown ? peakBytes : Math.min(peakBytes, memoryIn(requests));
+  }
   return pods.reduce((sum, pod) => sum + usageOf(pod), 0) > memoryIn(node.allocatable);
 }
 

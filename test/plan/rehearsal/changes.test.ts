@@ -212,6 +212,25 @@ test('the raises of jobs that run at different times must each find room', () =>
   expect([...finishAtOnce(rehearseChanges([pool], changes)).heldBack.keys()]).toEqual(['night']);
 });
 
+test('a raise for ordinary days is not held back by a runaway that it does not cover', () => {
+  const podOf = (key: string, memory: number, peakBytes = memory) => ({
+    workload: { key },
+    requests: [memory, 0, 1],
+    peakBytes,
+  });
+  const nodes = [[podOf('invoices', 2, 21)], [podOf('api', 6)], [podOf('db', 20)]].map((pods, i) => ({
+    name: `n${i}`,
+    allocatable: [24, 10, 10],
+    usableBytes: 24,
+    accepts: i === 0 ? ('none' as const) : ('all' as const),
+    pods,
+  }));
+  const pool = { name: 'main', resources: basicResources, nodes, busyPods: [] };
+  const changes = new Map([['invoices', { requestBytes: 12, isRaise: true }]]);
+  expect(hasPlentyOfRoom(pool, changes)).toBe(false);
+  expect(finishAtOnce(rehearseChanges([pool], changes)).heldBack).toEqual(new Map());
+});
+
 test.each([
   { name: 'pods that need their request', neighbor: api },
   {

@@ -6,7 +6,7 @@ import { answersOf, ask, type Chosen, type Series, type Store, type Target } fro
 
 /** evictrank ran only in the last two of these hours. */
 const day = { rangeSeconds: 24 * 3600, stepSeconds: 3600 };
-const byHour = 'Peak / request by hour, for the 8 highest and their leaks, in all classes and groups';
+const byHour = 'Peak / request by hour, for the 8 highest, in all classes and groups';
 const valuesOf = (series: readonly Series[]): number[] =>
   series.flatMap(({ samples }) => samples.map(([, value]) => value));
 const sumOf = (series: readonly Series[]): number => valuesOf(series).reduce((sum, one) => sum + one, 0);

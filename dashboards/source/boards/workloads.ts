@@ -153,9 +153,9 @@ const ofCurrentPods = (variable: string): string =>
 const rowName = '{{cluster}} {{namespace}}/{{workload}}';
 
 const history = statusHistory({
-  title: `Peak / request by hour, for the ${maxRows} highest and their leaks, in all classes and groups`,
+  title: `Peak / request by hour, for the ${maxRows} highest, in all classes and groups`,
   description:
-    "The largest pod of each hour, divided by today's request. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed. Workloads of operators have only their current pods. A leak gets a second row for one pod, because among several pods one is always nearly full. Workloads without a request have no row.",
+    "The largest pod of each hour, divided by today's request. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed. Workloads of operators have only their current pods. A workload that keeps growing gets a second row for one pod, because among several pods one is always nearly full. Workloads without a request have no row.",
   noValue: 'No peak is known yet, or the data source has no series of cAdvisor',
   width: 24,
   height: 8,
@@ -171,7 +171,7 @@ const history = statusHistory({
       ),
     },
     { legend: rowName, expr: ofCurrentPods('other_pods') },
-    { legend: `${rowName}, one leaking pod`, expr: ofCurrentPods('leaking_pods') },
+    { legend: `${rowName}, one growing pod`, expr: ofCurrentPods('leaking_pods') },
   ],
 }).timeFrom(week);
 

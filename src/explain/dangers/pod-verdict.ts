@@ -66,7 +66,7 @@ export function podVerdict(
   const isDirect = danger?.workload !== undefined || (danger !== undefined && isEvictedNext(danger, pod));
   if (danger !== undefined && (isDirect || kills.length === 0)) return { ...inDanger(danger, pod), danger };
   if (summary?.oomKills && !summary.areKillsFixed) {
-    const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}${summary.leak ? ', and it leaks memory' : ''}.`;
+    const reason = `${count(summary.oomKills, 'kill')} of this workload in the last ${spanText(1000 * snapshot.windowSeconds)}${summary.leak ? ', and it keeps growing' : ''}.`;
     return verdict('oom_killed', reason);
   }
   if (kills.length > 0)

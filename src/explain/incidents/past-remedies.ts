@@ -27,6 +27,7 @@ import { fits } from '../advice/remedies/counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../advice/remedies/covering-request.ts';
 import { type Change, otherPriorities, proposeChanges } from '../advice/remedies/proposals.ts';
 import { systemRemedy } from '../advice/words/kill-wording.ts';
+import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
@@ -123,7 +124,7 @@ export function planPastRemedies(
     .filter(({ trial }) => trial.saved.includes(ranked));
   const objections = saving.map(({ change, trial }) => objectionTo(change, trial, ranked, snapshot));
   const helpful = saving[objections.indexOf(undefined)];
-  const isLeaking = workload.summary?.leak !== undefined;
+  const leak = workload.summary?.leak;
   const until = new Date(incident.endMs).toISOString().slice(11, 16);
   const lessSystem =
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
@@ -141,14 +142,13 @@ export function planPastRemedies(
       isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
     ),
     replay: sentences(
-      isLeaking &&
-        'The workload has a memory leak. Fix that first: a higher priority would only evict healthy pods.',
+      leak && `${growthAdvice(leak)} A higher priority would only evict other pods.`,
       !isUsageKnown &&
         'No request or priority is named, because the pod may have used much more than its last sample shows.',
       helpful === undefined && objections[0],
       saving.length === 0 &&
         isUsageKnown &&
-        !isLeaking &&
+        !leak &&
         !workload.summary?.rarePeak &&
         !largeRaiseOf(workload.summary) &&
         'A request that covers its usage was not enough, even with the highest priority class on the node: too little else could be evicted first.',

@@ -9,7 +9,7 @@ export type { PlanEntry, PlanStatus };
 export const planStatuses = {
   ready: 'Ready',
   needs_decision: 'Needs a decision',
-  fix_the_code: 'Fix the code',
+  fix_the_code: 'Keeps growing',
   set_elsewhere: 'Set elsewhere',
   unsafe: 'Unsafe',
 } as const satisfies Record<PlanStatus, string>;
@@ -64,7 +64,7 @@ export function heldRequestText(status: PlanStatus | null, fromBytes: number, to
 
 /** Gives a note its subject, so that it can follow a word such as "because". */
 export function noteClause(note = ''): string {
-  return note.replace(/^(?:needs|leaks|could) /, 'it $&');
+  return note.replace(/^(?:needs|could) /, 'it $&');
 }
 
 /** Turns a note into a sentence that can stand outside of a review. */

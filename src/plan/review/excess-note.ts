@@ -2,6 +2,7 @@
 
 import { sentences } from '../../base/foundation/words.ts';
 import { podTotalNote } from '../../explain/sizing/container-text.ts';
+import { growthAdvice } from '../../explain/sizing/growth-text.ts';
 import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
@@ -18,7 +19,7 @@ import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
-  if (summary.leak !== undefined) return 'It grows like a leak.';
+  if (summary.leak !== undefined) return growthAdvice(summary.leak);
   const large = largeRaiseOf(summary);
   if (large !== undefined) return noteSentence(largeRaiseNote(large));
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';

@@ -87,7 +87,7 @@ export function keptLimitText(workload: SizedWorkload): string | undefined {
   if (parts.some((one) => (one.recommendedLimitBytes ?? 0) > (one.limitBytes ?? 0))) return undefined;
   const remedy =
     leak !== undefined
-      ? 'fix its leak'
+      ? 'it keeps growing'
       : recommendation.requestBytes !== undefined && parts.some(({ isRaiseHeld }) => isRaiseHeld)
         ? `it needs ${formatMebibytes(recommendation.requestBytes)} per pod: add --raise-limits`
         : 'raise it by hand';

@@ -3,6 +3,7 @@
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { wasKilled } from '../../explain/sizing/gate.ts';
+import { growthStep, growthText } from '../../explain/sizing/growth-text.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { largeRaiseNote, rarePeakNote } from '../../explain/sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
@@ -58,10 +59,7 @@ function verdictOnChange(
   { change, obstacle, needs, offer }: Choice,
 ): Verdict | undefined {
   const { leak } = review;
-  if (leak !== undefined) {
-    const note = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour; no request or limit stops that`;
-    return { status: 'fix_the_code', note };
-  }
+  if (leak !== undefined) return { status: 'fix_the_code', note: `it ${growthText(leak)}: ${growthStep}` };
   if (outgrowsNodes(review, obstacle))
     return {
       status: 'unsafe',

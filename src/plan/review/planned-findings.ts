@@ -1,6 +1,8 @@
 /** Findings are made before the plan. This file replaces the remedies that the plan doesn't follow. */
+
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { containerChangesText } from '../../explain/sizing/container-text.ts';
+import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { advisedChange, noteClause, ordinaryEntry, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import type { Finding } from './findings.ts';
 import { isWaste } from './workload-findings.ts';
@@ -23,8 +25,7 @@ function plannedRemedy(finding: Finding, entry: PlanEntry): string | undefined {
   const { status, note, requestBytes, killFix } = entry;
   if (status === 'unsafe' && isWaste(finding)) return `keep the request: ${noteClause(note)}`;
   if (status === 'unsafe' && askingForMore.has(finding.id)) return noteClause(note);
-  if (finding.id === 'leak_trend' && requestBytes === undefined)
-    return 'find the leak, because no request or limit stops it';
+  if (finding.id === 'leak_trend' && requestBytes === undefined) return growthStep;
   const { containers } = advisedChange(entry);
   const step = containers && `set ${containerChangesText(containers)}`;
   if (finding.id === 'oom_killed' && killFix !== undefined)

@@ -4,6 +4,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { count } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
+import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
 import { withMargin } from '../../explain/sizing/margin.ts';
 import { largeRaiseChoices, rareEventText, rarePeakRemedy } from '../../explain/sizing/rare-peak-text.ts';
@@ -40,8 +41,8 @@ export const workloadFindings = {
         numbers: `grows by ${readableBytes(leak.growthBytesPerHour)} an hour, ${oomKills ? `OOM-killed ${timesText(oomKills)}` : `restarted ${timesText(leak.resets)} per pod`} in the window${requestBytes === undefined ? '' : `; request ${readableBytes(requestBytes)}`}`,
         remedy:
           recommendation.requestBytes === undefined
-            ? 'find the leak; until it is fixed, set a limit, so that the pod restarts in time'
-            : `find the leak; until it is fixed, request as much as its limit, ${formatMebibytes(recommendation.requestBytes)}, so that no other pod is evicted because of it`,
+            ? `${growthStep}; until then, set a limit, so that the pod restarts in time`
+            : `${growthStep}; until then, request as much as its limit, ${formatMebibytes(recommendation.requestBytes)}, so that no other pod is evicted because of it`,
       },
   },
   no_request: {

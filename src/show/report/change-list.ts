@@ -219,7 +219,7 @@ function raiseReason(
   return over ? `over its request ${over}` : 'too close to its peak';
 }
 
-/** Returns undefined if every change has a row. Leaks are named, because they end in OOM kills. */
+/** Returns undefined if every change has a row. Workloads that keep growing are named, because that ends in OOM kills. */
 export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
   const hiddenIn = (...ids: readonly GroupId[]): readonly Change[] =>
     groups.flatMap(({ id, hidden }) => (ids.includes(id) ? hidden : []));
@@ -231,7 +231,10 @@ export function hiddenText(groups: readonly ChangeGroup[]): string | undefined {
     raises > 0 && count(raises, 'raise'),
     reductions > 0 && count(reductions, 'reduction'),
     held > 0 && `${count(held, 'change')} held back`,
-    leaks.length > 0 && (leaks.length === 1 ? `a leak in ${leaks[0]}` : `${leaks.length} leaks`),
+    leaks.length > 0 &&
+      (leaks.length === 1
+        ? `${leaks[0]}, which keeps growing`
+        : `${leaks.length} workloads that keep growing`),
   );
   return parts.length === 0 ? undefined : `Not shown: ${enumerate(parts)}.`;
 }

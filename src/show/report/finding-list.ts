@@ -2,6 +2,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count } from '../../base/foundation/words.ts';
+import { findingName } from '../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import { ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
 import { entryOf } from '../../plan/review/plan.ts';
@@ -90,7 +91,7 @@ function statementsOn({ findings, workload }: Subject, report: Report): readonly
   const found = sortBy(findings, urgencyOf).map((finding) => {
     const saving = finding.id === 'over_requested' && freedBytes > 0 ? savingAside(freedBytes, report) : '';
     return {
-      title: finding.title.replace(/^./, (letter) => letter.toUpperCase()),
+      title: findingName(finding).replace(/^./, (letter) => letter.toUpperCase()),
       text: `${finding.numbers}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`,
     };
   });

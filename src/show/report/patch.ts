@@ -134,7 +134,7 @@ export function cautionNotes(
     risky.length > 0 &&
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep these limits and their requests, use --raise-limits instead of --limits.`,
     leaks.length > 0 &&
-      `Left out, because raising a leak's request saves no pod or evicts others (see --include-leaks): ${namesOf(leaks)}.`,
+      `Left out, because they keep growing, and a higher request saves no pod or evicts others (see --include-leaks): ${namesOf(leaks)}.`,
     ...exceptionNotes(review.workloads, review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,

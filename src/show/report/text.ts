@@ -182,14 +182,16 @@ function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readon
   }
 }
 
-/** The status is the last column. A pipe keeps the released columns, and the status "Ready". */
+const pipedStatuses = { ...planStatuses, fix_the_code: 'Fix the code' } as const;
+
+/** The status is the last column. A pipe keeps the released columns, and the released names of the statuses. */
 export function columnsOf(review: ScopedReview, isPiped = false): readonly Column<WorkloadReview>[] {
   const columns = isPiped ? workloadColumns : workloadColumns.flatMap((column) => forPeople(column, review));
   if (review.source === 'snapshot') return columns;
   const text = (workload: WorkloadReview): string => {
     const entry = entryOf(workload, review);
     if (entry === undefined) return '';
-    return isPiped ? planStatuses[entry.status] : statusName(entry);
+    return isPiped ? pipedStatuses[entry.status] : statusName(entry);
   };
   // The short form of a recommendation has no room for the reason why there is none.
   const shortText = (workload: WorkloadReview): string =>

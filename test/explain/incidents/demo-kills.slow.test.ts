@@ -52,7 +52,7 @@ it('says how often a workload was killed', async () => {
 
 it('advises no higher limit for a leak', async () => {
   const explained = await run('evictions search/indexer');
-  expect(explained).toMatch(/Fix its leak of \d+Mi an hour/);
+  expect(explained).toMatch(/It keeps growing by \d+Mi an hour/);
   expect(explained).not.toMatch(/raise/i);
 });
 
@@ -98,7 +98,9 @@ it('answers a name with its kills, its week and the limit to set', async () => {
 });
 
 it('has a step for a leak, and for a kill of an earlier pod', async () => {
-  expect((await screen('indexer')).stdout).toMatch(/leaks \d+Mi an hour[\s\S]*^do [\s\S]*heap dump/m);
+  expect((await screen('indexer')).stdout).toMatch(
+    /keeps growing by \d+Mi an hour[\s\S]*^do [\s\S]*heap dump/m,
+  );
   expect((await screen('sessions')).stdout).toMatch(
     /^killed +Container app of sessions-[\s\S]* The\s+node\s+ran\s+out\s+of\s+memory[\s\S]*^do +Find and limit the system service/m,
   );

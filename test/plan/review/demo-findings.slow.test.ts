@@ -255,7 +255,7 @@ describe('protect on the demo cluster', () => {
     const { changes, notes } = await protect('-n', 'search', '--workload', 'indexer');
     expect(named('search/indexer').recommendedRequestBytes).toBe(mi(4608));
     expect(changes).toMatchObject([{ newRequestBytes: mi(4608), newPriorityClass: null }]);
-    expect(notes.join()).toContain('Find the memory leak of indexer first');
+    expect(notes.join()).toContain('First find out why the memory of indexer keeps growing');
     expect(notes.join()).toContain('some pods of indexer would no longer fit on the same node');
     expect(notes.join()).not.toContain('no request or priority is enough');
   });

@@ -43,7 +43,9 @@ describe.each([
 test('the finding of a leak advises a request only if the plan has one', () => {
   const { report, snapshot } = samplePlan({ api: leaking });
   for (const { workloads } of [reviewDocument(report, 0), workloadListOf(snapshot, {})])
-    expect(workloads[0]?.findings[0]?.remedy).toBe('find the leak, because no request or limit stops it');
+    expect(workloads[0]?.findings[0]?.remedy).toBe(
+      'ask its owner whether it is a leak, or a cache that needs a bound or more room',
+    );
   expect(reviewDocument({ ...report, includesLeaks: true }, 0).workloads[0]?.findings[0]?.remedy).toContain(
     '2048Mi',
   );

@@ -283,7 +283,7 @@ describe('the plan for the demo cluster', () => {
     const statuses = statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 })));
     const names = text.match(/(?<=^ {2})\S+(?= .*→)/gm) ?? [];
     expect(names.filter((name) => statuses[name] !== 'ready')).toEqual(['media/transcoder']);
-    const rest = /^Not shown: [^.]*/m.exec(text)?.[0].replace('a leak', '1') ?? '';
+    const rest = /^Not shown: [^.]*/m.exec(text)?.[0].replace(/\S+, which keeps growing/, '1') ?? '';
     const hidden = (rest.match(/\d+/g) ?? []).reduce((sum, number) => sum + Number(number), 0);
     expect(text.match(/^ {2}\S+\//gm)).toHaveLength(Object.keys(statuses).length - hidden);
   });
@@ -328,7 +328,7 @@ describe('the plan for the demo cluster', () => {
       (await run(['review'], terminal)).stdout +
       (await run(['review', 'indexer', 'captions'], terminal)).stdout;
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-      /search\/indexer .{0,30}OOM kills; leaks \d+Mi an hour.*media\/captions .{0,30}a lower request would /,
+      /search\/indexer .{0,30}OOM kills; it keeps growing by \d+Mi an hour.*media\/captions .{0,30}a lower request would /,
     );
     expect(stdout.split('\n').filter((line) => line.length > columns && !line.includes('kubectl'))).toEqual(
       [],
@@ -437,7 +437,7 @@ describe('the command and the page agree', () => {
       expect(shortUnits(text).replaceAll(/\s+/g, ' ')).toContain('It reached its memory limit of 512Mi');
   });
 
-  test('that a leak needs a fix, not a higher limit', async () => {
+  test('that growth needs its owner, not a higher limit', async () => {
     const page = await pageWith('#/kills/search/indexer', 'OOM-KILLED');
     const killed = await screen('evictions', 'search/indexer');
     expect(killed).toMatch(/^OOM-KILLED: search\/indexer/);
@@ -446,7 +446,7 @@ describe('the command and the page agree', () => {
       await screen('search/indexer'),
       String(await page.locator('main').textContent()),
     ]) {
-      expect(text).toMatch(/leak/);
+      expect(text).toMatch(/keeps growing.*whether it is a leak/s);
       expect(text).not.toMatch(/raise|--limits=/i);
     }
   });

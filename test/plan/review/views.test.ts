@@ -39,7 +39,7 @@ describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
     expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 pinned');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
     expect(screen.replaceAll('\n', ' ')).toContain(
-      'Not shown: 2 raises, 2 reductions and a leak in shop/leaking.  apply',
+      'Not shown: 2 raises, 2 reductions and shop/leaking, which keeps growing.  apply',
     );
   });
 
@@ -96,7 +96,7 @@ describe('the list of changes', () => {
 
   test('gives the reasons of held changes if it is short', () => {
     expect(screenOf(reportOf({ leaking }))).toMatch(
-      /^Fix the code\n {2}shop\/leaking .* stays .* leaks 100Mi/m,
+      /^Keeps growing\n {2}shop\/leaking .* stays .* it keeps growing by 100Mi/m,
     );
   });
 

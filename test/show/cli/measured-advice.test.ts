@@ -168,9 +168,11 @@ describe('kills since the last rollout', () => {
   });
 });
 
-test("a leak's step on a calm node is to find the leak", async () => {
+test('the step for growth on a calm node is to ask its owner', async () => {
   const shown = await screen('apps/reloader', '--verbose');
-  expect(shown).toContain('do Ask its owner to find the leak');
+  expect(shown).toContain(
+    'do Ask its owner whether it is a leak, or a cache that needs a bound or more room.',
+  );
   expect(shown).not.toMatch(/kubectl (set resources|patch)/);
 });
 

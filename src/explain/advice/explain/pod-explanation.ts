@@ -13,6 +13,7 @@ import {
   type WorkloadSummary,
 } from '../../../rank/ranking/snapshot.ts';
 import { exceptionText } from '../../sizing/exceptions.ts';
+import { growthText } from '../../sizing/growth-text.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import {
   comparedValues,
@@ -133,7 +134,7 @@ function workloadCautions(summary: WorkloadSummary | undefined): readonly string
   const limitBytes = limitToRaise(summary);
   return sentences(
     leak !== undefined &&
-      'The memory use of its workload grows like a leak. Fix that first: a higher priority would only evict healthy pods.',
+      `Its workload ${growthText(leak)}, so a higher priority would only evict other pods.`,
     summary.exception !== undefined &&
       `Its workload has an exception, which advice for one pod may exceed: ${exceptionText(summary)}`,
     limitBytes !== undefined &&

@@ -40,7 +40,7 @@ interface KnownSpec {
   readonly bounds?: NamespaceBounds | undefined;
 }
 
-/** A restart for a container that grows, and a higher limit if the review recommends one. A higher limit doesn't fix a leak. */
+/** A restart for a container that grows, and a higher limit if the review recommends one. Growth that may be a leak gets no higher limit. */
 export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownSpec): readonly Action[] {
   const { pod } = found.ranked;
   if (snapshot.isPast || pod.isDoubted) return [];
@@ -48,7 +48,7 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
   const summary = summaryOfPod(found.ranked, snapshot);
   const isLeaking = summary?.leak !== undefined;
   const restart = isLeaking
-    ? 'restarts its pods before the kernel kills them. It leaks, so take a heap dump first: a higher limit only delays the kill'
+    ? 'restarts its pods before the kernel kills them. Take a heap dump first, so that its owner can see why it keeps growing'
     : `if it leaks: restarts its pods before the kernel kills them. ${cautions.restart}`;
   if (danger?.wantedLimitBytes !== undefined) return makeRoom(pod, danger.wantedLimitBytes, snapshot);
   const needsLimit = danger !== undefined || (summary !== undefined && wasKilled(summary));

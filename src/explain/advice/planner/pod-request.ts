@@ -8,6 +8,7 @@
 
 import type { FoundPod, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
+import { growthStep } from '../../sizing/growth-text.ts';
 import type { RankOnNode } from '../nodes/node-order.ts';
 import { placesAfter } from '../remedies/counterfactuals.ts';
 import { coveringRequestOfPod, highestUsage, summaryOfPod } from '../remedies/covering-request.ts';
@@ -25,7 +26,7 @@ export interface HelpfulRequest {
 }
 
 export const obstacleTexts = {
-  leak: 'No request helps for long: its memory grows until it is restarted. Fix the leak, or set a memory limit.',
+  leak: `No request is advised, because it keeps growing and has no limit: ${growthStep}.`,
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
   nodes:
     'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Move other pods off the full ones, or use a DaemonSet for each node pool.',

@@ -147,7 +147,7 @@ export function* planInSteps(
     notes: sentences(
       evicted.length > 0 && `Would be evicted: ${podNames(evicted)}.`,
       leaking.length > 0 &&
-        `Find the memory leak of ${enumerate(leaking)} first. A leak gets no higher priority, which would evict healthy pods, and a higher request only if a limit stops its growth.`,
+        `First find out why the memory of ${enumerate(leaking)} keeps growing. Such a workload gets no higher priority, which would evict healthy pods, and a higher request only if a limit stops its growth.`,
       ...withheldRequests(after, summaries, snapshot),
       rows.length + reserved.length === 0 && chosen.length > 0 && 'No request or priority needs to change.',
       rows.length > 0 &&

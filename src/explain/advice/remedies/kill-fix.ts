@@ -1,9 +1,10 @@
 /** The fix for a container's OOM kills. Alerts, commands and the page all get it from here. */
 
-import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
+import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../../../base/kubelet/kill-cause.ts';
 import type { ShortageCause } from '../../../rank/cluster/cluster.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import type { Margin } from '../../sizing/margin.ts';
@@ -47,8 +48,7 @@ export function killFix(
   const { summary } = sizing;
   const { limitBytes = Infinity, wantedLimitBytes, isPodLimit } = kill;
   const cause = killCause(kill);
-  if (summary?.leak !== undefined)
-    return `Fix its leak of ${readableBytes(summary.leak.growthBytesPerHour)} an hour. More memory only delays the kill.`;
+  if (summary?.leak !== undefined) return growthAdvice(summary.leak);
   if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
   // The kills of a rare peak are not among the killed containers.
   if (summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container))

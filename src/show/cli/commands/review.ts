@@ -109,7 +109,7 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 More options:
-  --include-leaks              also raise a leak's request if that helps no pod
+  --include-leaks              also raise all workloads that keep growing
   --include-memory-autoscaled  also size workloads that are scaled on memory
 
 Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,

@@ -125,7 +125,7 @@ function benefitOf(edited: readonly Proposal[]): readonly string[] {
 
 /** Why the peak is not what the workload needs. Undefined if it is. */
 function cutOffText(review: WorkloadReview): string | undefined {
-  if (review.leak !== undefined) return 'It leaks, so it outgrows any request.';
+  if (review.leak !== undefined) return 'It keeps growing, so it may outgrow this request too.';
   return keptLimitText(review) && 'Its limit cut off that peak, and stays.';
 }
 

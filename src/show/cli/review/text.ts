@@ -2,6 +2,7 @@
 
 import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
+import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { poolTable, tableNotes } from '../../answers/pool-table.ts';
@@ -83,7 +84,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     findings: titled(
       `Findings: ${found.length}${layout.isFolded ? inWindow(report) : ''}`,
       found.flatMap(([subject, finding]) => [
-        `${layout.colors.cyan(finding.title)}: ${printable(subject)}`,
+        `${layout.colors.cyan(findingName(finding))}: ${printable(subject)}`,
         ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),
         ...wrap(`→ ${remedyText(finding)}`, layout, { indent: 4, hang: 2 }),
       ]),

@@ -34,7 +34,7 @@ const silences: Readonly<Record<SilentWorkload['reason'], string>> = {
   unmeasured: 'The query for the time over the request failed',
   continuing: 'Over the request now, but not for long enough',
   no_request: 'No request',
-  leak: 'A leak, which the alerts about OOM kills report',
+  leak: 'Keeps growing, which the alerts about OOM kills report',
   label: 'Opted out',
   ignored: 'Ignored in the settings',
   disabled: 'The alert is turned off',

@@ -15,7 +15,9 @@ import type { PodVerdict } from '../../../explain/dangers/pod-verdict.ts';
 import { runawayOf } from '../../../explain/dangers/steps.ts';
 import { spanText, subjectName } from '../../../explain/dangers/wording.ts';
 import { momentOf, type PodEnd } from '../../../explain/incidents/pod-end.ts';
+import { growthStep, growthText } from '../../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
+import { noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import { hasRole, ownerNameOf } from '../../../rank/cluster/role.ts';
 import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -163,9 +165,8 @@ export function weekLines(
   if (leak === undefined) return field(week, drawn(hours, ofWeek), layout);
   // Drawn over a week, the restarts of a leak would merge into a flat line.
   const lastHours = hours?.slice(-chartWidth);
-  const growth = `leaks ${readableBytes(leak.growthBytesPerHour)} an hour`;
   return [
-    ...field(lastHours ? `${lastHours.length} h` : 'leak', drawn(lastHours, growth), layout),
+    ...field(lastHours ? `${lastHours.length} h` : 'trend', drawn(lastHours, growthText(leak)), layout),
     ...field(week, ofWeek, layout),
   ];
 }
@@ -251,12 +252,7 @@ export function adviceLines(facts: PodFacts, layout: Layout): string[] {
       ...(step.kind === 'set_memory' || explained.limitActions.length > 0 ? [] : laterLines),
     ];
   }
-  if (leak !== undefined)
-    return field(
-      'do',
-      'Ask its owner to find the leak with a heap dump. More memory only delays its end.',
-      layout,
-    );
+  if (leak !== undefined) return field('do', noteSentence(growthStep), layout);
   const { entry, refusal } = plannedRaise(found, snapshot) ?? {};
   if (refusal && entry?.status === 'set_elsewhere' && isRaise) return field('do', refusal, layout);
   const [kill] = facts.kills;

@@ -31,7 +31,7 @@ export const excessGauges = {
   }),
   workloadLeakKills: workload({
     name: 'evictrank_workload_leak_oom_kills',
-    help: 'OOM kills in the window of a workload that leaks memory. Absent once their cause is fixed.',
+    help: 'OOM kills in the window of a workload that keeps growing. Absent once their cause is fixed.',
     samples({ summary: { leak, oomKills, areKillsFixed } }, add) {
       if (leak !== undefined && oomKills && !areKillsFixed) add(oomKills);
     },
@@ -66,7 +66,7 @@ export const excessGauges = {
   workloadExcessNote: workload({
     name: 'evictrank_workload_excess_info',
     labels: ['note'],
-    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and leaks, requests nothing, is autoscaled on memory, holds mostly page cache, has got worse in the last day, or keeps returning to twice its request. It also says why a raise is held back, or what must come with it.',
+    help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and keeps growing, requests nothing, is autoscaled on memory, holds mostly page cache, has got worse in the last day, or keeps returning to twice its request. It also says why a raise is held back, or what must come with it.',
     samples({ summary, entry }, add) {
       const note = excessNote(summary, entry);
       if (note !== undefined) add(1, note);

@@ -61,7 +61,7 @@ export const workloadGauges = {
   }),
   workloadMemoryLeak: workload({
     name: 'evictrank_workload_memory_leak_bytes',
-    help: 'Hourly growth of the working set of a pod. Only if it grows like a leak.',
+    help: 'Hourly growth of the working set of a pod. Only if it keeps growing, as a leak or a cache without a bound does.',
     samples: ({ leak }, add) => add(leak && Math.round(leak.growthBytesPerHour)),
   }),
   workloadException: workload({

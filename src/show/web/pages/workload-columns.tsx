@@ -1,5 +1,6 @@
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import { findingName } from '../../../explain/sizing/growth-text.ts';
 import {
   heldRequestText,
   keepsRequest,
@@ -31,11 +32,11 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   const [first, ...others] = findings;
   const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
   if (first === undefined) return <span class="small">{doubt}</span>;
-  const rest = others.map(({ title }) => ` Also ${title}.`).join('');
+  const rest = others.map((other) => ` Also ${findingName(other)}.`).join('');
   return (
     <details class="finding">
       <summary>
-        {capitalized(first.title)}
+        {capitalized(findingName(first))}
         {others.length > 0 && <span class="minor"> +{others.length}</span>}
       </summary>
       <span class="small">

@@ -1,14 +1,18 @@
-/** Separates a rare peak, and the OOM kills that ended it, from the history that sizes a workload. */
-import type { RarePeak } from '../../rank/cluster/workload-figures.ts';
+/** Separates the highest peak, and the OOM kills that ended it, from a workload's other days. */
+
+import type { OtherDays, RarePeak } from '../../rank/cluster/workload-figures.ts';
 import { higherHours, highest } from '../../rank/ledger/hour-rows.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { PastFacts, WorkloadHistory } from './history.ts';
+import { summarizeHourlyPeaks } from './hourly-peaks.ts';
 import { type Margin, withMargin } from './margin.ts';
-import { findRareEpisodes, type PeakFacts, usualPeakOf } from './rare-peak.ts';
+import { findRareEpisodes, type PeakFacts, usualPeakOf, withoutEpisodes } from './rare-peak.ts';
 import { limitAfterKill } from './recommendation.ts';
 
 /** Kills in several of the last this many hours are a crash loop that continues, and no past accident. */
 const recentHours = 12;
+/** A shorter history has no whole day next to that of its peak. */
+const minHoursForOtherDays = 48;
 
 interface OrdinaryDays {
   /** These facts still count all OOM kills, but derive no amount from those of the rare peak. */
@@ -65,4 +69,18 @@ export function findOrdinaryDays(
       isUnlimited: isUnlimited?.() === true,
     },
   };
+}
+
+/** Measures the days without the highest peak, whether or not that was rare. Returns undefined if there are none. */
+export function findOtherDays(
+  { hours = [], firstHour = 0 }: Pick<WorkloadHistory, 'hours' | 'firstHour'>,
+  margin: Margin,
+): OtherDays | undefined {
+  const hasData = (bytes: number): boolean => bytes >= 0;
+  if (hours.findLastIndex(hasData) - hours.findIndex(hasData) + 1 < minHoursForOtherDays) return undefined;
+  const place = hours.lastIndexOf(highest(hours));
+  const others = summarizeHourlyPeaks(withoutEpisodes(hours, [place]), undefined);
+  if (!others?.peakBytes) return undefined;
+  const { peakBytes } = others;
+  return { peakHour: firstHour + place, peakBytes, requestBytes: withMargin(peakBytes, margin, others) };
 }

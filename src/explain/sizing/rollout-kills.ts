@@ -21,10 +21,12 @@ export function findRolloutKills(
   if (newest === undefined || !current.includes(newest) || !isService(newest)) return undefined;
   // A resize in place starts a template too, but keeps the ReplicaSet.
   const { kind, name } = newest.spec.creator;
-  const released = kind === 'ReplicaSet' ? all.filter(({ spec }) => spec.creator.name === name) : [newest];
+  const isRollout = kind === 'ReplicaSet';
+  const released = isRollout ? all.filter(({ spec }) => spec.creator.name === name) : [newest];
   const earlier = all.filter((template) => !released.includes(template));
   const kills = released.flatMap(killsOf);
-  if (kills.reduce((sum, { count }) => sum + count, 0) < minKills) return undefined;
+  const killCount = kills.reduce((sum, { count }) => sum + count, 0);
+  if (killCount < minKills) return undefined;
   const peaksOf = (templates: readonly Template[]): number[] =>
     templates
       .map(({ podPeaks }) => listHours(podPeaks, window))
@@ -38,5 +40,5 @@ export function findRolloutKills(
   );
   if (calmPeaks.length < minCalmHours) return undefined;
   const firstKillMs = kills.reduce((first, { atMs }) => Math.min(first, atMs), Infinity);
-  return { rolloutHour, firstKillMs, calmPeakBytes: highest(calmPeaks) };
+  return { rolloutHour, isRollout, kills: killCount, firstKillMs, calmPeakBytes: highest(calmPeaks) };
 }

@@ -3,8 +3,8 @@
 import { sentences } from '../../base/foundation/words.ts';
 import { podTotalNote } from '../../explain/sizing/container-text.ts';
 import { growthAdvice } from '../../explain/sizing/growth-text.ts';
-import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
+import { ownerQuestion, questionText } from '../../explain/sizing/owner-question.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
@@ -12,7 +12,6 @@ import {
   ordinaryEntry,
   type PlanEntry,
 } from '../../explain/sizing/plan-entry.ts';
-import { largeRaiseNote, rarePeakNote } from '../../explain/sizing/rare-peak-text.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import type { LastingShare } from '../../rank/cluster/workload-figures.ts';
 import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
@@ -20,16 +19,15 @@ import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return growthAdvice(summary.leak);
-  const large = largeRaiseOf(summary);
-  if (large !== undefined) return noteSentence(largeRaiseNote(large));
+  const question = ownerQuestion(summary);
+  if (question?.largeRaise) return questionText(question);
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const total = hasAmount && podTotalNote(advisedChange(entry).containers);
-  const rare = rarePeakNote(summary);
   return (
     sentences(
       total && noteSentence(total),
       entry && raiseNote(ordinaryEntry(entry), summary),
-      rare ? noteSentence(rare) : causeNote(summary),
+      question ? questionText(question, question.stepAfterChange) : causeNote(summary),
     ).join(' ') || undefined
   );
 }

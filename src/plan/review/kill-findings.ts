@@ -1,8 +1,10 @@
 /** What a review says about OOM kills. */
 
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
-import { enumerate } from '../../base/foundation/words.ts';
+import { count, enumerate } from '../../base/foundation/words.ts';
 import { causeByProof, type KillProof, killProof } from '../../base/kubelet/kill-cause.ts';
+import { limitToSet } from '../../explain/advice/remedies/kill-fix.ts';
+import { changeName } from '../../explain/advice/words/kill-wording.ts';
 import { killedNeedBytes } from '../../explain/sizing/gate.ts';
 import type { KilledContainer } from '../../explain/sizing/history.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
@@ -77,21 +79,30 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
  * Names a limit at which the workload was killed and that its patch doesn't raise, with the remedy. Undefined if there is none.
  */
 export function keptLimitText(workload: SizedWorkload): string | undefined {
-  const { containers, podLevel, isLimitRaised, areKillsFixed, recommendation, leak } = workload;
+  const { containers, podLevel, isLimitRaised, areKillsFixed, recommendation, leak, margin } = workload;
+  const raiseByHand = (bytes: number): string => `raise it to ${formatMebibytes(bytes)} by hand`;
   const byHand = workload.killedContainers?.find((one) => one.byHand && one.limitBytes);
-  if (byHand !== undefined)
-    return `${formatMebibytes(byHand.limitBytes ?? 0)} for ${byHand.byHand === 'init' ? byHand.name : 'the pod'}; raise it by hand`;
+  if (byHand?.limitBytes !== undefined)
+    return `${formatMebibytes(byHand.limitBytes)} for ${byHand.byHand === 'init' ? byHand.name : 'the pod'}; ${raiseByHand(limitAfterKill(byHand.limitBytes, margin))}`;
   const limitBytes = killedNeedBytes(workload);
   if (limitBytes === undefined || isLimitRaised || areKillsFixed) return undefined;
   const parts = podLevel ? [podLevel] : containers;
   if (parts.some((one) => (one.recommendedLimitBytes ?? 0) > (one.limitBytes ?? 0))) return undefined;
-  const remedy =
-    leak !== undefined
-      ? 'it keeps growing'
-      : recommendation.requestBytes !== undefined && parts.some(({ isRaiseHeld }) => isRaiseHeld)
-        ? `it needs ${formatMebibytes(recommendation.requestBytes)} per pod: add --raise-limits`
-        : 'raise it by hand';
-  return `${formatMebibytes(limitBytes)}${workload.rolloutKills ? ' since its last rollout' : ''}; ${remedy}`;
+  const { rolloutKills } = workload;
+  const limit = `${formatMebibytes(limitBytes)}${rolloutKills ? ` since its last ${changeName(rolloutKills)}` : ''}`;
+  if (leak !== undefined) return `${limit}; it keeps growing`;
+  const { requestBytes: recommendedRequestBytes } = recommendation;
+  if (recommendedRequestBytes !== undefined && parts.some(({ isRaiseHeld }) => isRaiseHeld))
+    return `${limit}; it needs ${formatMebibytes(recommendedRequestBytes)} per pod: add --raise-limits`;
+  const summary = { ...workload, recommendedRequestBytes };
+  return `${limit}; ${raiseByHand(limitToSet(stillKilled(workload)?.name, limitBytes, { summary, margin }))}`;
+}
+
+/** Counts the kills for a row of the review. If they began after a rollout, it counts those, and says so. */
+export function killCountText({ oomKills = 0, rolloutKills }: SizedWorkload): string {
+  return rolloutKills
+    ? `${count(rolloutKills.kills, 'OOM kill')} since its last ${changeName(rolloutKills)}`
+    : count(oomKills, 'OOM kill');
 }
 
 /** The container that is still killed at the limit in its spec, if any. */

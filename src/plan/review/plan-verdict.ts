@@ -4,16 +4,17 @@ import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { wasKilled } from '../../explain/sizing/gate.ts';
 import { growthStep, growthText } from '../../explain/sizing/growth-text.ts';
-import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
-import { largeRaiseNote, rarePeakNote } from '../../explain/sizing/rare-peak-text.ts';
+import { questionFacts } from '../../explain/sizing/owner-question.ts';
+import { flagNotePattern, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import type { RankedPod } from '../../rank/ranking/snapshot.ts';
-import { containerNeedText, keptLimitText } from './kill-findings.ts';
+import { containerNeedText, keptLimitText, killCountText } from './kill-findings.ts';
 import type { Offer } from './offers.ts';
 import { isSmall, type ReviewPatch } from './patch-plan.ts';
 import { correctionNotes, heldLimitNote, placeNote, withoutPodNote } from './plan-notes.ts';
 import { type RolloutNeeds, rolloutNotes } from './plan-room.ts';
 import type { WorkloadReview } from './review.ts';
+import { questionAbout } from './workload-sizing.ts';
 
 /** Why a change is not made. */
 export type Obstacle =
@@ -32,18 +33,23 @@ export interface Choice {
   readonly offer: Offer | undefined;
 }
 
+/** Such a note stays last, because the page and Grafana turn a flag at the end into a command. */
+const endsWithFlag = new RegExp(`^${flagNotePattern}$`);
+
 type Verdict = Pick<PlanEntry, 'status' | 'note' | 'ordinary'>;
 
 /** A rare peak needs its owner's decision, also if the ordinary days get a patch. */
 export function verdictOn(review: WorkloadReview, choice: Choice): Verdict | undefined {
   if (review.isStatic || review.exception?.isIgnored) return undefined;
-  if (review.largeRaise) return { status: 'needs_decision', note: largeRaiseNote(review.largeRaise) };
+  const question = questionAbout(review);
+  if (question === undefined) return verdictOnChange(review, choice);
+  const facts = questionFacts(question);
+  if (question.largeRaise) return { status: 'needs_decision', note: [...facts, question.step].join('; ') };
   const verdict = verdictOnChange(review, choice);
-  const rareNote = rarePeakNote(review);
-  if (rareNote === undefined) return verdict;
+  const steps = sentences(verdict?.note, question.stepAfterChange);
   return {
     status: verdict === undefined || verdict.status === 'ready' ? 'needs_decision' : verdict.status,
-    note: sentences(rareNote, verdict?.note).join('; '),
+    note: [...facts, ...(endsWithFlag.test(verdict?.note ?? '') ? steps.toReversed() : steps)].join('; '),
     ordinary: verdict ?? { status: 'ready', note: undefined },
   };
 }
@@ -126,7 +132,7 @@ function openLimitNote(
   offer: Offer | undefined,
 ): string | undefined {
   const need = containerNeedText(review);
-  if (need !== undefined) return `${count(review.oomKills ?? 0, 'OOM kill')}: ${need}`;
+  if (need !== undefined) return `${killCountText(review)}: ${need}`;
   const killing = keptLimitText(review);
   if (killing !== undefined) return `killed at ${killing}`;
   const { requestBytes: wantedBytes } = review.recommendation;

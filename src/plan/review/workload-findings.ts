@@ -1,13 +1,13 @@
-import { formatAmount, formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
-import { count } from '../../base/foundation/words.ts';
+import { count, sentences } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
 import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
 import { withMargin } from '../../explain/sizing/margin.ts';
-import { largeRaiseChoices, rareEventText, rarePeakRemedy } from '../../explain/sizing/rare-peak-text.ts';
+import { otherDaysText, rareEventText } from '../../explain/sizing/owner-question.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { timeOverText } from '../../explain/sizing/time-over.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
@@ -16,7 +16,7 @@ import { type ClassSubject, classFindings } from './class-findings.ts';
 import type { clusterFindings, Finding, FindingRule, nodeFindings } from './findings.ts';
 import { explainKills } from './kill-findings.ts';
 import { limitToRaiseOf } from './workload-amounts.ts';
-import type { SizedWorkload } from './workload-sizing.ts';
+import { questionAbout, type SizedWorkload } from './workload-sizing.ts';
 
 interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
   /** Pods of a lower QoS class on the workload's nodes that are within their request and yet evicted later. */
@@ -154,8 +154,8 @@ export const workloadFindings = {
       subject.usualPeakBytes !== undefined &&
       (subject.rarePeak !== undefined ||
         (!subject.recommendation.abstention && subject.recommendation.setBy === 'one_spike')) && {
-        numbers: `${rareEventText(subject)}; on other days, it peaks at ${formatAmount(subject.usualPeakBytes)}`,
-        remedy: rarePeakRemedy(subject),
+        numbers: `${rareEventText(subject)}; ${otherDaysText(subject.usualPeakBytes)}`,
+        remedy: questionAbout(subject)?.stepAfterChange ?? 'find out why it grew',
       },
   },
   guaranteed_low_priority: {
@@ -194,9 +194,11 @@ function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
 }
 
-function requestText({ recommendation, effect, largeRaise }: WorkloadSubject, limitBytes?: number): string {
+function requestText(subject: WorkloadSubject, limitBytes?: number): string {
+  const { recommendation, effect, largeRaise } = subject;
   const { requestBytes: bytes, abstention } = recommendation;
-  if (largeRaise) return largeRaiseChoices(largeRaise).join('; ');
+  const question = largeRaise && questionAbout(subject);
+  if (question) return sentences(question.otherDays, question.step).join('; ');
   if (abstention === 'too_large_for_nodes') return `${abstentions[abstention]}: use larger nodes`;
   if (abstention === 'impossible_peak') return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';

@@ -9,6 +9,7 @@ import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing
 import { noWorkloadHistory } from '../../explain/sizing/history.ts';
 import { type LargeRaise, largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
+import { type OwnerQuestion, ownerQuestion } from '../../explain/sizing/owner-question.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import type { RevisionNotes } from '../../explain/sizing/rollbacks.ts';
 import type { SetterLookup } from '../../rank/cluster/amount-setters.ts';
@@ -231,3 +232,10 @@ function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undef
 
 /** QoS class after the change if the containers are unknown. */
 const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 'Guaranteed' } as const;
+
+/** Returns the question for its owner, with the amounts of this review's settings. */
+export function questionAbout(workload: SizedWorkload): OwnerQuestion | undefined {
+  if (!workload.largeRaise && !workload.rarePeak) return undefined;
+  const { requestBytes: recommendedRequestBytes, abstention } = workload.recommendation;
+  return ownerQuestion({ ...workload, recommendedRequestBytes, abstention }, { margin: workload.margin });
+}

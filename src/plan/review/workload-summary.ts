@@ -10,7 +10,7 @@ import type { History, PastFacts } from '../../explain/sizing/history.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
-import { findOrdinaryDays } from '../../explain/sizing/ordinary-days.ts';
+import { findOrdinaryDays, findOtherDays } from '../../explain/sizing/ordinary-days.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
 import { isSteady } from '../../explain/sizing/steady-usage.ts';
@@ -61,7 +61,10 @@ export interface SizingParts {
 
 /** What follows from the hours of a workload. */
 interface Week
-  extends Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes' | 'rarePeak' | 'requestBytes' | 'excess'> {
+  extends Pick<
+    WorkloadSummary,
+    'hourly' | 'usualPeakBytes' | 'rarePeak' | 'otherDays' | 'requestBytes' | 'excess'
+  > {
   /** Hours since the workload last had usage. */
   readonly idleHours: number;
   /** True if it peaked over its request, and its largest container has no known limit. */
@@ -177,6 +180,7 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
   };
   const ordinary = hourly && findOrdinaryDays(past, today, rule.margin);
   const isOver = peaksOverRequest({ requestBytes, hourly });
+  const isUnlimited = isOver && facts.limitBytes === undefined && past.isUnlimited?.() === true;
   const week = {
     version,
     facts: ordinary?.facts ?? facts,
@@ -189,7 +193,8 @@ function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule)
             comesInRuns({ workload, family: history.familyOf?.(workload) }),
           )
         : undefined,
-    isUnlimited: isOver && facts.limitBytes === undefined && past.isUnlimited?.() === true,
+    isUnlimited,
+    otherDays: isUnlimited ? findOtherDays(past, rule.margin) : undefined,
     lastNode: past.lastNode,
     idleHours: hours ? hours.length - 1 - hours.findLastIndex((bytes) => bytes >= 0) : 0,
     usualPeakBytes: ordinary?.usualPeakBytes,
@@ -240,7 +245,8 @@ function summarize(
     initNeedBytes: initNeedBytes.get(workloadText(workload)),
     leak: facts.leak,
     ...(week.rarePeak && { rarePeak: week.rarePeak }),
-    ...(week.isUnlimited && !isSteady(week, tally.podPeaks) && { isUnbounded: true }),
+    ...(week.isUnlimited &&
+      !isSteady(week, tally.podPeaks) && { isUnbounded: true, otherDays: week.otherDays }),
     ...(facts.changedRequests && { changedRequests: facts.changedRequests }),
     peakBytes: hourly?.peakBytes,
     recommendedRequestBytes: undefined,

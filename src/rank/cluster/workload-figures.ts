@@ -69,6 +69,15 @@ export interface RarePeak {
   readonly isUnlimited: boolean;
 }
 
+/** A week without the hours around its highest peak. */
+export interface OtherDays {
+  /** The hour of the peak that is left out. */
+  readonly peakHour: number;
+  readonly peakBytes: number;
+  /** The request of one pod for these days: their peak plus the margin. */
+  readonly requestBytes: number;
+}
+
 /** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
 export type MissingEvidence =
   'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';

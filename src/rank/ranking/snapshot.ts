@@ -18,6 +18,7 @@ import type {
   KilledContainer,
   LeakTrend,
   Margin,
+  OtherDays,
   PlanEntry,
   SizingFacts,
 } from '../cluster/workload-figures.ts';
@@ -131,6 +132,8 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
   readonly leak: LeakTrend | undefined;
   /** Set if it peaked over its request, its usage is not steady, and its largest container has no known limit. */
   readonly isUnbounded?: true | undefined;
+  /** Only with `isUnbounded`, and two days of history. */
+  readonly otherDays?: OtherDays | undefined;
   /** The evidence for the cause of its OOM kills. */
   readonly killProof?: KillProof | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. Snapshot files don't have them. */
@@ -152,6 +155,10 @@ export interface WorkloadSummary extends Omit<SizingFacts, 'margin' | 'isLeaking
 export interface RolloutKills {
   /** The hour in which the pods of the last rollout were first measured. */
   readonly rolloutHour: number;
+  /** False if only a change is known, which may have been a resize in place. */
+  readonly isRollout: boolean;
+  /** The OOM kills since then. */
+  readonly kills: number;
   readonly firstKillMs: number;
   /** The peak of the hours without a kill before that rollout. */
   readonly calmPeakBytes: number;

@@ -7,26 +7,24 @@ import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import { sentences } from '../../base/foundation/words.ts';
 import { noteFor } from '../../explain/advice/remedies/review-step.ts';
 import { peakName } from '../../explain/advice/words/peak-name.ts';
-import { timesText } from '../../explain/advice/words/wording.ts';
 import { spanText } from '../../explain/dangers/wording.ts';
 import { containerChangesText, podTotalText } from '../../explain/sizing/container-text.ts';
 import { killedNeedBytes } from '../../explain/sizing/gate.ts';
 import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
-import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
+import {
+  type OwnerQuestion,
+  ownerQuestion,
+  questionFacts,
+  questionText,
+} from '../../explain/sizing/owner-question.ts';
 import {
   advisedChange,
   advisedTotalBytes,
+  noteSentence,
   ordinaryEntry,
   type PlanEntry,
   planStatuses,
 } from '../../explain/sizing/plan-entry.ts';
-import {
-  largePeakText,
-  largeRaiseStep,
-  ordinaryDaysText,
-  rareEventText,
-  rarePeakStep,
-} from '../../explain/sizing/rare-peak-text.ts';
 import { recommendRequest, type requestSetters } from '../../explain/sizing/recommendation.ts';
 import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
@@ -49,68 +47,67 @@ export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
 /**
  * Returns undefined if the workload can stay as it is, or nothing is known to help.
  * @param name is put into a step with an amount, for a view that has no title.
+ * @param evictedHours has the hour of each eviction for memory.
  */
 export function requestAdviceOf(
   summary: WorkloadSummary,
   snapshot: Snapshot,
   name?: string,
+  evictedHours: readonly number[] = [],
 ): AdviceInWords | undefined {
-  const question = ownerQuestionOf(summary, snapshot, name);
-  if (question !== undefined) return question;
+  const asked = ownerQuestionOf(summary, snapshot, name, evictedHours);
+  if (asked !== undefined) return asked;
   const advice = changeAdviceOf(summary, snapshot, name);
-  if (advice === undefined || !asksAboutRarePeak(summary)) return advice;
-  const notes = sentences(advice.note ?? undefined, `It ${rareEventText(summary)}.`, rarePeakStep(summary));
+  const question = datedQuestion(summary, snapshot, evictedHours);
+  if (advice === undefined || question === undefined) return advice;
+  const notes = sentences(advice.note ?? undefined, questionText(question, question.stepAfterChange));
   return { ...advice, note: notes.join(' ') };
 }
 
-/**
- * Returns the advice if it is only a question for the owner: about a large raise, or about a rare peak if the ordinary days need no change.
- * @param evictedHours has the hour of each eviction for memory.
- */
+/** Returns the advice if it is only a question for the owner: about a large raise, or about a rare peak if the ordinary days need no change. */
 export function ownerQuestionOf(
   summary: WorkloadSummary,
   snapshot: Snapshot,
-  name?: string,
+  name = 'it',
   evictedHours: readonly number[] = [],
 ): AdviceInWords | undefined {
-  const large = largeRaiseOf(summary);
-  if (large !== undefined) {
-    const { requestBytes } = large;
-    const evicted = evictedHours.length > 0 ? `, was evicted ${timesText(evictedHours.length)},` : '';
-    return {
-      step: decisionStep(requestBytes, summary, name),
-      requestBytes,
-      why: `It ${largePeakText(large)}${evicted} and has no known limit.`,
-      note: largeRaiseStep(large),
-    };
-  }
-  if (!asksAboutRarePeak(summary) || changeAdviceOf(summary, snapshot) !== undefined) return undefined;
-  const { peakHours = [], isUnlimited, hitLimit } = summary.rarePeak ?? {};
-  const peakHour = Math.max(...peakHours);
-  const hoursAgo = hourAt(snapshot.evaluatedAtMs) - peakHour;
-  const when = hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
-  // The last sample can be from the hour before the eviction.
-  const wasEvicted = !hitLimit && evictedHours.some((hour) => [0, 1].includes(hour - peakHour));
+  const question = datedQuestion(summary, snapshot, evictedHours);
+  if (question === undefined) return undefined;
+  const { largeRaise, isUnlimited, step } = question;
+  if (!largeRaise && changeAdviceOf(summary, snapshot) !== undefined) return undefined;
+  const request = summary.requestBytes ? formatMebibytes(summary.requestBytes) : 'no request';
+  const today = `it has ${request}${isUnlimited ? ', and no known limit' : ''}`;
+  const safeguard = isUnlimited && !largeRaise && 'a memory limit would stop it before it fills a node';
   return {
-    step: `${name ?? 'It'} ${rareEventText(summary, when)}${wasEvicted ? ', and was evicted' : ''}`,
-    requestBytes: undefined,
-    why: sentences(isUnlimited && 'It has no known limit.', ordinaryDaysText(summary)).join(' '),
-    note: rarePeakStep(summary),
+    step: `Decide how much ${name} should request`,
+    requestBytes: largeRaise?.requestBytes,
+    why: [today, ...questionFacts(question)].map(noteSentence).join(' '),
+    note: sentences(step, safeguard).map(noteSentence).join(' '),
   };
 }
 
-function decisionStep(
-  bytes: number | undefined,
-  { requestBytes }: WorkloadSummary,
-  name: string | undefined,
-): string {
-  const instead = requestBytes ? ` instead of ${formatMebibytes(requestBytes)}` : '';
-  const amount = bytes ? `${formatMebibytes(bytes)}${instead}` : 'more than its nodes have room for';
-  return `Decide whether to request ${amount}${name ? ` for ${name}` : ''}`;
+/** Returns the question with the age of its peak, and the eviction that ended that peak. */
+function datedQuestion(
+  summary: WorkloadSummary,
+  { evaluatedAtMs, requestMargin }: Snapshot,
+  evictedHours: readonly number[],
+): OwnerQuestion | undefined {
+  if (summary.isStatic || summary.exception?.isIgnored) return undefined;
+  const ageOf = (peakHour: number): string => {
+    const hoursAgo = hourAt(evaluatedAtMs) - peakHour;
+    return hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
+  };
+  const question = ownerQuestion(summary, { ageOf, margin: requestMargin });
+  if (question?.peakHour === undefined || summary.rarePeak?.hitLimit) return question;
+  const { peak, peakHour } = question;
+  // The last sample can be from the hour before the eviction.
+  const wasEvicted = evictedHours.some((hour) => [0, 1].includes(hour - peakHour));
+  return wasEvicted ? { ...question, peak: `${peak}, and was evicted` } : question;
 }
 
-function asksAboutRarePeak({ rarePeak, isStatic, exception }: WorkloadSummary): boolean {
-  return rarePeak !== undefined && !isStatic && !exception?.isIgnored;
+function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: string | undefined): string {
+  const instead = requestBytes ? ` instead of ${formatMebibytes(requestBytes)}` : '';
+  return `Decide whether to request ${formatMebibytes(bytes)}${instead}${name ? ` for ${name}` : ''}`;
 }
 
 /** Returns the advice, leaving out the part about a rare peak. */

@@ -18,7 +18,7 @@ import { timeOverText } from '../../explain/sizing/time-over.ts';
 import { type ChangeFigures, mostUrgentFirst } from '../../plan/review/change-order.ts';
 import { isNeverEvicted } from '../../plan/review/excess.ts';
 import { type FlaggedCut, flaggedCutOf } from '../../plan/review/flagged-cut.ts';
-import { containerNeedText } from '../../plan/review/kill-findings.ts';
+import { containerNeedText, killCountText } from '../../plan/review/kill-findings.ts';
 import { entryOf, planOf } from '../../plan/review/plan.ts';
 import { correctionNotes } from '../../plan/review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds } from '../../plan/review/plan-room.ts';
@@ -177,14 +177,16 @@ function causeText(change: Change, report: Report): string {
   const { entry, review, cut } = change;
   // If only some containers are killed, the plan's note names them and the flag.
   if (entry.killFix && !review.rarePeak && containerNeedText(review) === undefined)
-    return `${count(review.oomKills ?? 0, 'OOM kill')}; needs --raise-limits`;
+    return `${killCountText(review)}; needs --raise-limits`;
   const cache = cacheNote(review)
     ?.replace(/^./, (letter) => letter.toLowerCase())
     .replace(/\.$/, '');
   if (entry.status !== 'ready' && !cut) {
     const { oomKills = 0 } = review;
-    const kills = oomKills > 0 && !entry.note?.includes('kill') && count(oomKills, 'OOM kill');
-    return [...new Set(sentences(kills, entry.note, entry.heldRaiseNote, cache))].join('; ');
+    const { note = '', heldRaiseNote = '' } = entry;
+    const isSaid = note.includes(review.rolloutKills ? 'since its last' : 'kill');
+    const kills = oomKills > 0 && !isSaid && killCountText(review);
+    return sentences(kills, entry.note, !note.includes(heldRaiseNote) && heldRaiseNote, cache).join('; ');
   }
   const reason = entry.changeBytes < 0 || cut ? reductionReason(change, report) : raiseReason(change, report);
   return sentences(reason, ...correctionNotes(review), cache).join('; ');
@@ -205,15 +207,13 @@ function reductionReason({ review, entry: { changeBytes }, cut }: Change, report
 
 export const noRequestReason = 'no request';
 
-function raiseReason(
-  { review: { oomKills = 0, hourly, requestBytes }, evictions }: Change,
-  report: Report,
-): string {
+function raiseReason({ review, evictions }: Change, report: Report): string {
+  const { oomKills = 0, rolloutKills, hourly, requestBytes } = review;
   const harm = sentences(
-    oomKills > 0 && count(oomKills, 'OOM kill'),
+    oomKills > 0 && killCountText(review),
     evictions > 0 && count(evictions, 'eviction'),
   );
-  if (harm.length > 0) return `${harm.join(', ')}${inWindow(report)}`;
+  if (harm.length > 0) return `${harm.join(', ')}${rolloutKills && evictions === 0 ? '' : inWindow(report)}`;
   if (!requestBytes) return noRequestReason;
   const over = timeOverText(hourly);
   return over ? `over its request ${over}` : 'too close to its peak';

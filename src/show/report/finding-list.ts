@@ -7,6 +7,7 @@ import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import { ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
+import { questionAbout } from '../../plan/review/workload-sizing.ts';
 import { changeGroups, inWindow, reasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import type { Report } from './report.ts';
@@ -99,8 +100,9 @@ function statementsOn({ findings, workload }: Subject, report: Report): readonly
   if (cache) found.push({ title: 'Cache', text: cache });
   if (entry?.note === undefined) return found;
   const { note, killFix } = entry;
+  const said = (workload?.largeRaise && questionAbout(workload)?.step) || note;
   const isSaid = findings.some(
-    ({ id, remedy }) => id === 'leak_trend' || (id === 'oom_killed' && killFix) || remedy.includes(note),
+    ({ id, remedy }) => id === 'leak_trend' || (id === 'oom_killed' && killFix) || remedy.includes(said),
   );
   return isSaid ? found : [...found, { title: statusName(entry), text: `${note.replace(/\.$/, '')}.` }];
 }

@@ -173,7 +173,7 @@ function premiseOf(summary: WorkloadSummary): string {
     Boolean(oomKills),
     Boolean(leak),
     Boolean(rarePeak),
-    Boolean(largeRaiseOf(summary)),
+    largeRaiseOf(summary) ? (summary.otherDays?.requestBytes ?? true) : false,
     replicas > 0,
   ].join();
 }

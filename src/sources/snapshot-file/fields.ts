@@ -139,6 +139,7 @@ export const sameFields = {
     'excessTimeRatio',
     'peakRequestRatio',
   ],
+  otherDays: ['peakHour', 'peakBytes', 'requestBytes'],
   rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited'],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],

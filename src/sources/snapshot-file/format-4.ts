@@ -345,6 +345,7 @@ export interface StoredWorkload {
   readonly usualPeakBytes?: number | undefined;
   readonly rarePeak?: StoredRarePeak | undefined;
   readonly isUnbounded?: true | undefined;
+  readonly otherDays?: StoredOtherDays | undefined;
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;
@@ -364,6 +365,12 @@ export interface StoredWorkload {
   readonly confidence: 'high' | 'medium' | 'low' | undefined;
   readonly abstention: Abstention | undefined;
   readonly exception?: StoredException | undefined;
+}
+
+interface StoredOtherDays {
+  readonly peakHour: number;
+  readonly peakBytes: number;
+  readonly requestBytes: number;
 }
 
 interface StoredRarePeak {

@@ -129,6 +129,7 @@ function readWorkload(summary: StoredWorkload): WorkloadSummary {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && readHourlyPeaks(hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.otherDays && { otherDays: pick(summary.otherDays, sameFields.otherDays) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });

@@ -116,6 +116,7 @@ function storedWorkload(summary: WorkloadSummary): StoredWorkload {
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && pick(hourly, sameFields.hourly),
     leak: leak && pick(leak, sameFields.leak),
+    ...(summary.otherDays && { otherDays: pick(summary.otherDays, sameFields.otherDays) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });

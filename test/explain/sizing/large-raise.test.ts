@@ -3,6 +3,7 @@ import { planRequest } from '../../../src/explain/advice/planner/pod-request.ts'
 import { killFix } from '../../../src/explain/advice/remedies/kill-fix.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../../../src/explain/sizing/large-raise.ts';
+import { ownerQuestion } from '../../../src/explain/sizing/owner-question.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
 import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
 import { workloadListOf } from '../../../src/show/answers/workloads.ts';
@@ -31,28 +32,84 @@ test.each([
   expect(raise !== undefined).toBe(wantLarge);
 });
 
+const otherDays = { peakHour: 0, peakBytes: mi(4000), requestBytes: mi(4608) };
+
 test('the API, the alerts and the pod ask about a large raise, and the metrics keep its amount', () => {
-  const { snapshot } = samplePlan({ feed: { request: 1024, peak: 10_000, facts: { isUnbounded: true } } });
+  const { snapshot } = samplePlan({
+    feed: { request: 1024, peak: 10_000, facts: { isUnbounded: true, otherDays } },
+  });
   const [summary] = snapshot.workloads;
   const [node] = snapshot.nodes;
   const ranked = node?.pods[0];
   if (!summary || !node || !ranked) throw new Error('the sample has no pod');
-  const step = 'Find out why it grew. If it really needs that much, request 11500Mi per pod.';
-  const note = 'peaked at 9.8Gi and has no known limit: find out why it grew; if it really needs that much';
+  const step = 'Request 11500Mi if it needs its highest peak, or else 4608Mi.';
+  const paragraph = `It peaked at 9.8Gi. On other days, it peaks at 4000Mi. ${step}`;
+  const note =
+    'it peaked at 9.8Gi; on other days, it peaks at 4000Mi; request 11500Mi if it needs its highest peak, or else 4608Mi';
   expect(requestAdviceOf(summary, snapshot)).toMatchObject({
-    step: 'Decide whether to request 11500Mi instead of 1024Mi',
+    step: 'Decide how much it should request',
     note: step,
   });
   expect(workloadListOf(snapshot, {}).workloads).toMatchObject([
     { status: 'needs_decision', plannedRequestBytes: null, recommendedRequestBytes: mi(11_500) },
   ]);
-  expect(excessNote(summary, undefined)).toContain(note);
-  expect(killFix({ kill: { limitBytes: Infinity } }, { summary })).toBe(step);
+  expect(excessNote(summary, undefined)).toBe(paragraph);
+  expect(killFix({ kill: { limitBytes: Infinity } }, { summary })).toBe(paragraph);
   expect(planRequest({ ranked, node }, snapshot)).toEqual({ obstacle: 'large_raise' });
   const metrics = [...renderSnapshot(snapshot, 0)].join('');
   expect(metrics).toMatch(
     new RegExp(`^evictrank_workload_memory_recommended_request_bytes.* ${mi(11_500)}$`, 'm'),
   );
-  expect(metrics).toContain(`status="needs_decision",note="it ${note}`);
+  expect(metrics).toContain(`status="needs_decision",note="${note}"`);
   expect(metrics).not.toMatch(/^evictrank_workload_(advised_request|plan_change)_bytes/m);
+});
+
+const large = {
+  isUnbounded: true,
+  hourly: weekOf(500, 10_000),
+  requestBytes: mi(1024),
+  recommendedRequestBytes: mi(11_264),
+  otherDays,
+} as const;
+const rarePeak = { peakHours: [0], coveringRequestBytes: mi(11_264), hitLimit: false, isUnlimited: true };
+
+test.each([
+  {
+    name: 'other days that are about as high',
+    facts: { otherDays: { ...otherDays, peakBytes: mi(9500), requestBytes: mi(10_752) } },
+    wantStep: 'request 11264Mi if it needs that much, or else set a memory limit',
+  },
+  {
+    name: 'no other day',
+    facts: { otherDays: undefined },
+    wantStep: 'request 11264Mi if it needs that much, or else set a memory limit',
+  },
+  {
+    name: 'other days within the request',
+    facts: { otherDays: { ...otherDays, peakBytes: mi(500), requestBytes: mi(768) } },
+    wantStep: 'request 11264Mi if it needs its highest peak, or else keep 1024Mi',
+  },
+  {
+    name: 'a floor above the other days',
+    facts: { exception: { workload: 'shop/feed', reason: 'import', isIgnored: false, floorBytes: mi(5000) } },
+    wantStep: 'request 11264Mi if it needs its highest peak, or else 5000Mi',
+  },
+  {
+    name: 'a peak that fits no node',
+    facts: { recommendedRequestBytes: undefined, abstention: 'too_large_for_nodes' as const },
+    wantStep: 'use larger nodes if it needs its highest peak, or else request 4608Mi',
+  },
+  {
+    name: 'a rare peak above a raise',
+    facts: { rarePeak, usualPeakBytes: mi(2000), recommendedRequestBytes: mi(2304) },
+    wantStep: 'request 2304Mi, or 11264Mi if it needs its highest peak',
+  },
+  {
+    name: 'a rare peak above a large raise',
+    facts: { rarePeak, usualPeakBytes: mi(5000), recommendedRequestBytes: mi(5632) },
+    wantStep:
+      'request 5632Mi if it needs what it uses on other days, or 11264Mi if it needs its highest peak',
+  },
+])('the step has an amount for each answer with $name', ({ facts, wantStep }) => {
+  expect(ownerQuestion({ ...large, ...facts })?.step).toBe(wantStep);
 });

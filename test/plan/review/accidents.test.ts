@@ -427,7 +427,8 @@ async function output(...args: string[]): Promise<string> {
 }
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
-  const question = 'find out why it grew; if it really needs that much, request 12032Mi per pod';
+  const question =
+    'on other days, it peaks about as high; request 12032Mi if it needs that much, or else set a memory limit';
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
@@ -435,21 +436,23 @@ test('a large raise keeps its amount in JSON, and its findings ask the owner', (
 
 test('the screen of a large raise asks its owner', async () => {
   const shown = await output('apps/leak-and-rollouts');
-  expect(shown).toContain(
-    'Decide whether to request 12032Mi instead of 1024Mi for apps/leak-and-rollouts. It peaked at 10.7Gi, was evicted 3 times, and has no known limit.',
+  expect(shown).toMatch(
+    /^Decide how much apps\/leak-and-rollouts should request\. It has 1024Mi, and no known limit\. It peaked at 10\.7Gi \d+ h ago, and was evicted\. On other days, it peaks about as high\./,
   );
-  expect(shown).toContain('do Find out why it grew. If it really needs that much, request 12032Mi per pod.');
+  expect(shown).toContain('do Request 12032Mi if it needs that much, or else set a memory limit.');
 });
 
 test('a large raise does not hide the step for a killed sidecar', async () => {
   expect(await output('apps/large-with-killed-sidecar')).toContain(
-    'per pod. In either case, raise the limit of logs, which was OOM-killed.',
+    '; in either case, raise the limit of logs to 512Mi, because it was OOM-killed.',
   );
 });
 
 test('the review lists large raises, and asks for no nodes', async () => {
   const shown = await output('review');
-  expect(shown).toMatch(/apps\/replicas-leak-in-turn [^:]* has no known limit: find out why it grew/);
+  expect(shown).toMatch(
+    /apps\/replicas-leak-in-turn [^;]* it peaked at \S+; on other days, it peaks about as high; request \d+Mi if/,
+  );
   expect(shown).not.toMatch(/add (a|\d+) node|larger nodes|Memory is short/);
 });
 

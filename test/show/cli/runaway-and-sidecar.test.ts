@@ -58,16 +58,18 @@ async function screen(...args: string[]) {
 }
 const podOf = (namespace: string) => store.cluster.pods.find((pod) => pod.namespace === namespace);
 
-test('after a runaway, the workload and the review ask why it grew', async () => {
+test('after a runaway, the workload and the review ask its owner', async () => {
   const own = await screen('reporting/export-worker');
   expect(own).toMatch(
-    /^reporting\/export-worker grew to 12.7Gi once, 2 days ago, and was evicted. It has no known limit./,
+    /^Decide how much reporting\/export-worker should request. It has 1024Mi, and no known limit. It grew to 12.7Gi once, 2 days ago, and was evicted./,
   );
-  expect(own).toContain('which its request of 1024Mi covers.');
-  expect(own).toContain('do Find out why it grew. A memory limit would stop it before it fills a node.');
+  expect(own).toContain('On other days, it peaks at 788Mi.');
+  expect(own).toContain(
+    'do Keep 1024Mi, or request 14336Mi if it needs its highest peak. A memory limit would stop it before it fills a node.',
+  );
   const review = await screen('review');
   expect(review).toMatch(
-    /Needs a decision .*reporting\/export-worker 1024Mi stays 1270% it grew to 12.7Gi once/,
+    /Needs a decision .*reporting\/export-worker 1024Mi stays 1270% it grew to 12.7Gi once; on other days, it peaks at 788Mi; keep 1024Mi, or request 14336Mi if/,
   );
   expect(review).not.toMatch(/add (a|\d+) node/);
 });

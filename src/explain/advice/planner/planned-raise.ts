@@ -3,9 +3,8 @@
 import { sentences } from '../../../base/foundation/words.ts';
 import { ownerText } from '../../../rank/cluster/workload.ts';
 import type { FoundPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
-import { largeRaiseOf } from '../../sizing/large-raise.ts';
+import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
-import { rarePeakAdvice } from '../../sizing/rare-peak-text.ts';
 import { abstentions } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
@@ -36,8 +35,9 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   const bytes = (entry && advisedChange(entry).requestBytes) ?? 0;
   if (entry?.killFix || (bytes > (ranked.pod.requestBytes ?? 0) && !isUndecided))
     return { entry, requestBytes: bytes, refusal: undefined };
-  if (summary.rarePeak && !largeRaiseOf(summary) && !entry?.ordinary?.note)
-    return { entry, requestBytes: undefined, refusal: rarePeakAdvice(summary) };
+  const question = ownerQuestion(summary, { margin: snapshot.requestMargin });
+  if (question && !entry?.ordinary?.note)
+    return { entry, requestBytes: undefined, refusal: questionText(question) };
   const reason = snapshot.unplanned?.has(key)
     ? 'its workload changed after the last plan, and the next one will have its request'
     : (entry?.heldRaiseNote ?? entry?.note ?? reasonToStay(summary));

@@ -6,9 +6,9 @@ import type { ShortageCause } from '../../../rank/cluster/cluster.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
 import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
-import { largeRaiseOf } from '../../sizing/large-raise.ts';
+import type { RaiseFacts } from '../../sizing/large-raise.ts';
 import type { Margin } from '../../sizing/margin.ts';
-import { largeRaiseStep, ordinaryDaysText, rarePeakStep } from '../../sizing/rare-peak-text.ts';
+import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
@@ -31,7 +31,10 @@ export interface KillSizing {
 export function limitToSet(
   container: string | undefined,
   limitBytes: number,
-  { summary, margin = 'auto' }: KillSizing,
+  {
+    summary,
+    margin = 'auto',
+  }: { readonly summary?: RaiseFacts | undefined; readonly margin?: Margin | undefined },
 ): number {
   const { killedContainers = [], recommendedRequestBytes = 0, sparedBytes = 0 } = summary ?? {};
   const sized = killedContainers.filter((killed) => killed.limitBytes !== undefined && !killed.byHand);
@@ -50,9 +53,10 @@ export function killFix(
   const cause = killCause(kill);
   if (summary?.leak !== undefined) return growthAdvice(summary.leak);
   if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
+  const question = ownerQuestion(summary, sizing);
   // The kills of a rare peak are not among the killed containers.
-  if (summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container))
-    return `${ordinaryDaysText(summary)} ${rarePeakStep(summary)}`;
+  const isOfRarePeak = summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container);
+  if (question && (isOfRarePeak || (question.largeRaise && cause === 'node'))) return questionText(question);
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)
     return `Make room on ${node ?? 'its node'}, so that the resize to ${formatMebibytes(wantedLimitBytes)} is applied.`;
@@ -70,8 +74,6 @@ export function killFix(
 }
 
 function nodeFix(summary: WorkloadSummary | undefined): string {
-  const large = largeRaiseOf(summary);
-  if (large !== undefined) return largeRaiseStep(large);
   const { recommendedRequestBytes = 0, requestBytes = Infinity } = summary ?? {};
   return recommendedRequestBytes > requestBytes
     ? `Request ${formatMebibytes(recommendedRequestBytes)} per pod: the kernel kills pods over their request first. A higher limit does not help.`

@@ -48,8 +48,10 @@ export function leaksWithoutLimit(summary: WorkloadSummary | undefined): boolean
 
 export const failedChecks = {
   impossible_peak: abstentions.impossible_peak,
-  rare_peak: 'its peak is far above that of its other days, so find out why it grew',
-  large_raise: 'it has no known limit, and its peak is far above its request, so find out why it grew',
+  rare_peak:
+    'its peak is far above that of its other days, so its owner must decide whether it needs that much',
+  large_raise:
+    'it has no known limit, and its peak is far above its request, so its owner must decide whether it needs that much',
   too_large_for_nodes: abstentions.too_large_for_nodes,
 } as const;
 

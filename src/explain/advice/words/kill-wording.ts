@@ -3,7 +3,7 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { hourMs } from '../../../base/foundation/time.ts';
 import { periodText } from '../../../base/foundation/words.ts';
 import { type KillCause, type KillEvidence, killProof } from '../../../base/kubelet/kill-cause.ts';
-import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { RolloutKills, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
   limit: 'its limit',
@@ -22,6 +22,11 @@ export function systemRemedy(node: string): string {
   return `Find and limit the system service on ${node} that uses the memory.`;
 }
 
+/** Only a new ReplicaSet proves a rollout. Other pods may have been resized in place. */
+export function changeName({ isRollout }: RolloutKills): string {
+  return isRollout ? 'rollout' : 'change';
+}
+
 /** Dates the kills since a rollout. Earlier days may have had others. It has no count and no age, because it is also a label of a metric. */
 export function killsBeganText(
   summary: Pick<WorkloadSummary, 'rolloutKills'> | undefined,
@@ -31,7 +36,8 @@ export function killsBeganText(
   const period = (afterMs: number, beforeMs: number): string =>
     `${periodText({ after: new Date(afterMs).toISOString(), before: new Date(beforeMs).toISOString() })} UTC`;
   const rollout = period((rolloutHour - 1) * hourMs, rolloutHour * hourMs);
-  return `The OOM kills since its last rollout (${rollout}) began at ${period(firstKillMs, firstKillMs)}. In the day or more before that rollout, it had no kill, and peaked at ${readableBytes(calmPeakBytes)}.`;
+  const change = changeName(summary.rolloutKills);
+  return `The OOM kills since its last ${change} (${rollout}) began at ${period(firstKillMs, firstKillMs)}. In the day or more before that ${change}, it had no kill, and peaked at ${readableBytes(calmPeakBytes)}.`;
 }
 
 /** A sentence on the cause of a kill, which refers to the container as "it". */

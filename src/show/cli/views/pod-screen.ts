@@ -24,7 +24,7 @@ import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { unknownClassesOn } from '../../../rank/ranking/uncertain-order.ts';
 import type { ExplainedPod } from '../../answers/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
-import { type AdviceInWords, requestAdviceOf } from '../../answers/request-advice.ts';
+import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
 import { commandField, field, stepLines, verdictLines } from '../terminal/screen.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
@@ -198,6 +198,15 @@ export function startsWithReview(facts: PodFacts): boolean {
   );
 }
 
+/** A pod's screen has no lead about its workload, so the step of a question includes the facts. */
+function adviceOf({ workload: { summary }, snapshot }: PodFacts): AdviceInWords | undefined {
+  if (summary === undefined) return undefined;
+  const question = ownerQuestionOf(summary, snapshot);
+  return question
+    ? { ...question, note: `${question.why} ${question.note}` }
+    : requestAdviceOf(summary, snapshot);
+}
+
 export function adviceLines(facts: PodFacts, layout: Layout): string[] {
   const { explained, found, workload, verdict, snapshot } = facts;
   const { namespace, workload: owner } = found.ranked.pod;
@@ -219,7 +228,7 @@ export function adviceLines(facts: PodFacts, layout: Layout): string[] {
     ];
     return canReview(snapshot) ? commandField('in Git', kubectl(words, snapshot), layout) : [];
   }
-  const advice = workload.summary && requestAdviceOf(workload.summary, snapshot);
+  const advice = adviceOf(facts);
   const isRaise = (advice?.requestBytes ?? 0) > requestBytes;
   const reviewLines = (label: string): string[] =>
     advice === undefined

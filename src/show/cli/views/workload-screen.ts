@@ -109,13 +109,16 @@ function isBeingEnded({ level, danger }: PodVerdict): boolean {
 const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
 
 function adviceOf(facts: WorkloadFacts): AdviceInWords | undefined {
-  return questionOf(facts) ?? requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary));
+  return requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary), evictedHoursOf(facts));
 }
 
 /** If there is a question for the owner, it is the verdict, and its note is the step. */
-function questionOf({ summary, snapshot, evictions = [] }: WorkloadFacts): AdviceInWords | undefined {
-  const evictedHours = evictions.filter(isForMemory).map((end) => hourAt(momentOf(end) ?? 0));
-  return ownerQuestionOf(summary, snapshot, nameOf(summary), evictedHours);
+function questionOf(facts: WorkloadFacts): AdviceInWords | undefined {
+  return ownerQuestionOf(facts.summary, facts.snapshot, nameOf(facts.summary), evictedHoursOf(facts));
+}
+
+function evictedHoursOf({ evictions = [] }: WorkloadFacts): readonly number[] {
+  return evictions.filter(isForMemory).map((end) => hourAt(momentOf(end) ?? 0));
 }
 
 function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {

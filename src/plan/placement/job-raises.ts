@@ -3,9 +3,15 @@
  * The week has no count of a job's pods. So all pods that came or went around the end of that run are taken to be the job's.
  */
 import { hourAt } from '../../base/foundation/time.ts';
+import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
 import type { ScaledToZeroWorkload } from '../../rank/ranking/snapshot.ts';
 import { type Moment, podsAt, requestedOf } from './pool-moments.ts';
+
+/** Returns the request that the job's next run may have. That includes a large raise, to which its owner may still agree. */
+export function jobRaiseBytes(job: ScaledToZeroWorkload): number | undefined {
+  return largeRaiseOf(job)?.requestBytes ?? dueRaiseBytes(job);
+}
 
 export function withJobRaises(
   past: readonly Moment[],
@@ -15,7 +21,7 @@ export function withJobRaises(
   const addedBytes = new Map<Moment, number>();
   for (const job of jobs) {
     const { lastHour, requestBytes = 0 } = job;
-    const newBytes = dueRaiseBytes(job);
+    const newBytes = jobRaiseBytes(job);
     if (newBytes === undefined) continue;
     const around = [...past, now].filter(
       (one) => podsAt(one) > 0 && Math.abs(hourAt(one.atMs) - lastHour) <= 1,

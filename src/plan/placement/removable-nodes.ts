@@ -2,13 +2,13 @@
 
 import type { Steps } from '../../base/foundation/steps.ts';
 import { advisedChange } from '../../explain/sizing/plan-entry.ts';
-import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
 import type { ClusterCapacity, NodeNeed, Removal, RemovalLimit } from '../../rank/cluster/pool-figures.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
 import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
 import { rehearseRemoval } from '../rehearsal/removal.ts';
 import type { Pool } from './cluster-pools.ts';
+import { jobRaiseBytes } from './job-raises.ts';
 import { keptNodes, unknownZone, unplacedData } from './kept-nodes.ts';
 import { isDrained } from './node-pools.ts';
 import { constraintsOf, modelMaker, type PoolSnapshot, poolsOf, runsControlPlane } from './pool-model.ts';
@@ -97,17 +97,18 @@ export function withRemovals(
   }));
 }
 
+/** The owner may still agree to a large raise, so its room is kept too. */
 function changesOf({ plan, scaledToZero = [] }: PoolSnapshot): Changes {
   const changes = new Map<string, Change>();
   for (const [key, entry] of plan ?? []) {
     const { changeBytes, ...advised } = advisedChange(entry);
-    const requestBytes = entry.raiseByHandBytes ?? advised.requestBytes;
+    const requestBytes = entry.largeRaiseBytes ?? entry.raiseByHandBytes ?? advised.requestBytes;
     if (requestBytes !== undefined) changes.set(key, { requestBytes, isRaise: changeBytes >= 0 });
   }
   // The service's plan has only workloads with pods, but its alerts advise raises for the others too.
   for (const summary of scaledToZero) {
     const key = workloadText(summary.workload);
-    const requestBytes = dueRaiseBytes(summary);
+    const requestBytes = jobRaiseBytes(summary);
     if (requestBytes !== undefined && !plan?.has(key)) changes.set(key, { requestBytes, isRaise: true });
   }
   return changes;

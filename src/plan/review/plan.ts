@@ -200,7 +200,13 @@ function advisedPatchOf({ change, obstacle, offer }: Choice): ReviewPatch | unde
 
 type RoomFields = Pick<
   PlanEntry,
-  'lacksRoomIn' | 'heldRaiseNote' | 'rolloutNotes' | 'raiseByHandBytes' | 'furtherCut' | 'needsOtherRaise'
+  | 'lacksRoomIn'
+  | 'heldRaiseNote'
+  | 'rolloutNotes'
+  | 'raiseByHandBytes'
+  | 'largeRaiseBytes'
+  | 'furtherCut'
+  | 'needsOtherRaise'
 >;
 
 function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
@@ -212,6 +218,8 @@ function roomFields({ change, obstacle, needs, offer }: Choice): RoomFields {
     ...(needs?.raiseNames && { needsOtherRaise: true }),
     ...(notes.length > 0 && { rolloutNotes: notes }),
     ...(isByHand && isRaise(change) && { raiseByHandBytes: change.newRequestBytes }),
+    ...(obstacle?.kind === 'large' &&
+      change && { largeRaiseBytes: change.patchedBytes ?? change.newRequestBytes }),
     ...(isByHand && !isRaise(change) && { furtherCut: { requestBytes: change.newRequestBytes } }),
     ...(offer && { furtherCut: { requestBytes: offer.change.newRequestBytes, flag: offer.flag } }),
   };

@@ -212,6 +212,8 @@ export interface PlanEntry {
   readonly reachNotes?: readonly string[];
   /** The higher request of one pod, if it must be set by hand. */
   readonly raiseByHandBytes?: number;
+  /** The request of one pod if its owner agrees to a large raise. */
+  readonly largeRaiseBytes?: number;
   /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */
   readonly furtherCut?: { readonly requestBytes: number; readonly flag?: string };
   /** The workload's cut is safe only together with the raise of another workload, so no alert asks its team for it. */

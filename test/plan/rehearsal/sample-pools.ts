@@ -28,6 +28,8 @@ export interface SamplePod {
   cpu?: number;
   kind?: string;
   namespace?: string;
+  /** It has no limit, and its usage is not steady, so a large raise needs a decision. */
+  isUnbounded?: boolean;
 }
 
 export interface SampleNode extends Partial<NodeTraits> {
@@ -103,7 +105,11 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
   });
   const snapshot = {
     ...ranked,
-    workloads: ranked.workloads.map((workload) => ({ ...workload, oomKills: 0 })),
+    workloads: ranked.workloads.map((summary) => ({
+      ...summary,
+      oomKills: 0,
+      ...(specs.get(summary.workload.name)?.isUnbounded && { isUnbounded: true as const }),
+    })),
     poolTraits,
     poolWeek: {
       sampling: { requestsMs: 300_000, readTimesMs: new Map() },

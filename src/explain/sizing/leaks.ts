@@ -1,7 +1,7 @@
 /**
  * A workload counts as leaking if its usage grows steadily from one restart to the next, doubles over at least two days, or
- * grows by 60% within a week. Growth that levels off is no leak. If held memory is known, it must grow too. Usage alone
- * can't tell a leak from data that grows as fast.
+ * grows by 60% within a week. Growth that levels off, or only returns to an earlier level, is no leak. If held memory is
+ * known, it must grow too. Usage alone can't tell a leak from data that grows as fast.
  */
 import type { LeakTrend } from '../../rank/cluster/workload-figures.ts';
 
@@ -21,6 +21,8 @@ const minHoursUnbroken = 48;
 const unbrokenRiseRatio = 0.5;
 /** A cache fills more and more slowly. In the last quarter, a leak still grows at this share of its average rate. */
 const lateGrowthRatio = 0.6;
+/** If usage was higher for this many hours before, the growth is a refill. */
+const heldHours = 24;
 /** Growth from day to day is judged on five to seven days, so that a longer window doesn't make slow growth a leak. */
 const minDays = 5;
 const maxDays = 7;
@@ -37,7 +39,9 @@ const minDailyCorrelation = 0.96;
 export function findLeak(hours: readonly number[]): LeakTrend | undefined {
   // The flat days before a new leak would hide it, so the last two days are also judged by themselves.
   return (
-    findHourlyGrowth(hours) ?? findDailyGrowth(hours) ?? findHourlyGrowth(hours.slice(-minHoursUnbroken))
+    findHourlyGrowth(hours) ??
+    findDailyGrowth(hours) ??
+    findHourlyGrowth(hours.slice(-minHoursUnbroken), hours.slice(0, -minHoursUnbroken))
   );
 }
 
@@ -84,8 +88,11 @@ function dailyMedians(hours: readonly number[]): number[] {
   return medians;
 }
 
-/** A fast leak grows from hour to hour, and may restart the pod many times. */
-function findHourlyGrowth(hours: readonly number[]): LeakTrend | undefined {
+/**
+ * A fast leak grows from hour to hour, and may restart the pod many times.
+ * @param earlier the hours before those that are judged.
+ */
+function findHourlyGrowth(hours: readonly number[], earlier: readonly number[] = []): LeakTrend | undefined {
   const known = hours.filter((bytes) => !Number.isNaN(bytes));
   if (known.length < minHours) return undefined;
   const peakBytes = Math.max(...known);
@@ -96,6 +103,8 @@ function findHourlyGrowth(hours: readonly number[]): LeakTrend | undefined {
   const growing = stretches.filter((stretch) => isGrowing(stretch, peakBytes * leastRise));
   const growingHours = growing.reduce((sum, stretch) => sum + stretch.length, 0);
   if (growingHours < known.length * growingRatio) return undefined;
+  const grownToBytes = Math.max(...growing.flat());
+  if (earlier.filter((bytes) => bytes > grownToBytes).length >= heldHours) return undefined;
   const riseBytes = growing.reduce((sum, stretch) => sum + riseOf(stretch), 0);
   const growthBytesPerHour = riseBytes / (growingHours - growing.length);
   if (stretches.length === 1 && lateGrowth(known) < growthBytesPerHour * lateGrowthRatio) return undefined;

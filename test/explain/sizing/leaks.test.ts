@@ -17,6 +17,16 @@ describe('a leak', () => {
     ],
     ['is found behind spikes', week((hour) => 1000 + hour * 6 + (hour % 8 === 0 ? 5000 : 0)), 0],
     ['is found in the last two days alone', week((hour) => 600 + (hour < 120 ? 0 : hour % 12) * 300), 3],
+    [
+      'is found if it passes the level of earlier days',
+      week((hour) => (hour < 118 ? 3000 : 400 + (hour - 118) * 60)),
+      0,
+    ],
+    [
+      'is found below an earlier spike',
+      week((hour) => (hour === 50 ? 9000 : 400 + Math.max(0, hour - 118) * 44)),
+      0,
+    ],
     ['is found despite gaps', week((hour) => (hour % 7 === 0 ? Number.NaN : 1000 + hour * 50)), 0],
   ])('%s', (_what, hours, resets) => {
     expect(findLeak(hours)).toMatchObject({ resets });
@@ -40,6 +50,10 @@ describe('a leak', () => {
     ['a cache that fills all week, more and more slowly', week((hour) => 1000 * Math.log(hour + 2))],
     ['a cache that fills for four days and stays', week((hour) => Math.min(1000, 200 + hour * 8))],
     ['a cache that is almost full', week((hour) => 1000 * (1 - Math.exp(-hour / 50)))],
+    ...[122, 118, 100, 72].map((restart): [string, number[]] => [
+      `a cache that has refilled for ${168 - restart} hours, to less than it held`,
+      week((hour) => (hour < restart ? 3000 : 400 + (2200 * (hour - restart)) / (168 - restart))),
+    ]),
     ['a database that grows by 40% a week', week((hour) => 1000 + hour * 2.4)],
     ['slow growth that will not matter this week', week((hour) => 1000 + hour)],
     ['two steps up', week((hour) => 1000 + (hour > 48 ? 500 : 0) + (hour > 96 ? 500 : 0))],

@@ -1,16 +1,24 @@
 /** Decides whether a workload's peak is its ordinary usage, so that a large raise needs no decision. */
 
 import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import { isLoading, type PodPeak } from './pod-peaks.ts';
 
 /** Usage is steady if the median hour reaches this share of the peak… */
 const steadyHourRatio = 2 / 3;
-/** …and each running pod this share. */
+/** …and each running pod this share, because replicas that leak in turn keep every hour high. */
 const steadyPodRatio = 0.5;
+/** A pod of this age would have shown its leak. If it has the workload's level, other pods may be smaller, as standbys are. */
+const provenHours = 72;
 
 type WeekFacts = Partial<Pick<WorkloadSummary, 'hourly' | 'usualPeakBytes'>>;
 
-export function isSteady({ hourly, usualPeakBytes }: WeekFacts, podPeaks: readonly number[]): boolean {
+export function isSteady({ hourly, usualPeakBytes }: WeekFacts, pods: readonly PodPeak[]): boolean {
   const peakBytes = usualPeakBytes ?? hourly?.peakBytes ?? 0;
-  if ((hourly?.medianBytes ?? 0) < peakBytes * steadyHourRatio) return false;
-  return podPeaks.every((bytes) => bytes >= peakBytes * steadyPodRatio);
+  const levelBytes = peakBytes * steadyHourRatio;
+  if ((hourly?.medianBytes ?? 0) < levelBytes) return false;
+  if (pods.some(({ bytes, observedHours }) => observedHours >= provenHours && bytes >= levelBytes))
+    return true;
+  // After a rollout of several replicas, nothing but their new pods can rule out that they leak in turn.
+  const judged = pods.length > 1 && pods.every(isLoading) ? pods : pods.filter((pod) => !isLoading(pod));
+  return judged.every(({ bytes }) => bytes >= peakBytes * steadyPodRatio);
 }

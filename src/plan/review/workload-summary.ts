@@ -11,6 +11,7 @@ import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
 import { type NodeBounds, nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
 import { findOrdinaryDays, findOtherDays } from '../../explain/sizing/ordinary-days.ts';
+import { comparablePeaks, type PodPeak } from '../../explain/sizing/pod-peaks.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
 import { isSteady } from '../../explain/sizing/steady-usage.ts';
@@ -42,7 +43,7 @@ interface Tally {
   readonly pods: Pod[];
   seenReplicas: number;
   requestBytes: number | undefined;
-  readonly podPeaks: number[];
+  readonly podPeaks: PodPeak[];
   /** The capacity of the smallest node that runs one of the workload's pods; Infinity = unknown. */
   nodeBytes: number;
 }
@@ -146,12 +147,13 @@ function emptyTally({
   };
 }
 
-function count(tally: Tally, { pod, peak }: RankedPod, nodeBytes = Infinity): void {
+function count(tally: Tally, { pod, peak, observedHours = 0 }: RankedPod, nodeBytes = Infinity): void {
   const { requestBytes, usageBytes, isRunning, isDoubted } = pod;
   if (isDoubted) tally.isDoubted = true;
   tally.pods.push(pod);
   // A pod that has not started has no peak, or only that of its sandbox.
-  if (peak.usageBytes !== undefined && peak.usageBytes >= mebibyte) tally.podPeaks.push(peak.usageBytes);
+  if (peak.usageBytes !== undefined && peak.usageBytes >= mebibyte)
+    tally.podPeaks.push({ bytes: peak.usageBytes, observedHours });
   tally.nodeBytes = Math.min(tally.nodeBytes, nodeBytes);
   if (requestBytes === undefined) return;
   // A pod that doesn't run has no usage.
@@ -160,7 +162,8 @@ function count(tally: Tally, { pod, peak }: RankedPod, nodeBytes = Infinity): vo
 }
 
 function weekOf(tally: Tally, { history, weeks }: SizingParts, rule: SizingRule): Week {
-  const { workload, pods, podPeaks, nodeBytes, exception } = tally;
+  const { workload, pods, nodeBytes, exception } = tally;
+  const podPeaks = comparablePeaks(tally.podPeaks);
   const hasPeaks = isHistoryKnown(coverageOf(history)) && !pods.some(({ hasTwoValues }) => hasTwoValues);
   const ofLedger = weeks && hasPeaks ? history.versionOf?.(workload, pods) : undefined;
   const version = ofLedger && [ofLedger, tally.requestBytes, highest(podPeaks), nodeBytes].join(' ');

@@ -198,6 +198,18 @@ const stories = [
     wantPatched: 6656,
   },
   {
+    name: 'primary-with-small-standbys',
+    pods: [6000, 2600, 2600].flatMap((usual) => onePod(app({ usual }))),
+    wantStatus: 'ready',
+    wantPatched: 6656,
+  },
+  {
+    name: 'steady-while-a-replica-loads',
+    pods: [...replicas(2, { usual: 6000 }), { containers: [app({ usual: 900 })], createdMs: ago(0.1) }],
+    wantStatus: 'ready',
+    wantPatched: 6656,
+  },
+  {
     name: 'large-with-killed-sidecar',
     pods: onePod(
       app({ peak: 6000, peakHours: [120, 72, 24] }),
@@ -299,6 +311,15 @@ const stories = [
     pods: growingPods({ lifeHours: 24, peak: 3072, rollsOut: false }),
     wantStatus: 'ready',
     wantPatched: 3584,
+  },
+  {
+    name: 'cache-refills',
+    pods: onePod({
+      ...app({ limit: 4096 }),
+      usage: (timeMs) => mi(timeMs < ago(50) ? 3000 : Math.round(400 + (44 * (timeMs - ago(50))) / hourMs)),
+    }),
+    wantStatus: 'ready',
+    wantPatched: 3328,
   },
   {
     name: 'crash-loop',

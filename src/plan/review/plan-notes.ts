@@ -17,6 +17,9 @@ const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
   provider: 'the provider would revert a patch',
 };
 
+/** One resource can own several workloads, such as the shards of a Prometheus, which may need different amounts. */
+const sharedResourceNote = ', which may also set other workloads';
+
 export const withoutPodNote = 'it has no pod now to make a patch from: set the request by hand';
 
 /** Where to set the amount. Undefined if that is the workload's own template. */
@@ -33,7 +36,7 @@ export function placeNote(
   if (!isPatchable(workload))
     return `evictrank has no patch for its kind: edit the ${workload.kind}, or what creates it`;
   if (reach.setter !== undefined)
-    return `${overwrites[reach.setter.kind]}: set this in ${reach.setter.place}`;
+    return `${overwrites[reach.setter.kind]}: set this in ${reach.setter.place}${reach.setter.kind === 'operator' ? sharedResourceNote : ''}`;
   const [injected] = change?.own.length === 0 ? change.injected : [];
   return (
     injected &&
@@ -100,7 +103,7 @@ export function reachNotes({ review, own, patch }: ReviewPatch): readonly string
     ...restartNotes(review),
     reach.mayBeOwned &&
       reach.setter === undefined &&
-      "if an operator owns it, set this in the operator's resource instead",
+      `if an operator owns it, set this in the operator's resource${sharedResourceNote}`,
     doubted.length > 0 &&
       `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
   );

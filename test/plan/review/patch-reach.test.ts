@@ -79,7 +79,7 @@ test('makes no patch for a workload with an owner', () => {
   const text = patchOf({ 'a/Deployment/ui': [] }, template(['app'], 'Grafana/main'));
   expect(patched(text)).toEqual([]);
   expect(text).toMatch(
-    /app: request 2000Mi → .*\n# an operator would revert a patch: set this in Grafana\/main/,
+    /app: request 2000Mi → .*\n# an operator would revert a patch: set this in Grafana\/main, which may also set other workloads/,
   );
 });
 

@@ -117,7 +117,7 @@ it('leaves a Deployment to the owner that kube_deployment_owner names', async ()
   const { stderr } = await write();
   expect(stderr).toContain('Not found: 1.');
   expect(stderr).toContain(
-    'Set elsewhere:\n  - shop/Deployment/ui: needs 536Mi, but an operator would revert a patch: set this in Grafana/main',
+    'Set elsewhere:\n  - shop/Deployment/ui: needs 536Mi, but an operator would revert a patch: set this in Grafana/main, which may also set other workloads',
   );
 });
 

@@ -27,23 +27,27 @@ export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanT
   };
 }
 
-/** Optional text after each amount in the headline, such as its price. */
 interface Asides {
+  /** Text after each amount in the headline, such as its price. */
   readonly freed?: string;
   readonly added?: string;
   readonly scope?: string;
+  /** How many workloads without pods need a change. The totals leave them out, because they get no patch. */
+  readonly idle?: number;
 }
 
-/** The first sentences of every view. @param workloads how many were reviewed. */
+/** The first sentences of every view. @param workloads how many have pods. */
 export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
   const { patched, freedBytes, addedBytes } = totals;
-  const all = `${count(workloads, 'workload')}${asides.scope ?? ''}`;
-  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, 0);
-  if (open === 0) return `No change to make in ${all}.`;
-  if (patched === 0) return `${open} of ${all} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
+  const { scope = '', idle = 0 } = asides;
+  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, idle);
+  if (open === 0) return `No change to make in ${count(workloads, 'running workload')}${scope}.`;
+  if (patched === 0)
+    return `${open} of ${count(workloads + idle, 'workload')}${scope} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
+  const all = `${count(workloads, 'workload')}${scope}`;
   const effects = sentences(
     freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,
-    addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''} where it is needed`,
+    addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''}`,
   );
   return `Change ${patched} of ${all}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}.`;
 }

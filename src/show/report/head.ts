@@ -8,6 +8,7 @@ import { boundsExceededByReview } from '../../plan/review/raises.ts';
 import { type ClusterReview, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { aboveLimitText, type Totals } from '../../plan/review/totals.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
+import { limitFlagTexts } from './limit-flags.ts';
 import { headlineOf } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
@@ -19,7 +20,7 @@ import { trendLines } from './trend.ts';
 import { windowSection } from './window-events.ts';
 
 interface ReviewHead {
-  /** What the plan frees and adds. */
+  /** What the plan frees and adds, and what flags would add to it. */
   readonly gain: string;
   /** What is requested now. */
   readonly state: readonly string[];
@@ -39,7 +40,7 @@ export function reviewHead(report: Report): ReviewHead {
     trendSection(report),
   ];
   return {
-    gain: headlineOf(report),
+    gain: [headlineOf(report), ...limitFlagTexts(report)].join(' '),
     state: sentences(
       requestedText(totals, price),
       // The pools say what fills their nodes. Otherwise it matters only for a price.

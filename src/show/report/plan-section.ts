@@ -3,13 +3,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import {
-  advisedChange,
-  type PlanEntry,
-  planStatuses,
-  planStatusIds,
-} from '../../explain/sizing/plan-entry.ts';
-import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
+import { planStatuses, planStatusIds } from '../../explain/sizing/plan-entry.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { planHeadline } from '../../plan/review/plan-totals.ts';
 import { nameOf } from '../../plan/review/review.ts';
@@ -17,23 +11,10 @@ import { costAside } from './price.ts';
 import type { Report, Section } from './report.ts';
 import { priceOfRequests, savingAside } from './savings.ts';
 import { plannedTotals, reviewTotals, scopeText } from './scope.ts';
+import { withoutFurtherRuns } from './text.ts';
 
-/** The first line of every view. */
+/** The first line of every view. It counts only the patches that need no further flag. */
 export function headlineOf(report: Report): string {
-  return sentences(patchesText(report), flaggedCutsText(report)).join(' ');
-}
-
-/** The totals of the patches leave these reductions out, although the list has them. */
-function flaggedCutsText(report: Report): string | undefined {
-  const moreBytes = (report.matching ?? report.workloads).reduce((sum, workload) => {
-    const cut = flaggedCutOf(workload, report);
-    return cut ? sum + cut.freedBytes + (entryOf(workload, report)?.changeBytes ?? 0) : sum;
-  }, 0);
-  if (moreBytes === 0) return undefined;
-  return `Reductions that need a flag would free ${plannedTotals(report)?.freedBytes ? 'another ' : ''}${readableBytes(moreBytes)}.`;
-}
-
-function patchesText(report: Report): string {
   const [plan, { workloads, freedBytes, addedBytes }] = [plannedTotals(report), reviewTotals(report)];
   const scope = scopeText(report);
   const aside = scope === undefined ? '' : ` (${scope})`;
@@ -50,18 +31,11 @@ function patchesText(report: Report): string {
     added: costAside(added, price),
     scope: aside,
   };
-  const fixes = killFixesOf(report, report.matching);
-  if (plan !== undefined && fixes.length === 0) return planHeadline(plan, workloads, asides);
   if (plan !== undefined) {
-    const moreBytes = fixes.reduce(
-      (sum, entry) => sum + advisedChange(entry).changeBytes - entry.changeBytes,
-      0,
+    const idle = withoutFurtherRuns(report.matching ?? report.workloads).filter(
+      (workload) => workload.replicas === 0 && entryOf(workload, report),
     );
-    const hasOtherPatches =
-      plan.patched > fixes.filter(({ requestBytes }) => requestBytes !== undefined).length;
-    return hasOtherPatches
-      ? `${planHeadline(plan, workloads, asides)} Ending the OOM kills of ${count(fixes.length, 'workload')} takes another ${readableBytes(moreBytes)}.`
-      : `Change ${fixes.length} of ${all}. That adds ${readableBytes(added + moreBytes)}${costAside(added + moreBytes, price)}.`;
+    return planHeadline(plan, workloads, { ...asides, idle: idle.length });
   }
   const errors = sentences(
     freed > 0 && `${readableBytes(freed)} too much${asides.freed}`,
@@ -70,11 +44,6 @@ function patchesText(report: Report): string {
   return errors.length === 0
     ? `No change to make in ${all}.`
     : `${all} ${workloads === 1 ? 'requests' : 'request'} ${enumerate(errors)}. A snapshot does not show which changes are safe.`;
-}
-
-/** The entries of the workloads whose OOM kills end only with `--raise-limits`. */
-export function killFixesOf(report: Report, workloads = report.workloads): readonly PlanEntry[] {
-  return workloads.flatMap((workload) => entryOf(workload, report) ?? []).filter(({ killFix }) => killFix);
 }
 
 /** The workloads that need more than a patch, under the name of each status. */

@@ -126,17 +126,20 @@ it.each([[[]], [['--raise-limits']]])(
   'heads the review with the changes that it makes: %j',
   async (flags) => {
     const { stdout } = await screen('review', ...flags);
-    const patched = parseAllDocuments((await screen('review', '--patch', '--raise-limits')).stdout).flatMap(
-      (one) => one.toJS() ?? [],
-    );
-    expect(stdout).toMatch(new RegExp(`\\nPOOL [^]*\\n\\nChange ${patched.length} of 3 workloads\\.`));
-    for (const { metadata, spec } of patched) {
+    const patchesWith = async (...given: string[]) =>
+      parseAllDocuments((await screen('review', '--patch', ...given)).stdout).flatMap(
+        (one) => one.toJS() ?? [],
+      );
+    const { length } = await patchesWith(...flags);
+    expect(stdout).toMatch(new RegExp(`\\nPOOL [^]*\\n\\nChange ${length} of 3 workloads\\.`));
+    for (const { metadata, spec } of await patchesWith('--raise-limits')) {
       const { memory } = spec.template.spec.containers[0].resources.requests;
       const mebibytes = quantityToNumber(parseQuantity(memory)) / 2 ** 20;
       expect(stdout).toMatch(new RegExp(`/${metadata.name} +\\S+ +→ ${mebibytes}Mi `));
     }
     expect(stdout).toContain(
-      `apply    kubectl evictrank review --raise-limits --write FOLDER --prometheus.url=${prometheus.url}\n`,
+      `apply    kubectl evictrank ${['review', ...flags].join(' ')} --write FOLDER --prometheus.url=${prometheus.url}\n`,
     );
+    expect(stdout.includes('Add --raise-limits for ')).toBe(flags.length === 0);
   },
 );

@@ -63,9 +63,11 @@ describe('the list of changes', () => {
     expect(screen).toMatch(
       /^Lower\n {2}shop\/jvm +16384Mi +→ 1610Mi +9% +frees 14\.4Gi with --keep-limits$/m,
     );
-    expect(screen.replaceAll('\n', ' ')).toMatch(
-      /That frees 1\.4Gi .* Reductions that need a flag would free another 14\.4Gi\./,
+    expect(screen).toMatch(/^Change 10 of 11 workloads\. That frees 1\.4Gi and adds \d+Mi\.$/m);
+    expect(screen).toMatch(
+      /COMMAND\n +Add --keep-limits to free another 14\.4Gi\. Those pods can then exceed/,
     );
+    expect(htmlText(report)).toMatch(/That frees .* Add --keep-limits to free another 14\.4/);
     expect(htmlText(report)).toMatch(
       /Change first .*jvm pod request 16384Mi → 1610Mi .*--keep-limits.* Details:/,
     );
@@ -137,9 +139,32 @@ describe('the list of changes', () => {
     );
   });
 
-  test('names the other workloads whose limits its command raises', () => {
+  test('counts all workloads whose limits a flag raises, below the command', () => {
     const tight = { request: 500, peak: 1000, limit: 1140 };
-    expect(screenOf(reportOf({ killed, tight }))).toMatch(/COMMAND\n +The flag also raises .* shop\/tight\./);
+    const screen = screenOf(reportOf({ killed, tight }));
+    expect(screen).toMatch(/^Change 2 of 2 workloads\. That adds 768Mi\.$/m);
+    expect(screen).toMatch(
+      /COMMAND\n +Add --raise-limits for 2 workloads that need a higher limit\. That adds another 164Mi\.\n/,
+    );
+    expect(screenOf(reportOf({ tight }))).not.toContain('--raise-limits');
+  });
+
+  test('has a command if every change needs a flag', () => {
+    expect(screenOf(reportOf({ killed: { ...killed, request: 512 } }))).toMatch(
+      /COMMAND\n +Add --raise-limits for 1 workload that needs a higher limit\./,
+    );
+  });
+
+  test('gives no all-clear above the row of a killed job between its runs', () => {
+    const api = { request: 115, peak: 100 };
+    expect(screenOf(reportOf({ api }))).toContain('No change to make in 1 running workload.');
+    const report = reportOf({ api, cleanup: killed });
+    const workloads = report.workloads.map((review) =>
+      review.workload.name === 'cleanup' ? { ...review, replicas: 0, pods: [] } : review,
+    );
+    expect(screenOf({ ...report, workloads, all: workloads, matching: workloads })).toMatch(
+      /^1 of 2 workloads needs more than a patch\.$.*shop\/cleanup/ms,
+    );
   });
 });
 
@@ -156,7 +181,9 @@ describe.each(Object.entries(views))('%s', (_name, write) => {
     const mebibytes = Number(reviewDocument(report, 0).workloads[0]?.killFixRequestBytes) / mi(1);
     const text = write(report);
     expect(text).toMatch(new RegExp(`request\\s+${mebibytes}Mi; .*--raise-limits`));
-    expect(text).toMatch(new RegExp(`adds\\s+${mebibytes - 384} ?Mi`));
+    expect(text).toMatch(
+      new RegExp(`adds\\s+128 ?Mi.*--raise-limits .* adds\\s+another\\s+${mebibytes - 512} ?Mi`, 's'),
+    );
     expect(text).not.toMatch(/→ 512Mi|\+128/);
   });
 

@@ -14,8 +14,6 @@ import { readTemplates } from '../../../sources/review/workload-templates.ts';
 import { isOfNow } from '../../../sources/source.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
-import { killFixesOf } from '../../report/plan-section.ts';
-import type { Report } from '../../report/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadPools } from '../load-pools.ts';
@@ -171,7 +169,7 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
             reviewText(
               report,
               {
-                command: writeCommand(names, withKillFixes(given, report), snapshot),
+                command: writeCommand(names, given, snapshot),
                 asked: partsAskedFor(given),
               },
               layout,
@@ -199,11 +197,6 @@ function partsAskedFor({ compare, teamLabel, top, sort, finding }: ReviewOptions
     finding !== undefined && 'findings',
   ];
   return asked.filter((part) => part !== false);
-}
-
-/** Without `--raise-limits`, a patch would restart OOM-killed pods with the limit that kills them. */
-function withKillFixes(given: ReviewOptions, report: Report): ReviewOptions {
-  return killFixesOf(report).length > 0 ? { ...given, raiseLimits: true } : given;
 }
 
 /** Repeats the options that decide which changes are made. Returns undefined for a snapshot or several clusters, which `--write` refuses. */

@@ -5,7 +5,6 @@ import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
 import { entryOf, planOf } from '../../../plan/review/plan.ts';
-import { needsHigherLimit } from '../../../plan/review/plan-notes.ts';
 import { fullName } from '../../../rank/cluster/names.ts';
 import {
   type Change,
@@ -18,7 +17,8 @@ import {
   reasonText,
   rolloutRemarks,
 } from '../../report/change-list.ts';
-import { headlineOf, killFixesOf } from '../../report/plan-section.ts';
+import { limitFlagTexts } from '../../report/limit-flags.ts';
+import { headlineOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
@@ -39,6 +39,8 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const groups = changeGroups(report, { isWhole });
   const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
   const pools = poolBlocks(report, layout);
+  // The row of a killed workload shows a higher amount than the bars would count.
+  const hasKillFix = report.workloads.some((review) => entryOf(review, report)?.killFix);
   // The pools say what fills their nodes. Otherwise it matters only for a price.
   const isBindingAsked =
     freed > 0 &&
@@ -48,7 +50,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
     [
       ...wrap(headlineOf(report), layout).map(layout.colors.bold),
       ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),
-      ...(requestedBytes && patched > 0 && pools.length === 0 && killFixesOf(report).length === 0
+      ...(requestedBytes && patched > 0 && pools.length === 0 && !hasKillFix
         ? barLines(requestedBytes, requestedBytes + added - freed, layout)
         : []),
       ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
@@ -56,7 +58,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
     [...planLines(groups, report, layout), ...(rest === '' ? [] : wrap(rest, layout))],
     [
       ...remarksOn(report, hiddenText(groups) === undefined).flatMap((text) => field('note', text, layout)),
-      ...(command === undefined ? [] : applyLines(report, command, layout)),
+      ...applyLines(report, command, layout),
     ],
   ];
 }
@@ -66,22 +68,12 @@ export function listsAllChanges({ source }: Report, { isFolded, isVerbose, isWid
   return source !== 'snapshot' && isFolded === true && isVerbose === true && !isWide;
 }
 
-/** The flag that ends OOM kills also applies to other workloads, whose rows don't show that. */
-function applyLines(report: Report, command: string, layout: Layout): Block {
-  if (killFixesOf(report).length === 0)
-    return plannedTotals(report)?.patched ? commandField('apply', command, layout) : [];
-  const others = report.workloads.filter((review) => {
-    const entry = entryOf(review, report);
-    return (
-      (entry?.status === 'ready' || entry?.status === 'needs_decision') &&
-      !entry.killFix &&
-      needsHigherLimit(review)
-    );
-  });
-  const effect =
-    others.length > 0 &&
-    `The flag also raises the limit and the request of ${enumerate(others.map(shortNameOf), 2)}.`;
-  return [...commandField('apply', command, layout), ...field('', effect, layout)];
+/** A higher limit may hide a bad release, and a lower one may kill, so the command has no such flag unless the user gave it. */
+function applyLines(report: Report, command: string | undefined, layout: Layout): Block {
+  const flags = limitFlagTexts(report, command);
+  if (command === undefined) return flags.flatMap((text) => field('note', text, layout));
+  if (!plannedTotals(report)?.patched && flags.length === 0) return [];
+  return [...commandField('apply', command, layout), ...flags.flatMap((text) => field('', text, layout))];
 }
 
 /** A reason gets its own line if it would have fewer characters next to its row. */

@@ -1,0 +1,65 @@
+/** The flags that let a review change limits, or a request that equals its limit, and what each adds to the plan. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
+import { entryOf } from '../../plan/review/plan.ts';
+import { needsHigherLimit } from '../../plan/review/plan-notes.ts';
+import type { WorkloadReview } from '../../plan/review/review.ts';
+import type { Report } from './report.ts';
+import { plannedTotals } from './scope.ts';
+
+/**
+ * Returns the advice for each flag that would change more. The plan's totals leave those changes out.
+ * @param command the command that the flags are added to.
+ */
+export function limitFlagTexts(report: Report, command = ''): readonly string[] {
+  const raises = raiseText(report);
+  const [aloneBytes, withLimitBytes] = [freedWith('--keep-limits', report), freedWith('--limits', report)];
+  const freeText = (bytes: number): string =>
+    `free ${plannedTotals(report)?.freedBytes ? 'another ' : ''}${readableBytes(bytes)}`;
+  const replaced = sentences(
+    (raises !== undefined || command.includes(' --raise-limits')) && '--raise-limits',
+    (aloneBytes > 0 || command.includes(' --keep-limits')) && '--keep-limits',
+  );
+  const conflict = replaced.length > 1 ? 'both other flags' : enumerate(replaced);
+  return sentences(
+    raises,
+    aloneBytes > 0 &&
+      `Add --keep-limits to ${freeText(aloneBytes)}. Those pods can then exceed their request.`,
+    withLimitBytes > 0 &&
+      `Add --limits to ${freeText(withLimitBytes)}. It lowers limits too${replaced.length > 0 ? `, and replaces ${conflict}` : ''}.`,
+  );
+}
+
+/** The flag is only advised if a workload waits for it. It then also raises the limits of those whose patch would do. */
+function raiseText(report: Report): string | undefined {
+  const raised = (report.matching ?? report.workloads).filter((review) => getsHigherLimit(review, report));
+  if (raised.every((review) => entryOf(review, report)?.status === 'ready')) return undefined;
+  const addedBytes = raised.reduce((sum, review) => sum + addedByHigherLimit(review, report), 0);
+  return sentences(
+    `Add --raise-limits for ${count(raised.length, 'workload')} that ${raised.length === 1 ? 'needs' : 'need'} a higher limit.`,
+    addedBytes > 0 &&
+      `That adds ${plannedTotals(report)?.addedBytes ? 'another ' : ''}${readableBytes(addedBytes)}.`,
+  ).join(' ');
+}
+
+function addedByHigherLimit(review: WorkloadReview, report: Report): number {
+  const { killFix, changeBytes = 0 } = entryOf(review, report) ?? {};
+  return Math.max(0, (killFix?.changeBytes ?? review.effect?.changeBytes ?? 0) - changeBytes);
+}
+
+function getsHigherLimit(review: WorkloadReview, report: Report): boolean {
+  const entry = entryOf(review, report);
+  if (entry?.killFix) return true;
+  if (entry?.status !== 'ready' && entry?.status !== 'needs_decision') return false;
+  if (entry.isRefused || entry.heldRaiseNote || review.largeRaise) return false;
+  return needsHigherLimit(review);
+}
+
+function freedWith(flag: string, report: Report): number {
+  return (report.matching ?? report.workloads).reduce((sum, review) => {
+    const cut = flaggedCutOf(review, report);
+    return cut?.flag === flag ? sum + cut.freedBytes + (entryOf(review, report)?.changeBytes ?? 0) : sum;
+  }, 0);
+}

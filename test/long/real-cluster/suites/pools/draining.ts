@@ -1,4 +1,4 @@
-/** Runs the commands of the capacity guide with a real kubectl, on the nodes that a review names. */
+/** Runs the commands of the manual's steps of a drain with a real kubectl, on the nodes that a review names. */
 import { deepStrictEqual, ok } from 'node:assert';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -34,7 +34,7 @@ const firstPods: readonly Pod[] = [
 ];
 
 const guide = readFileSync(
-  fileURLToPath(new URL('../../../../../docs/capacity-review.md', import.meta.url)),
+  fileURLToPath(new URL('../../../../../docs/reference/draining.md', import.meta.url)),
   'utf8',
 );
 

@@ -1,8 +1,9 @@
 import { summarizeHourlyPeaks } from '../../src/explain/sizing/hourly-peaks.ts';
-import { isSteady, largeRaiseOf } from '../../src/explain/sizing/large-raise.ts';
+import { largeRaiseOf } from '../../src/explain/sizing/large-raise.ts';
 import { findLeak } from '../../src/explain/sizing/leaks.ts';
 import { findOrdinaryDays } from '../../src/explain/sizing/ordinary-days.ts';
 import type { SizingFacts } from '../../src/explain/sizing/recommendation.ts';
+import { isSteady } from '../../src/explain/sizing/steady-usage.ts';
 
 /** Returns what a review would know about a workload of one pod with these hourly peaks. A trace has no nodes and no kills. */
 export function factsOfOnePod(hours: readonly number[], requestBytes: number | undefined): SizingFacts {

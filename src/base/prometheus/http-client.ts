@@ -76,6 +76,7 @@ function createClient(
   const underWay = new Set<AbortController>();
   const sizes = createAnswerSizes();
   let isClosed = false;
+  let isThrottled = false;
 
   async function request<Row>(
     call: Call<Row>,
@@ -103,6 +104,7 @@ function createClient(
       signal,
       timeoutMs,
       delaysMs: retryDelaysMs,
+      mayBackOff: () => !isThrottled,
       onRetry: ({ kind, message }, delayMs) =>
         logger.debug({ query: call.id, kind, delayMs }, `retried: ${message}`),
     });
@@ -123,6 +125,7 @@ function createClient(
     };
     try {
       const answer = await requestUntilDone(call, abort.signal);
+      isThrottled = false;
       restoreCase(answer.rows, call.parameters.query);
       sizes.note(call.id, answer.rows);
       report('ok', answer.samplesRead);
@@ -130,6 +133,7 @@ function createClient(
     } catch (error) {
       if (call.signal?.reason !== unwanted) report('failed');
       const { kind, message, remedy: own } = requestFailure(error);
+      if (kind === 'rate_limited') isThrottled = true;
       const remedy = kind === 'unauthorized' ? deniedRemedy(settings) : own;
       throw new PrometheusError({ kind, message, remedy }, { id: call.id, url: shownAs ?? prefix });
     } finally {

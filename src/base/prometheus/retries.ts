@@ -6,6 +6,8 @@ interface Retrying {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   readonly delaysMs: readonly number[];
+  /** False once backing off has failed, so that the queries of a command don't each wait as long again. */
+  mayBackOff(): boolean;
   onRetry(failure: QueryFailure, delayMs: number): void;
 }
 
@@ -25,6 +27,7 @@ export async function withRetries<Result>(
     } catch (error) {
       // If a retry times out, the error also includes the first failure.
       const failure = signal.aborted ? endedBy(retrying, before) : requestFailure(error);
+      if (failure.kind === 'rate_limited' && !retrying.mayBackOff()) throw failure;
       const ownDelayMs = delaysMs[attempt] ?? throttledDelayMs(failure, delaysMs, attempt, deadlineMs);
       if (ownDelayMs === undefined || !isRetryable(failure)) throw failure;
       const delayMs = Math.max(ownDelayMs, requestedWaitMs(failure, deadlineMs));

@@ -111,6 +111,25 @@ test.each([
   },
 );
 
+test('does not back off again after a query has given up, until one succeeds', async () => {
+  let refusals = Infinity;
+  const { url, requests } = await startWireServer((response) => {
+    if (refusals-- <= 0) sendJson(response, ONE_SAMPLE);
+    // The second answer ends the first query.
+    else response.writeHead(429, requests.length === 2 ? { 'retry-after': '3600' } : {}).end();
+  });
+  const client = clientFor(url, {}, { retryDelaysMs: [1] });
+  for (const total of [2, 3, 4]) {
+    expect((await failureOf(client.instant(QUERY))).kind).toBe('rate_limited');
+    expect(requests).toHaveLength(total);
+  }
+  refusals = 0;
+  await client.instant(QUERY);
+  refusals = 3;
+  await client.instant(QUERY);
+  expect(requests).toHaveLength(9);
+});
+
 test('restores the case of known label values only', async () => {
   const given = [
     { pod: 'running', phase: 'running' },

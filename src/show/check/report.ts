@@ -161,6 +161,8 @@ export async function checkInputs(
         : undefined,
     /** The option with which kube-state-metrics exports the labels of pools, teams and opt-outs. */
     labelAllowList: allowListFlag(labels.allowList),
+    /** False if the labels are exported already. */
+    needsLabelAllowList: labels.isListNeeded,
   };
 }
 

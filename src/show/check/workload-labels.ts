@@ -30,6 +30,8 @@ export async function findUnexportedLabels(probing: Probing): Promise<Finding[]>
 interface LabelReport {
   /** The labels that evictrank reads, and those that are exported already. */
   readonly allowList: AllowList;
+  /** False if Prometheus has the labels of nodes, pods and namespaces, and those of the settings. */
+  readonly isListNeeded: boolean;
   readonly findings: readonly Finding[];
 }
 
@@ -54,15 +56,24 @@ export async function checkLabels(teamLabel: string | undefined, probing: Probin
         message: `Prometheus has no node with the label ${poolLabel}, so it names no pool`,
         remedy,
       });
-    if (unresolved.length > 0)
+    const ofPods = [...(workloadLabels?.group ?? []), ...(workloadLabels?.role ?? [])];
+    const isListNeeded =
+      findings.length > 0 ||
+      Object.values(exported).some((names) => names.length === 0) ||
+      ofPods.some((key) => !exported.pods.includes(exportedName(key)));
+    if (isListNeeded && unresolved.length > 0)
       findings.push({
         severity: 'note',
         subject: 'allow_list',
         message: `kube-state-metrics also exports ${enumerate(unresolved, 8)}. Prometheus does not show how Kubernetes spells these labels, so the allow list below lacks them`,
         remedy: 'copy them from your current --metric-labels-allowlist before you replace it',
       });
-    return { allowList: list, findings };
+    return { allowList: list, isListNeeded, findings };
   } catch (error) {
-    return { allowList: needed, findings: notChecked('labels', 'exported labels')(error) };
+    return {
+      allowList: needed,
+      isListNeeded: true,
+      findings: notChecked('labels', 'exported labels')(error),
+    };
   }
 }

@@ -73,6 +73,7 @@ export function reportText(
   report: SourceReport & {
     readonly blindSpot?: string | undefined;
     readonly labelAllowList?: string;
+    readonly needsLabelAllowList?: boolean;
     readonly unmeasured?: string | undefined;
   },
   layout: Layout,
@@ -92,7 +93,7 @@ export function reportText(
     ...(report.blindSpot === undefined ? [] : [...wrap(report.blindSpot, layout), '']),
     ...(report.unmeasured === undefined ? [] : [...wrap(report.unmeasured, layout), '']),
     // The collector's settings include the list.
-    ...(report.labelAllowList === undefined || settings !== undefined
+    ...(report.labelAllowList === undefined || !report.needsLabelAllowList || settings !== undefined
       ? []
       : [
           ...wrap(

@@ -10,6 +10,8 @@ import type { TeamPreview } from '../../../src/show/alerts/preview.ts';
 import { overRequestAlert } from '../../../src/show/alerts/workload-alerts.ts';
 import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
 import { workloadListOf } from '../../../src/show/answers/workloads.ts';
+import { layoutOf } from '../../../src/show/cli/terminal/terminal.ts';
+import { previewText } from '../../../src/show/cli/views/alert-preview.ts';
 import { conditionLookup } from '../../../src/show/service/metrics/met-conditions.ts';
 import type { GaugeSample } from '../../long/simulation/views.ts';
 import { ago, deployed, nowMs } from '../../rank/ledger/world.ts';
@@ -145,6 +147,9 @@ test.each([
     { reason: 'priority', priority: 1000, dependsOn },
   ]);
   expect(await preview('-n', 'lab')).toBeUndefined();
+  const team = await preview('-n', 'shop');
+  const layout = layoutOf({ isOutputTerminal: true, environment: { NO_COLOR: '1' }, columns: 120 });
+  expect(previewText(team ? [team] : [], layout)).toMatch(/ any +important/);
 });
 
 test('a CronJob whose runs are shorter than the wait alerts without a break', async () => {

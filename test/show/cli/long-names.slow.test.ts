@@ -115,6 +115,18 @@ describe.each(nameStyles)('with the names of %s', (style) => {
     expect(stdout.replaceAll('\n', ' ')).toContain('Not listed: 6 smaller workloads without a request.');
   });
 
+  test.each([60, 80, 100])("a node's order has the group at %i columns", async (columns) => {
+    expect((await run('NODE', columns, true)).stdout).toMatch(/EVICTION ORDER .*GROUP/);
+  });
+
+  test('a narrow list of nodes names the workload of each next pod', async () => {
+    const { stdout } = await run('nodes', 80, true);
+    const workloads = store.cluster.pods.map(({ namespace, workload }) => `${namespace}/${workload.name}`);
+    const names = stdout.match(/\S+\/\S+/g) ?? [];
+    expect(names.length).toBeGreaterThan(3);
+    expect(workloads).toEqual(expect.arrayContaining(names));
+  });
+
   test('-o wide, --no-headers and a pipe have whole names', async () => {
     for (const { stdout } of [
       await run('nodes -o wide', 80),

@@ -76,7 +76,10 @@ function alertColumns(isTerminal: boolean): readonly Column<Row>[] {
       title: 'THRESHOLD',
       dropOrder: 1,
       align: 'right',
-      text: ({ threshold }) => (isTerminal ? percentText(threshold) : String(threshold)),
+      text: ({ threshold, reason }) => {
+        if (!isTerminal) return String(threshold);
+        return reason === 'priority' ? 'any' : percentText(threshold);
+      },
     },
     {
       title: 'WHY',

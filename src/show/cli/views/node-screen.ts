@@ -215,7 +215,6 @@ const groupColumn: Column<readonly PodInOrder[]> = {
   title: 'GROUP',
   text: groupText,
   shortText: (same) => groupText(same).replace(' request', ''),
-  dropOrder: 3,
 };
 
 function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<readonly PodInOrder[]>[] {

@@ -5,8 +5,10 @@ import { pastStateNames, stateNames } from '../../../explain/advice/nodes/node-s
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import type { WatchedSnapshot } from '../../../explain/dangers/danger.ts';
 import { findDangers } from '../../../explain/dangers/list.ts';
+import { workloadName } from '../../../explain/dangers/wording.ts';
 import { fullName } from '../../../rank/cluster/names.ts';
 import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { dangerListOf } from '../../answers/dangers.ts';
 import { listNodes, type NodeRow } from '../../answers/nodes.ts';
 import type { PoolNames } from '../../answers/pool-rows.ts';
@@ -40,7 +42,7 @@ export function nodeFormats(
   const columns = [
     nodeColumn,
     stateColumn(snapshot.isPast),
-    ...amountColumns(rows),
+    ...amountColumns(rows, snapshot),
     ...memoryColumns,
     ...(pools ? [poolColumn] : []),
   ];
@@ -154,7 +156,7 @@ function stateColumn(isPast = false): Column<NodeRow> {
   };
 }
 
-const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => [
+const amountColumns = (rows: readonly NodeRow[], snapshot: Snapshot): readonly Column<NodeRow>[] => [
   {
     title: 'HEADROOM',
     plain: plainSize,
@@ -164,8 +166,8 @@ const amountColumns = (rows: readonly NodeRow[]): readonly Column<NodeRow>[] => 
   {
     title: 'NEXT POD',
     isName: true,
-    text: (row) =>
-      diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`,
+    text: nextPodCell,
+    shortText: withWorkloads(snapshot),
   },
   rows.every(({ signal }) => signal === 'memory.available') ? limitColumn : signalColumn,
   wide('PODS', ({ pods }) => String(pods)),
@@ -184,6 +186,23 @@ function overRequestText({ pods, groups }: NodeRow): string {
 
 function memoryHeadroomText({ headroomBytes: bytes, headroomIsUpperBound: isMost }: NodeRow): string {
   return formatBounds(isMost ? undefined : (bytes ?? undefined), bytes ?? undefined, sizeCell) ?? '?';
+}
+
+function nextPodCell(row: NodeRow): string {
+  return (
+    diskOrPidCells(row)?.nextPod ?? `${nextPodText(row)}${row.orderWarning === null ? '' : ' (uncertain)'}`
+  );
+}
+
+/** A workload's name is shorter than that of its pod, and names it on its node's screen too. */
+function withWorkloads({ nodes }: Snapshot): (row: NodeRow) => string {
+  const byName = new Map(nodes.map((ranked) => [fullName(ranked.node), ranked]));
+  return (row) =>
+    nextPodCell(row).replace(/^\S+/, (path) => {
+      const { pods = [] } = byName.get(nodeColumn.text(row)) ?? {};
+      const next = pods.find(({ pod }) => `${pod.namespace}/${pod.name}` === path);
+      return next === undefined ? path : workloadName(next.pod);
+    });
 }
 
 function nextPodText({ firstToGo, memoryException }: NodeRow): string {

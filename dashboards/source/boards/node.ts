@@ -186,7 +186,8 @@ const order = table({
   title: 'Order for memory',
   description:
     'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Evicted after is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
-  noValue: 'No pod is ranked: the memory usage of this node is missing, or all its pods are protected',
+  noValue:
+    'No pod is ranked: the memory usage of this node is missing, or it has only pods that are never evicted',
   width: 24,
   height: 11,
   sortBy: 'Rank',

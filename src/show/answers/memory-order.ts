@@ -31,7 +31,7 @@ export const orderedPodFields = {
   rank: z
     .int()
     .nullable()
-    .describe('1 is evicted first; null for protected pods and on nodes that are not ranked.'),
+    .describe('1 is evicted first; null for pods that are never evicted, and on nodes that are not ranked.'),
   namespace: z.string(),
   pod: z.string(),
   group: group.nullable(),

@@ -211,7 +211,9 @@ export const nodeDetail = z
     windowSeconds: z.number(),
     evaluatedAt: time,
     notes: sentences.describe('Notes on the data, such as current settings used for a past time.'),
-    pods: z.array(nodePod).describe('In eviction order, then pods without a rank, protected pods last.'),
+    pods: z
+      .array(nodePod)
+      .describe('In eviction order, then pods without a rank, and last those that are never evicted.'),
   })
   .register(answerSchemas, { id: 'NodeDetail' });
 export type NodeDetail = z.infer<typeof nodeDetail>;

@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../../demo/rule-files.ts';
+import { count } from '../../../src/base/foundation/words.ts';
 import type { DangerList } from '../../../src/show/answers/dangers.ts';
 import type { KillList } from '../../../src/show/answers/kills.ts';
 import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes.ts';
@@ -135,13 +136,13 @@ describe('the overview', () => {
     const { dangerCounts } = await service.json<DangerList>('/api/v1/dangers');
     const { evictions, unattributed } = await service.json<EvictionList>('/api/v1/evictions');
     const { kills } = await service.json<KillList>('/api/v1/kills');
-    const evicted = unattributed.reduce((sum, { count }) => sum + count, evictions.length);
+    const evicted = unattributed.reduce((sum, one) => sum + one.count, evictions.length);
     const page = await openOverview();
     expect(await page.locator('.figure').allTextContents()).toEqual([
       `${dangerCounts.now} critical now`,
       `${dangerCounts.soon + dangerCounts.any_time} at risk`,
-      `${evicted} evictions this week`,
-      `${kills.length} OOM kills this week`,
+      `${count(evicted, 'eviction')} this week`,
+      `${count(kills.length, 'OOM kill')} this week`,
     ]);
     expect(await page.locator('.dangers__more').textContent()).toBe(`${dangerCounts.steady} steady`);
     expect(await page.locator('.dangers .legend').textContent()).toContain('within request');

@@ -268,6 +268,6 @@ function notesOn(run: SimulatedRun): string[] {
     nearest.isUpperBound &&
       'Only the memory of the pods is known, not that of the whole node, so evictions may begin earlier.',
     underPressure &&
-      'All evictable pods are gone, but the node is still under pressure: protected pods and system services use too much memory.',
+      'All evictable pods are gone, but the node is still under pressure: system services and the pods that are never evicted use too much memory.',
   );
 }

@@ -84,7 +84,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
     podAmounts,
     ...detailBlocks(facts, layout),
   ];
-  return withDetails(screen, { about: 'its pod in the nearest danger', blocks }, layout);
+  return withDetails(screen, { about: 'its pods', blocks }, layout);
 }
 
 /** Shows a workload without pods, or a family of runs. */

@@ -33,15 +33,18 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
   const { now, soon, any_time: anyTime } = list.dangerCounts;
   const atRisk = soon + anyTime;
   const history = viewAddress('evictions', { cluster });
-  const ended = (label: string, { data: ends, error }: WeekOfEnds, tone: string) => (
-    <Figure
-      value={ends ? wholeText(ends.reduce((sum, { count }) => sum + count, 0)) : error ? null : '…'}
-      label={`${label} this week`}
-      href={history}
-    >
-      {ends && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
-    </Figure>
-  );
+  const ended = (noun: string, { data: ends, error }: WeekOfEnds, tone: string) => {
+    const total = ends?.reduce((sum, { count }) => sum + count, 0);
+    return (
+      <Figure
+        value={total === undefined ? (error ? null : '…') : wholeText(total)}
+        label={`${noun}${total === 1 ? '' : 's'} this week`}
+        href={history}
+      >
+        {ends && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
+      </Figure>
+    );
+  };
   const isCalm = list.dangers.length === 0;
   const figures = (
     <div class="figures">
@@ -51,8 +54,8 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
           <Figure value={wholeText(atRisk)} label="at risk" tone={atRisk > 0 ? 'tight' : undefined} />
         </>
       )}
-      {ended('evictions', week.evictions, 'evicting')}
-      {ended('OOM kills', week.kills, 'exceeds_request')}
+      {ended('eviction', week.evictions, 'evicting')}
+      {ended('OOM kill', week.kills, 'exceeds_request')}
     </div>
   );
   return (

@@ -1,6 +1,8 @@
 import type { Config } from '../base/config/options.ts';
+import type { NamedService } from '../base/config/service-choice.ts';
+import type { KubernetesApi } from '../base/kubernetes/api.ts';
 import { createCurrentThresholds } from '../base/kubernetes/current-thresholds.ts';
-import { withKubectl } from '../base/kubernetes/kubectl.ts';
+import { type KubectlProxy, withKubectl } from '../base/kubernetes/kubectl.ts';
 import { type ClassValues, readClassesOfPods } from '../base/kubernetes/priority-classes.ts';
 import { addressText } from '../base/kubernetes/services.ts';
 import type { QueryObserver } from '../base/prometheus/client.ts';
@@ -8,6 +10,7 @@ import { createPrometheusClient } from '../base/prometheus/http-client.ts';
 import type { Backend } from '../rank/inputs/queries/ask-in-parts.ts';
 import { narrow, queryScope } from '../rank/inputs/queries/scope.ts';
 import { type Discovered, discover } from './discovery/discover.ts';
+import { type Patience, withPatience } from './discovery/patience.ts';
 import { createProxyClient } from './discovery/proxy-client.ts';
 import type { ClusterAccess } from './pipeline.ts';
 import type { PrometheusSource, SourceContext } from './source.ts';
@@ -28,7 +31,7 @@ const answerCounts = new WeakMap<Config, number>();
 
 /**
  * Runs `ask` with a client, and shows how many queries have been answered.
- * @throws DiscoveryError, KubernetesApiError
+ * @throws DiscoveryError, KubernetesApiError, SlowPrometheusError
  */
 export function withPrometheus<T>(
   source: PrometheusSource,
@@ -36,42 +39,67 @@ export function withPrometheus<T>(
   ask: (backend: SourceBackend) => Promise<T>,
 ): Promise<T> {
   const { config, service, kubectlFlags: flags = [] } = source;
-  const { clock, presentMs = clock(), environment, prompt } = context;
-  const scope = queryScope(config);
+  const { environment, prompt } = context;
   return context.withProgress((show) => {
     if (service === undefined) {
       const { observer, onProgress } = progressOf(config.prometheusUrl, config, show);
       const client = createPrometheusClient(config, { observer });
-      return ask({ client, scope, onProgress }).finally(client.close);
+      return ask({ client, scope: queryScope(config), onProgress }).finally(client.close);
     }
     // The text ends in a colon, because kubectl may print a login prompt after it.
     show('looking for a Prometheus in the cluster: ');
+    const open = (proxy: KubectlProxy): Promise<T> => {
+      const opening = { source, service, proxy, context, show };
+      return source.isOptional
+        ? withPatience((patience) => withService({ ...opening, patience }, ask))
+        : withService(opening, ask);
+    };
+    if (context.proxy !== undefined) return open(context.proxy);
     return withKubectl({ flags, environment, show: prompt }, async (api, socketPath) => {
-      const known = discoveries.get(config);
       // Trigger any login with a cheap API call first, because it may take longer than the timeout of a query.
-      if (known !== undefined) await api('/api/v1/nodes?limit=1');
-      const search = { config, socketPath, presentMs, atMs: clock(), isFallback: source.isFallback };
-      const found = known ?? (await discover(api, service, search));
-      discoveries.set(config, found);
-      const { candidate, matchers, nodes, notes } = found;
-      for (const note of notes) context.note(note);
-      const thresholds = createCurrentThresholds(
-        api,
-        nodes,
-        !config.kubeletMemoryThreshold.isAssumed,
-        source.isFallback,
-      );
-      const { observer, onProgress } = progressOf(addressText(candidate), config, show);
-      const client = createProxyClient(candidate, config, { socketPath, observer });
-      const classesOfPods = async (): Promise<ClassValues> => {
-        const values = podClasses.get(config) ?? (await readClassesOfPods(api));
-        podClasses.set(config, values);
-        return values;
-      };
-      const clusterAccess = { api, thresholds, classesOfPods };
-      return ask({ client, scope: narrow(scope, matchers), clusterAccess, onProgress }).finally(client.close);
+      if (discoveries.has(config) || source.isOptional) await api('/api/v1/nodes?limit=1');
+      return open({ api, socketPath });
     });
   });
+}
+
+interface Opening {
+  readonly source: PrometheusSource;
+  readonly service: NamedService | 'auto';
+  readonly proxy: KubectlProxy;
+  readonly context: SourceContext;
+  readonly show: (text: string) => void;
+  readonly patience?: Patience;
+}
+
+async function withService<T>(
+  { source, service, proxy, context, show, patience }: Opening,
+  ask: (backend: SourceBackend) => Promise<T>,
+): Promise<T> {
+  const { config, isFallback, kubelets } = source;
+  const { clock, presentMs = clock() } = context;
+  const { socketPath } = proxy;
+  const api: KubernetesApi = (path, signal = patience?.signal) => proxy.api(path, signal);
+  const search = { config, socketPath, presentMs, atMs: clock(), isFallback, patience };
+  const found = discoveries.get(config) ?? (await discover(api, service, search));
+  patience?.signal.throwIfAborted();
+  discoveries.set(config, found);
+  const { candidate, matchers, nodes, notes } = found;
+  for (const note of notes) context.note(note);
+  const thresholds =
+    kubelets === undefined
+      ? createCurrentThresholds(api, nodes, !config.kubeletMemoryThreshold.isAssumed, isFallback)
+      : { read: async () => kubelets };
+  const { observer, onProgress } = progressOf(addressText(candidate), config, show);
+  const client = createProxyClient(candidate, config, { socketPath, observer, patience });
+  const classesOfPods = async (): Promise<ClassValues> => {
+    const values = podClasses.get(config) ?? (await readClassesOfPods(api));
+    podClasses.set(config, values);
+    return values;
+  };
+  const clusterAccess = { api, thresholds, classesOfPods };
+  const scope = narrow(queryScope(config), matchers);
+  return ask({ client, scope, clusterAccess, onProgress }).finally(client.close);
 }
 
 interface Progress extends Required<Pick<SourceBackend, 'onProgress'>> {

@@ -7,7 +7,7 @@ import type { ClusterObjects } from '../base/kubernetes/cluster-objects.ts';
 import type { DocumentProblem } from '../base/kubernetes/documents.ts';
 import { withKubectl } from '../base/kubernetes/kubectl.ts';
 import type { KubeletThresholds } from '../base/kubernetes/kubelet-thresholds.ts';
-import { type LiveScope, readLiveCluster } from '../base/kubernetes/live-cluster.ts';
+import { readLiveCluster } from '../base/kubernetes/live-cluster.ts';
 import { joinPolicies } from '../base/kubernetes/namespace-policies.ts';
 import { endsInObjects, killsInObjects } from '../explain/incidents/object-ends.ts';
 import { type History, noHistory } from '../explain/sizing/history.ts';
@@ -16,39 +16,49 @@ import { buildSnapshot } from '../plan/review/sized-snapshot.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
 import { ownerText, workloadText } from '../rank/cluster/workload.ts';
 import { snapshotSettings } from '../rank/ranking/build-snapshot.ts';
-import { type LoadOutcome, type SourceContext, SourceError, type SourceOfNow } from './source.ts';
+import {
+  type LiveSource,
+  type LoadOutcome,
+  type Needs,
+  type SourceContext,
+  SourceError,
+  type SourceOfNow,
+} from './source.ts';
 
 /** The objects of a running cluster, with the thresholds of its kubelets. */
-interface LiveObjects extends ClusterObjects {
+export interface LiveObjects extends ClusterObjects {
   readonly kubelets: KubeletThresholds;
 }
 
-/** @throws KubernetesApiError */
-export function readThroughKubectl(
-  flags: readonly string[],
+/** Reads a running cluster. `use` gets a context with the same kubectl, which saves another login. @throws KubernetesApiError */
+export function withLiveObjects<Result>(
+  { flags }: LiveSource,
   context: SourceContext,
-  scope: LiveScope = {},
-): Promise<LiveObjects> {
-  return withLiveApi(flags, context, (api) => readLiveCluster(api, scope));
+  { scope }: Needs,
+  use: (objects: LiveObjects, context: SourceContext) => Promise<Result>,
+): Promise<Result> {
+  return withLiveApi(flags, context, async (api, socketPath) =>
+    use(await readLiveCluster(api, scope), { ...context, proxy: { api, socketPath } }),
+  );
 }
 
 /** Runs `read` with the API of the running cluster, and shows its progress. @throws KubernetesApiError */
 export function withLiveApi<Result>(
   flags: readonly string[],
   { environment, prompt, withProgress }: SourceContext,
-  read: (api: KubernetesApi) => Promise<Result>,
+  read: (api: KubernetesApi, socketPath: string) => Promise<Result>,
 ): Promise<Result> {
   return withProgress((show) => {
     // kubectl may ask for a login after this text.
     show('waiting for the Kubernetes API: ');
-    return withKubectl({ flags, environment, show: prompt }, (api) => {
+    return withKubectl({ flags, environment, show: prompt }, (api, socketPath) => {
       let answers = 0;
       const counted: KubernetesApi = async (...request) => {
         const answer = await api(...request);
         show(`reading the cluster: ${++answers} answers`);
         return answer;
       };
-      return read(counted);
+      return read(counted, socketPath);
     });
   });
 }

@@ -2,12 +2,19 @@ import { readClusterFiles } from '../base/kubernetes/cluster-objects.ts';
 import { kinds } from '../base/kubernetes/objects.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
-import { areKubeletsDenied, describeFailures, joinObjects, readThroughKubectl } from './kubernetes.ts';
+import {
+  areKubeletsDenied,
+  describeFailures,
+  joinObjects,
+  type LiveObjects,
+  withLiveObjects,
+} from './kubernetes.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
 import { UnusableInputsError } from './refresh.ts';
 import { readSnapshotFile } from './snapshot-file/file.ts';
 import {
+  type LiveSource,
   type LoadOutcome,
   type Needs,
   type PrometheusSource,
@@ -28,18 +35,10 @@ export async function loadSource(
   needs: Needs = {},
 ): Promise<LoadOutcome> {
   switch (source.kind) {
-    case 'live': {
-      const objects = await readThroughKubectl(source.flags, context, needs.scope);
-      // Prometheus has no labels of nodes to select by.
-      const prometheus = needs.scope?.nodeLabels === undefined ? source.prometheus : undefined;
-      if (prometheus === undefined || !areKubeletsDenied(objects))
-        return joinObjects(source, objects, context.clock());
-      // The fallback reads the classes again, and reports that failure itself.
-      const unusable = objects.unusable.filter(({ file }) => file !== kinds.priorityClasses.path);
-      for (const failure of describeFailures(unusable)) context.note(failure);
-      const fallback: PrometheusSource = { ...prometheus, isFallback: true };
-      return { ...(await loadSource(fallback, context, needs)), fallback };
-    }
+    case 'live':
+      return withLiveObjects(source, context, needs, (objects, shared) =>
+        rankLiveObjects(source, objects, shared, needs),
+      );
     case 'files': {
       const objects = await context.withProgress((show) =>
         readClusterFiles(source.files, (file) => show(readingText(file))),
@@ -57,6 +56,28 @@ export async function loadSource(
       return { ...withoutObjects, snapshot, priorityClasses, history };
     }
   }
+}
+
+/** Ranks the objects of a running cluster, or reads its Prometheus if the kubelets are denied. */
+export async function rankLiveObjects(
+  source: LiveSource,
+  objects: LiveObjects,
+  context: SourceContext,
+  needs: Needs,
+): Promise<LoadOutcome> {
+  const prometheus = ownPrometheus(source, needs);
+  if (prometheus === undefined || !areKubeletsDenied(objects))
+    return joinObjects(source, objects, context.clock());
+  // The fallback reads the classes again, and reports that failure itself.
+  const unusable = objects.unusable.filter(({ file }) => file !== kinds.priorityClasses.path);
+  for (const failure of describeFailures(unusable)) context.note(failure);
+  const fallback: PrometheusSource = { ...prometheus, isFallback: true };
+  return { ...(await loadSource(fallback, context, needs)), fallback };
+}
+
+/** Prometheus has no labels of nodes to select by. */
+export function ownPrometheus({ prometheus }: LiveSource, { scope }: Needs): PrometheusSource | undefined {
+  return scope?.nodeLabels === undefined ? prometheus : undefined;
 }
 
 /** @throws SnapshotFileError */

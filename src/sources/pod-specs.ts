@@ -12,6 +12,7 @@ export async function readPodSpecs(
   source: PrometheusSource,
   context: SourceContext,
 ): Promise<PodSpecs | undefined> {
+  if (source.podSpecs !== undefined) return source.podSpecs;
   if (!source.config.kubernetesPodSpecs || context.presentMs !== undefined) return undefined;
   return await withClusterApi(source, context, listPodSpecs);
 }

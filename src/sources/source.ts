@@ -3,8 +3,11 @@ import type { NamedService } from '../base/config/service-choice.ts';
 import { EvictrankError } from '../base/foundation/errors.ts';
 import type { Clock } from '../base/foundation/time.ts';
 import type { DocumentNames } from '../base/kubernetes/cluster-objects.ts';
+import type { KubectlProxy } from '../base/kubernetes/kubectl.ts';
+import type { KubeletThresholds } from '../base/kubernetes/kubelet-thresholds.ts';
 import type { LiveScope } from '../base/kubernetes/live-cluster.ts';
 import type { NamespaceObjects } from '../base/kubernetes/namespace-policies.ts';
+import type { PodSpecs } from '../base/kubernetes/pod-specs.ts';
 import type { PodEnd } from '../explain/incidents/pod-end.ts';
 import type { KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
 import type { Pod } from '../rank/cluster/pod.ts';
@@ -24,6 +27,11 @@ export interface PrometheusSource {
   readonly kubectlFlags?: readonly string[];
   /** True if this source is read because access to the kubelets is denied. The user has already been told so. */
   readonly isFallback?: boolean;
+  /** True if there is an answer without this source, so that a slow Service is not waited for. */
+  readonly isOptional?: boolean;
+  /** These two were read with the kubelets, and are not read again. */
+  readonly podSpecs?: PodSpecs;
+  readonly kubelets?: KubeletThresholds | undefined;
 }
 
 /** Where a snapshot comes from. */
@@ -39,6 +47,8 @@ export type Source =
     }
   | { readonly kind: 'snapshot'; readonly file: string }
   | { readonly kind: 'files'; readonly config: Config; readonly files: DocumentNames };
+
+export type LiveSource = Extract<Source, { kind: 'live' }>;
 
 /** Kubernetes itself, which has no history. */
 export type SourceOfNow = Extract<Source, { kind: 'live' | 'files' }>;
@@ -64,6 +74,8 @@ export interface SourceContext {
   /** The environment of kubectl. */
   readonly environment: NodeJS.ProcessEnv;
   readonly withProgress: WithProgress;
+  /** Used instead of starting kubectl again. It has logged in. */
+  readonly proxy?: KubectlProxy;
   /** True if a person watches the progress, and may be given hints. */
   readonly isWatched?: boolean;
   /** Shows a login prompt of kubectl at once. */
@@ -92,8 +104,12 @@ export interface Needs {
 }
 
 export interface Loaded {
-  /** The Prometheus that was read instead of the running cluster, whose kubelets may not be queried. */
+  /** The Prometheus that was read instead of the running cluster, because that was preferred, or the kubelets are denied. */
   readonly fallback?: PrometheusSource;
+  /** With a preferred Prometheus: what the kubelets and Prometheus each show alone. */
+  readonly apart?: { readonly kubelets: Loaded; readonly stored: Snapshot };
+  /** With a preferred Prometheus: the evictions and OOM kills for the list of dangers. */
+  readonly recentEnds?: readonly PodEnd[];
   readonly snapshot: Snapshot;
   /** The objects of Kubernetes; undefined for a Prometheus or a snapshot. */
   readonly kubernetes: KubernetesCluster | undefined;

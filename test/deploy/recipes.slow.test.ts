@@ -48,7 +48,7 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
   );
 
   it('let the service account query the monitoring of OpenShift', () => {
-    const objects = objectsFor('OpenShift');
+    const objects = objectsFor('The chart on OpenShift');
     const { serviceAccountName: name, securityContext } = only(objects, 'Deployment').spec.template.spec;
     const binding = objects.find(({ roleRef }) => roleRef?.name === 'cluster-monitoring-view');
     expect(binding?.subjects).toEqual([{ kind: 'ServiceAccount', name, namespace: 'monitoring' }]);
@@ -113,7 +113,8 @@ describe.skipIf(missing !== '')(`the chart values in docs/reference/backends.md$
     const folder = mkdtempSync(join(tmpdir(), 'evictrank-recipe-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const [group] =
-      objectsFor('OpenShift').find(({ metadata }) => metadata.name === 'evictrank-labels')?.spec.groups ?? [];
+      objectsFor('The chart on OpenShift').find(({ metadata }) => metadata.name === 'evictrank-labels')?.spec
+        .groups ?? [];
     const rules = group.rules.map((rule: object) => ({ ...rule, labels: enforced }));
     const test = {
       interval: '1m',

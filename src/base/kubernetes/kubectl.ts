@@ -21,6 +21,12 @@ const uses: Readonly<Record<string, string>> = {
   'list priorityclasses': 'without it, only the priority classes of existing pods are known',
 };
 
+/** A running `kubectl proxy`. */
+export interface KubectlProxy {
+  readonly api: KubernetesApi;
+  readonly socketPath: string;
+}
+
 interface KubectlOptions {
   readonly flags: readonly string[];
   readonly environment: NodeJS.ProcessEnv;

@@ -5,7 +5,7 @@ import { hasPodLevelResources, type PodSpec } from '../kubelet/pod-spec.ts';
 import { podRequest } from '../kubelet/request.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import { pagesOf } from './live-cluster.ts';
-import { kinds, list } from './objects.ts';
+import { type KubernetesPod, kinds, list } from './objects.ts';
 
 /** All that is kept of a pod's object, which may hold secrets and is a hundred times larger. */
 interface SpecFacts {
@@ -56,7 +56,18 @@ export async function listPodSpecs(api: KubernetesApi): Promise<PodSpecList> {
 /** A pod that cannot be read is left out, so its series are used. */
 export function addPodSpec(specs: PodSpecList, object: unknown): void {
   const { data: pod } = kinds.pods.schema.safeParse(object);
-  if (pod?.uid === undefined) return;
+  if (pod !== undefined) addFacts(specs, pod);
+}
+
+/** The specs of pods that were listed already. */
+export function specsOfPods(pods: readonly KubernetesPod[]): PodSpecs {
+  const specs: PodSpecList = { byUid: new Map(), resourceVersion: '' };
+  for (const pod of pods) addFacts(specs, pod);
+  return specs;
+}
+
+function addFacts(specs: PodSpecList, pod: KubernetesPod): void {
+  if (pod.uid === undefined) return;
   const requestBytes = quantityToNumber(podRequest(pod.spec, 'memory'));
   const facts = { requestBytes, priority: pod.priority };
   if (hasPodLevelResources(pod.spec)) specs.last = { ...facts, podLevelSpec: pod.spec };

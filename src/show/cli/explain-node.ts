@@ -91,7 +91,7 @@ export async function explainNodes(
     ...dataFormats({ nodes: orders }),
   };
   print(context.terminal, given.output, asScreen(given.verbose, formats), isBare);
-  noteProblems({ snapshot, source, nodes }, context);
+  noteProblems({ snapshot, source: fallback ?? source, nodes }, context);
 }
 
 /** The order is shown even if the history cannot be read. */

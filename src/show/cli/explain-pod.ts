@@ -1,6 +1,7 @@
 import { NotFoundError, UsageError } from '../../base/foundation/errors.ts';
 import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../../base/kubelet/kubelet-version.ts';
+import type { LiveScope } from '../../base/kubernetes/live-cluster.ts';
 import { closestPodOf, namesWorkload } from '../../explain/advice/names/named-workload.ts';
 import { workloadOfPod } from '../../explain/advice/remedies/covering-request.ts';
 import { tieredReservationEffect } from '../../explain/advice/remedies/side-effects.ts';
@@ -20,7 +21,9 @@ import type { Loaded, Source } from '../../sources/source.ts';
 import { explainedPod } from '../answers/pod-explanation.ts';
 import { podLeadOf } from '../answers/pod-lead.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
+import { answerFromEither, prefersPrometheus } from './first-answer.ts';
 import { historyContext, type LoadedSource, load, readKubeletConfig, sourceContext } from './load-source.ts';
+import { sourceOfWeek } from './named-pods.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import { withBackend } from './prometheus-source.ts';
 import { chooseSource, noSummary, type SourceOptions } from './source-options.ts';
@@ -58,8 +61,35 @@ export async function explainPod(
   const { namespace, kind } = readWorkloadName(named);
   // The pods of a workload can be on any node of its namespace.
   const scope = { pod: kind === undefined ? named : namespace && `${namespace}/` };
+  const question = { named, given, scope, isNameAlone: known !== undefined };
+  if (source.kind !== 'live' || !prefersPrometheus(given, context))
+    return printPod(question, source, known?.loaded, context);
+  const loaded =
+    known?.loaded ?? (await load(source, context, { scope, isAbout: () => false, prefersPrometheus: true }));
+  if (loaded.apart === undefined) return printPod(question, loaded.fallback ?? source, loaded, context);
+  const { kubelets } = loaded.apart;
+  const prometheus = sourceOfWeek(named, loaded);
+  await answerFromEither({ source, prometheus }, context, (one) =>
+    printPod(question, one, kubelets, context),
+  );
+}
+
+interface PodQuestion {
+  readonly named: string;
+  readonly given: PodOptions;
+  readonly scope: LiveScope;
+  /** True for `evictrank NAME`. */
+  readonly isNameAlone: boolean;
+}
+
+async function printPod(
+  { named, given, scope, isNameAlone }: PodQuestion,
+  source: Source,
+  known: Loaded | undefined,
+  context: CommandContext,
+): Promise<void> {
   // Only Prometheus has more to read, and standard input can be read only once.
-  const read = source.kind === 'prometheus' ? undefined : known?.loaded;
+  const read = source.kind === 'prometheus' ? undefined : known;
   // The steps follow the plan, as those of the API do.
   const advises = given.at === undefined;
   const extras = advises ? [timeOver, pageCache, policies, workloadPlan] : [timeOver];
@@ -117,10 +147,11 @@ export async function explainPod(
       ? history?.hoursOfPod(pod)
       : summary && history?.ofWorkload(summary.workload, [pod]).measuredHours,
     kills,
-    evictions: known && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
+    evictions:
+      isNameAlone && given.output === 'table' ? await readEvictions(pod, reading, context) : undefined,
   };
   // Without a week and a plan, a workload has no answer of its own, and its pod stands for it.
-  const showsWorkload = known && wanted !== named && context.terminal.isOutputTerminal && snapshot.plan;
+  const showsWorkload = isNameAlone && wanted !== named && context.terminal.isOutputTerminal && snapshot.plan;
   const formats = withClusterHead(pod.cluster, {
     table: (layout) =>
       showsWorkload && summary?.hourly

@@ -20,6 +20,7 @@ import {
 import { isDanger, worstSignal } from '../../rank/ranking/worst-signal.ts';
 import type { HistoryContext } from '../../sources/incidents/object-ends.ts';
 import { loadSource } from '../../sources/load.ts';
+import { loadPreferringPrometheus } from '../../sources/preferred/preferred-prometheus.ts';
 import type { Loaded, Needs, Source, SourceContext } from '../../sources/source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { printedFlags, withTarget } from './command-target.ts';
@@ -29,6 +30,11 @@ import { withProgress } from './terminal/progress.ts';
 export interface LoadedSource {
   readonly source: Source;
   readonly loaded: Loaded;
+}
+
+export interface CommandNeeds extends Needs {
+  /** Whether a running cluster's present is read from its Prometheus, if that answers soon. */
+  readonly prefersPrometheus?: boolean;
 }
 
 /** Lets a source show its progress and prompts in the terminal. */
@@ -53,8 +59,15 @@ export function historyContext(context: CommandContext): HistoryContext {
  * Reads the source of a command, and notes what is wrong with its documents.
  * @throws SourceError, KubernetesApiError, SnapshotFileError, PrometheusError, UnusableInputsError
  */
-export async function load(source: Source, context: CommandContext, needs: Needs = {}): Promise<Loaded> {
-  const { notes, hasUnusableFiles, ...loaded } = await loadSource(source, sourceContext(context), needs);
+export async function load(
+  source: Source,
+  context: CommandContext,
+  { prefersPrometheus, ...needs }: CommandNeeds = {},
+): Promise<Loaded> {
+  const { notes, hasUnusableFiles, ...loaded } =
+    prefersPrometheus && source.kind === 'live'
+      ? await loadPreferringPrometheus(source, sourceContext(context), needs)
+      : await loadSource(source, sourceContext(context), needs);
   for (const note of notes) context.note(note);
   if (loaded.snapshot.isPast) {
     const moment = formatMoment(loaded.snapshot.evaluatedAtMs);
@@ -64,7 +77,9 @@ export async function load(source: Source, context: CommandContext, needs: Needs
   }
   if (hasUnusableFiles) context.markFailed();
   if (printedFlags(source).length > 0) checkOneCluster(loaded.snapshot, source, context);
-  return { ...loaded, snapshot: withTarget(loaded.snapshot, source, context) };
+  const aimed = (one: Loaded): Loaded => ({ ...one, snapshot: withTarget(one.snapshot, source, context) });
+  const { apart } = loaded;
+  return aimed(apart ? { ...loaded, apart: { ...apart, kubelets: aimed(apart.kubelets) } } : loaded);
 }
 
 /** A printed command could reach a pod of the same name in the wrong cluster. @throws UsageError */
@@ -130,13 +145,13 @@ export function noteProblems(
     .map(problemText);
   const more = problems.length - lines.length;
   const gaps = count(more, lines.length === 0 ? 'data gap' : 'more data gap');
-  if (more > 0 && isListed)
-    context.note(
-      [...lines, `${gaps}: ${kubectl(['evictrank', 'check'], withTarget(snapshot, source, context))}`].join(
-        '; ',
-      ),
-    );
-  else sentences(...lines, more > 0 && `${gaps}: evictrank NODE shows those of a node`).forEach(context.note);
+  if (more > 0 && isListed) {
+    const target = withTarget(snapshot, source, context);
+    // Without the option, `check` tests the permissions in the cluster.
+    const isFound = source.service === 'auto' ? ['--prometheus.service=auto'] : [];
+    context.note([...lines, `${gaps}: ${kubectl(['evictrank', 'check', ...isFound], target)}`].join('; '));
+  } else
+    sentences(...lines, more > 0 && `${gaps}: evictrank NODE shows those of a node`).forEach(context.note);
 }
 
 /** Leaves out the problems of other nodes and of their priority classes. */

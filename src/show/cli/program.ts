@@ -4,6 +4,7 @@ import { describeError, UsageError } from '../../base/foundation/errors.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../../base/foundation/time.ts';
 import { readWorkloadName } from '../../rank/cluster/workload-name.ts';
+import { openShiftLoginCommands, openShiftLoginText } from '../../sources/discovery/openshift.ts';
 import type { CommandContext } from './command-context.ts';
 import { checkNameLengths } from './name-length.ts';
 import { withSwitchValues } from './switches.ts';
@@ -159,8 +160,12 @@ export async function runProgram(
   const notes: string[] = [];
   const tellNotes = (): void => {
     const width = terminal.isOutputTerminal ? terminal.columns : undefined;
-    for (const note of new Set(notes.splice(0)))
-      terminal.note(`${noteLines(`evictrank: ${note}`, { ...layout, width }).join('\n')}\n`);
+    for (const note of new Set(notes.splice(0))) {
+      const commands = note === openShiftLoginText ? openShiftLoginCommands.map((one) => `  ${one}`) : [];
+      terminal.note(
+        `${[...noteLines(`evictrank: ${note}`, { ...layout, width }), ...commands].join('\n')}\n`,
+      );
+    }
   };
   const context: CommandContext = {
     terminal,

@@ -1,9 +1,9 @@
 /** `--watch`. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeError } from '../../base/foundation/errors.ts';
-import type { Loaded, Needs, Source } from '../../sources/source.ts';
+import type { Loaded, Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { load } from './load-source.ts';
+import { type CommandNeeds, load } from './load-source.ts';
 
 export const watchHelp = 'refresh every 10 seconds';
 const watchMs = 10_000;
@@ -17,7 +17,7 @@ export interface WatchOptions {
 export async function* loadRounds(
   source: Source,
   context: CommandContext,
-  needs: Needs,
+  needs: CommandNeeds,
   { watch }: WatchOptions,
 ): AsyncGenerator<Loaded> {
   const { terminal } = context;

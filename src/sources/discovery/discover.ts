@@ -10,6 +10,7 @@ import { isDenied, type KubernetesApi } from '../../base/kubernetes/api.ts';
 import { type ClusterIdentity, readClusterIdentity } from '../../base/kubernetes/cluster-identity.ts';
 import { addressText } from '../../base/kubernetes/services.ts';
 import { type Candidate, findCandidates, namedCandidate } from './candidates.ts';
+import { isOfOpenShift, openShiftLoginText, openShiftNeedsLogin } from './openshift.ts';
 import { type ProbeSettings, type Rejected, startProbe, type Usable } from './probe.ts';
 
 /** The cluster has no Prometheus that can be used. */
@@ -17,14 +18,32 @@ export class DiscoveryError extends EvictrankError {
   override readonly name = 'DiscoveryError';
   /** Why each Service was not used. */
   readonly rejections: readonly string[];
+  /** The cause and the next step in one line, for an answer that does without a Prometheus. */
+  readonly brief: string;
 
-  constructor(summary: string, rejections: readonly string[] = []) {
-    super([...rejections, summary].join('\n'), {
-      remedy:
-        'name one with --prometheus.service=NAMESPACE/NAME:PORT, or use --prometheus.url, for example with kubectl port-forward',
-    });
+  constructor(lines: readonly string[], { rejections = [], brief, ...options }: Failure) {
+    super(lines.join('\n'), options);
     this.rejections = rejections;
+    this.brief = brief;
   }
+}
+
+interface Failure {
+  readonly rejections?: readonly string[];
+  readonly brief: string;
+  readonly remedy?: string;
+}
+
+function notFound(summary: string, brief: string, rejections: readonly string[] = []): DiscoveryError {
+  const remedy =
+    'name one with --prometheus.service=NAMESPACE/NAME:PORT, or use --prometheus.url, for example with kubectl port-forward';
+  return new DiscoveryError([...rejections, summary], { rejections, brief, remedy });
+}
+
+function needsLogin(others: readonly string[] = []): DiscoveryError {
+  const rejections = [...others, openShiftLoginText];
+  const brief = `${openShiftNeedsLogin} (evictrank check shows how to log in)`;
+  return new DiscoveryError(rejections, { rejections, brief });
 }
 
 export interface Discovered {
@@ -51,12 +70,18 @@ export async function discover(
   settings: SearchSettings,
 ): Promise<Discovered> {
   const { prometheusDialect: dialect, prometheusTimeoutMs: timeoutMs } = settings.config;
-  const candidates =
+  const listed =
     wanted === 'auto'
-      ? await findCandidates(api).catch(ifDenied('cannot search for a Prometheus'))
+      ? await findCandidates(api).catch(explainDenial)
       : [await namedCandidate(api, wanted, dialect)];
-  if (candidates.length === 0)
-    throw new DiscoveryError('found no Prometheus, Thanos, Mimir or VictoriaMetrics among the Services');
+  if (listed.length === 0) {
+    throw notFound(
+      'found no Prometheus, Thanos, Mimir or VictoriaMetrics among the Services',
+      'no Prometheus was found in the cluster (name one with --prometheus.url)',
+    );
+  }
+  const candidates = listed.filter((one) => wanted !== 'auto' || !isOfOpenShift(one));
+  if (candidates.length === 0) throw needsLogin();
   const identity = await requireIdentity(api);
   const limitMs = wanted === 'auto' ? Math.min(timeoutMs, longestSearchMs) : timeoutMs;
   const { best, rejected } = await probeAll(candidates.slice(0, maxCandidates), {
@@ -69,7 +94,12 @@ export async function discover(
     candidates.length > maxCandidates &&
       `did not try ${count(candidates.length - maxCandidates, 'more Service')}`,
   );
-  if (best === undefined) throw new DiscoveryError('found no usable Prometheus for this cluster', rejections);
+  if (best === undefined) {
+    if (listed.some(isOfOpenShift)) throw needsLogin(wanted === 'auto' ? rejections : []);
+    const [{ candidate, reason }] = rejected as [Rejected];
+    const brief = `${addressText(candidate)} cannot be used: ${reason}`;
+    throw notFound('found no usable Prometheus for this cluster', brief, rejections);
+  }
   const { candidate, matchers, strangers, historyRatio } = best;
   const selection = matchers.length === 0 ? '' : `, only series with ${matchers.join(',')}`;
   const hint = candidates.length > 1 ? ' (choose another with --prometheus.service)' : '';
@@ -79,21 +109,23 @@ export async function discover(
     (candidates.length > 1 || matchers.length > 0 || settings.isFallback === true) &&
       `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
     strangers.length > 0 &&
-      `it has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,
+      `Prometheus has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,
   );
   return { candidate, matchers, nodes: identity.nodes, notes };
 }
 
-function ifDenied(consequence: string): (error: unknown) => never {
-  return (error) => {
-    throw isDenied(error) ? new DiscoveryError(`${describeError(error)}\n${consequence}`) : error;
-  };
+function explainDenial(error: unknown): never {
+  if (!isDenied(error)) throw error;
+  throw notFound(
+    `${describeError(error)}\ncannot search for a Prometheus`,
+    'you may not list Services (name a Prometheus with --prometheus.service or --prometheus.url)',
+  );
 }
 
 async function requireIdentity(api: KubernetesApi): Promise<ClusterIdentity> {
   const identity = await readClusterIdentity(api);
   if (identity.pods.length > 0) return identity;
-  throw new DiscoveryError("no pod is running, so this cluster's series cannot be recognized");
+  throw notFound("no pod is running, so this cluster's series cannot be recognized", 'no pod is running');
 }
 
 interface Outcomes {

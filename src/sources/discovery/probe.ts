@@ -7,6 +7,7 @@ import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow, queryScope, series } from '../../rank/inputs/queries/scope.ts';
 import type { Candidate } from './candidates.ts';
 import { findOwnSeries, type OwnSeries, WrongStoreError } from './own-series.ts';
+import type { Patience } from './patience.ts';
 import { createProxyClient } from './proxy-client.ts';
 
 export interface ProbeSettings {
@@ -18,6 +19,7 @@ export interface ProbeSettings {
   readonly atMs: number;
   /** For all queries to one candidate together. */
   readonly limitMs: number;
+  readonly patience?: Patience | undefined;
 }
 
 export interface Usable extends OwnSeries {
@@ -41,11 +43,11 @@ const historySteps = 14;
 
 /** Checks whether a candidate answers and has the series of this cluster. */
 export function startProbe(candidate: Candidate, settings: ProbeSettings): Probe {
-  const { config, socketPath, identity, presentMs, atMs, limitMs } = settings;
+  const { config, socketPath, identity, presentMs, atMs, limitMs, patience } = settings;
   const client = createProxyClient(
     candidate,
     { ...config, prometheusMaxBodyBytes: longestAnswerBytes },
-    { socketPath },
+    { socketPath, patience },
   );
   const timer = setTimeout(client.close, limitMs);
   async function examine(): Promise<Usable | Rejected> {

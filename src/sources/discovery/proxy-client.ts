@@ -1,20 +1,27 @@
 import { type Config, loadConfig } from '../../base/config/options.ts';
 import { addressText, proxyPath } from '../../base/kubernetes/services.ts';
+import type { QueryObserver } from '../../base/prometheus/client.ts';
 import {
   type ClientOptions,
   createPrometheusClient,
   type HttpPrometheusClient,
 } from '../../base/prometheus/http-client.ts';
 import type { Candidate } from './candidates.ts';
+import type { Patience } from './patience.ts';
 
 /** The tenant under which Mimir's chart stores series that name none. */
 const defaultMimirTenant = 'anonymous';
+
+interface ProxyOptions extends ClientOptions {
+  readonly socketPath: string;
+  readonly patience?: Patience | undefined;
+}
 
 /** Queries a Service through `kubectl proxy`, with GET. */
 export function createProxyClient(
   candidate: Candidate,
   config: Config,
-  options: ClientOptions & { readonly socketPath: string },
+  { patience, ...options }: ProxyOptions,
 ): HttpPrometheusClient {
   const { dialect } = candidate;
   const tenant = dialect === config.prometheusDialect ? config.prometheusTenant : undefined;
@@ -31,5 +38,14 @@ export function createProxyClient(
     prometheusConcurrency: config.prometheusConcurrency,
     prometheusMaxBodyBytes: config.prometheusMaxBodyBytes,
   };
-  return createPrometheusClient(settings, { ...options, shownAs: addressText(candidate) });
+  const observer: QueryObserver = {
+    queryDone(query) {
+      if (query.outcome === 'ok') patience?.onAnswer();
+      options.observer?.queryDone(query);
+    },
+  };
+  const client = createPrometheusClient(settings, { ...options, observer, shownAs: addressText(candidate) });
+  if (patience?.signal.aborted) client.close();
+  patience?.signal.addEventListener('abort', client.close);
+  return client;
 }

@@ -35,19 +35,26 @@ export async function readRecentEnds(backend: Backend, nowMs: number): Promise<P
   }
 }
 
+/** Undefined for a source without the objects of Kubernetes. */
+export function endsOfObjects({ ends, kills = [] }: Loaded): PodEnd[] | undefined {
+  return ends && [...ends.filter(isEviction), ...kills];
+}
+
 /**
  * Adds the recent evictions and OOM kills to a snapshot. A snapshot file has none.
  * @throws DiscoveryError, KubernetesApiError
  */
 export async function withRecentEnds(
-  { snapshot, fallback, ends, kills = [] }: Loaded,
+  loaded: Loaded,
   source: Source,
   context: SourceContext,
 ): Promise<WatchedSnapshot> {
+  const { snapshot, fallback } = loaded;
+  if (loaded.recentEnds !== undefined) return { ...snapshot, recentEnds: loaded.recentEnds };
   const read = fallback ?? source;
   const recentEnds =
     read.kind === 'prometheus'
       ? await withPrometheus(read, context, (backend) => readRecentEnds(backend, snapshot.evaluatedAtMs))
-      : ends && [...ends.filter(isEviction), ...kills];
+      : endsOfObjects(loaded);
   return { ...snapshot, recentEnds };
 }

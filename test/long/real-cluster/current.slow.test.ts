@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import type { EvictionRow } from '../../../src/show/answers/past.ts';
 import { collectorShapes } from '../../support/collector-shapes.ts';
@@ -10,6 +10,7 @@ import {
   explainRecorded,
   findBacktestMisses,
   findOrderMisses,
+  findScreenMisses,
   fromObjects,
   fromSeries,
   fromSeriesAndSpecs,
@@ -86,6 +87,12 @@ describe(`the evictions of Kubernetes ${recording.versions.Kubernetes}`, () => {
 
   it('are ranked first from Prometheus with pod specs', async () => {
     expect(await withSpecs()).toEqual([]);
+  });
+
+  it("are ranked first on a terminal, which finds the cluster's Prometheus", async () => {
+    // On a busy machine, the command would stop waiting for Prometheus.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    expect(await findScreenMisses(recording, prometheus).finally(() => vi.useRealTimers())).toEqual([]);
   });
 
   it('are ranked first from Prometheus alone, unless the order is called uncertain', async () => {

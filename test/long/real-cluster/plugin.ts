@@ -8,6 +8,8 @@ import { type AnsweredNode, type PredictedPod, predictionIn } from './prediction
 export interface Plugin {
   /** Runs kubectl, and returns standard output and standard error. */
   run(...words: readonly string[]): Promise<string>;
+  /** The same on a wide terminal. The words must need no quotes. */
+  runOnTerminal(...words: readonly string[]): Promise<string>;
 }
 
 export function installPlugin(root: string, kubeconfig: string): Plugin {
@@ -26,14 +28,20 @@ export function installPlugin(root: string, kubeconfig: string): Plugin {
     PATH: [folder, process.env.PATH].join(delimiter),
     KUBECONFIG: kubeconfig,
   };
+  const run = (command: readonly string[]): Promise<string> =>
+    new Promise((resolve) => {
+      // In a session of its own, so that it does not share its CPU time with the control plane.
+      execFile('setsid', ['--wait', ...command], { env }, (_error, stdout, stderr) =>
+        resolve(stdout + stderr),
+      );
+    });
   return {
-    run: (...words) =>
-      new Promise((resolve) => {
-        // In a session of its own, so that it does not share its CPU time with the control plane.
-        execFile('setsid', ['--wait', 'kubectl', ...words], { env }, (_error, stdout, stderr) =>
-          resolve(stdout + stderr),
-        );
-      }),
+    run: (...words) => run(['kubectl', ...words]),
+    async runOnTerminal(...words) {
+      // A dumb terminal gets neither colors nor progress.
+      const line = `stty cols 200; TERM=dumb kubectl ${words.join(' ')}`;
+      return (await run(['script', '--quiet', '--command', line, '/dev/null'])).replaceAll('\r', '');
+    },
   };
 }
 

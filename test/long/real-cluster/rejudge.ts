@@ -4,9 +4,10 @@ import { parse } from 'yaml';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { findTool } from '../../../demo/tools.ts';
 import type { EvictionList, EvictionRow, PastEviction } from '../../../src/show/answers/past.ts';
+import { stores } from '../../base/kubernetes/chart-services.ts';
 import { sendJson } from '../../base/prometheus/wire-server.ts';
 import { servedEvictions } from '../../show/alerts/served.ts';
-import { startRecordedApi } from '../../show/cli/recorded-api.ts';
+import { answerRecorded, forwardQuery, startRecordedApi } from '../../show/cli/recorded-api.ts';
 import { type Session, startSession } from '../../show/cli/session.ts';
 import type { TestPrometheus } from '../../support/prometheus.ts';
 import type { FullRecording } from './full-recording.ts';
@@ -80,6 +81,54 @@ export async function findOrderMisses(
     let left = (node && predictionIn(node)) ?? [];
     for (const { pod } of evictions) {
       if (!wasRankedFirst(pod, left)) misses.push({ scenario, pod, hadWarning: Boolean(node?.orderWarning) });
+      left = left.filter((one) => one.pod !== pod);
+    }
+  }
+  return misses;
+}
+
+/** The evictions that a node's screen does not have first, with a terminal and nothing but a kubeconfig. */
+export async function findScreenMisses(
+  { nodes }: FullRecording,
+  { url }: TestPrometheus,
+): Promise<readonly string[]> {
+  const misses: string[] = [];
+  const trials = nodes.flatMap((node) => node.trials);
+  const itemsOf = (list: unknown): { metadata: { name: string } }[] => (list as { items: [] }).items;
+  // The recorded Prometheus has the nodes of all scenarios.
+  const allNodes = new Map(
+    trials.flatMap(({ objects }) => itemsOf(objects.nodes)).map((node) => [node.metadata.name, node]),
+  );
+  for (const { result, objects } of trials) {
+    const { scenario, predictedAtMs: nowMs, evictions } = result;
+    const own = itemsOf(objects.nodes).map((node) => [node.metadata.name, node] as const);
+    const documents: Record<string, unknown> = {
+      '/api/v1/services': { items: [stores.stack] },
+      '/api/v1/nodes': { kind: 'NodeList', items: [...new Map([...allNodes, ...own]).values()] },
+      '/api/v1/pods': objects.pods,
+      [`/api/v1/nodes/${scenario}/proxy/stats/summary`]: objects.summary,
+    };
+    const environment = { PATH: `${findTool('kubectl')}/..:${process.env.PATH}`, NO_COLOR: '1' };
+    const session = startSession({ nowMs, environment, isTerminal: true });
+    const { kubeconfig } = await startRecordedApi(session, (response, request, count) => {
+      const { path = '' } = request;
+      const document = documents[path.replace(/\?.*/, '')];
+      if (document !== undefined) sendJson(response, document);
+      else if (!forwardQuery(path, url, response)) answerRecorded(response, request, count);
+    });
+    const { stdout, stderr } = await session
+      .run('node', scenario, '--verbose', '--window.duration=1h', `--kubeconfig=${kubeconfig}`)
+      .finally(session.end);
+    if (stderr.includes('no growth or history')) throw new Error(`${scenario}: ${stderr}`);
+    const distance = { atLeast: undefined, atMost: undefined };
+    let left = [...stdout.matchAll(/^ *(\d+)=? +[\w-]+\/(\S+)/gm)].map(([, rank, pod = '']) => ({
+      pod,
+      rank: Number(rank),
+      distance,
+      usageMib: undefined,
+    }));
+    for (const { pod } of evictions) {
+      if (!wasRankedFirst(pod, left)) misses.push(`${scenario}/${pod}`);
       left = left.filter((one) => one.pod !== pod);
     }
   }

@@ -80,8 +80,7 @@ async function outputOf(command: string, columns: number): Promise<string> {
   onTestFinished(() => session.end());
   const inRepository = (folder: string): string =>
     join(repositoryWith({ [`${folder}/fraud-scorer.yaml`]: manifest }), folder);
-  // The demo has no Kubernetes API in which to search for its Prometheus.
-  const words = command.split(' ').filter((word) => word !== '' && word !== '--prometheus.service=auto');
+  const words = command.split(' ').filter((word) => word !== '');
   const { stdout, stderr } = await session.run(
     ...words.map((word, i) => (words[i - 1] === '--write' ? inRepository(word) : word)),
   );

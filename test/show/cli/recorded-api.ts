@@ -1,3 +1,4 @@
+import { get, type ServerResponse } from 'node:http';
 import type { ServerOptions } from 'node:https';
 import {
   type Answerer,
@@ -65,6 +66,17 @@ function answerTo(path: string, change: (item: Named) => object): unknown {
     metadata: end < items.length ? { continue: String(end) } : {},
     items: items.slice(start, end).map(change),
   };
+}
+
+/** Answers as the proxy of a Service does. Returns false if the path is no query. */
+export function forwardQuery(path: string, prometheusUrl: string, response: ServerResponse): boolean {
+  const [query] = /\/api\/v1\/query.*/.exec(path) ?? [];
+  if (query === undefined) return false;
+  get(`${prometheusUrl}${query}`, (answer) => answer.pipe(response.writeHead(Number(answer.statusCode)))).on(
+    'error',
+    () => response.destroy(),
+  );
+  return true;
 }
 
 /** The recorded cluster behind a real kubectl; it ends with the test. */

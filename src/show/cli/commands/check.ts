@@ -1,12 +1,15 @@
 import type { Command } from 'commander';
-import { UsageError } from '../../../base/foundation/errors.ts';
+import { describeError, UsageError } from '../../../base/foundation/errors.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
+import { DiscoveryError } from '../../../sources/discovery/discover.ts';
 import { readPodSpecs } from '../../../sources/pod-specs.ts';
 import { refreshParts } from '../../../sources/prometheus.ts';
+import type { PrometheusSource } from '../../../sources/source.ts';
 import { checkCluster } from '../../check/cluster.ts';
 import { isProblem } from '../../check/findings.ts';
 import { type CheckReport, checkInputs } from '../../check/report.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { failureOfSearch, prefersPrometheus } from '../first-answer.ts';
 import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
 import {
@@ -64,11 +67,23 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
         csv: () => reportCsv(report, clusters),
       }),
     );
+    if (source.kind === 'live' && source.prometheus !== undefined && prefersPrometheus(given, context))
+      await notePrometheus(source.prometheus, context);
     // CSV has no place for the reason of exit code 1.
     if (given.output === 'csv')
       for (const { message } of report.findings.filter(isProblem)) context.note(message);
     if (report.findings.some(isProblem)) context.markFailed();
   });
+}
+
+/** Other commands use the cluster's Prometheus on a terminal, but it doesn't change the exit code of this check. */
+async function notePrometheus(prometheus: PrometheusSource, context: CommandContext): Promise<void> {
+  const failure = await failureOfSearch(prometheus, context);
+  if (failure === undefined)
+    context.note("to check the metrics in the cluster's Prometheus, add --prometheus.service=auto");
+  else if (failure instanceof DiscoveryError && failure.rejections.length > 0)
+    failure.rejections.forEach(context.note);
+  else context.note(failure instanceof DiscoveryError ? failure.brief : describeError(failure));
 }
 
 /** @throws UsageError before `chooseSource` can ask for more files. */
@@ -86,6 +101,10 @@ async function checkMetrics(given: CheckOptions, context: CommandContext): Promi
   const podSpecs = await readPodSpecs(source, sourceContext(context));
   // The settings of the service can be checked outside its pod, without its service account. Only a flag asks Kubernetes.
   const kubernetesPriorityClasses = given['kubernetes.priorityClasses'] === 'true';
+  if (source.config.kubernetesPriorityClasses && !kubernetesPriorityClasses && !podSpecs && !source.service)
+    context.note(
+      'check reads PriorityClasses only with the flag --kubernetes.priority-classes, not its variable or setting',
+    );
   const config = { ...source.config, kubernetesPriorityClasses, kubernetesKubeletThresholds: false };
   return withBackend(source, context, async (backend) => {
     const parts = await refreshParts({ ...source, config }, backend);

@@ -2,10 +2,14 @@ import type { Command } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { listEvictions } from '../../../sources/incidents/eviction-list.ts';
 import { listKills } from '../../../sources/incidents/kill-list.ts';
+import type { NamedEnd } from '../../../sources/incidents/named-end.ts';
+import { withoutPrometheusText } from '../../../sources/preferred/preferred-prometheus.ts';
+import type { Source } from '../../../sources/source.ts';
 import { type KillList, killListOf } from '../../answers/kills.ts';
 import { written } from '../../answers/schema.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../explain-end.ts';
+import { answerFromEither, failureOfSearch, prefersPrometheus } from '../first-answer.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { historyContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
@@ -71,7 +75,22 @@ export function define(command: Command, context: CommandContext): void {
       );
       return;
     }
-    const { isOnlyKilled } = await explainEnd(wanted, given, source, context);
+    const { isOnlyKilled } = await explainNamed(wanted, given, source, context);
     if (isOnlyKilled) context.markFailed();
   });
+}
+
+/** Only Prometheus has the node before an eviction, so a person gets its answer also while the evicted pod exists. */
+async function explainNamed(
+  wanted: string,
+  given: EvictionsOptions,
+  source: Exclude<Source, { kind: 'snapshot' }>,
+  context: CommandContext,
+): Promise<NamedEnd> {
+  if (source.kind !== 'live' || source.prometheus === undefined || !prefersPrometheus(given, context))
+    return explainEnd(wanted, given, source, context);
+  const failure = await failureOfSearch(source.prometheus, context);
+  if (failure !== undefined) context.note(withoutPrometheusText(failure));
+  const prometheus = failure === undefined ? source.prometheus : undefined;
+  return answerFromEither({ source, prometheus }, context, (one) => explainEnd(wanted, given, one, context));
 }

@@ -5,6 +5,7 @@ import { isOfNow } from '../../../sources/source.ts';
 import { signalNamed } from '../../answers/signal-choice.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainNodes, type OrderOptions } from '../explain-node.ts';
+import { prefersPrometheus } from '../first-answer.ts';
 import { load, requireHistory } from '../load-source.ts';
 import { signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
@@ -66,7 +67,11 @@ ${limitHelp}`,
     // The history of a named node is read separately.
     const needsNodeDays = given.history === true && node === undefined;
     const wanted = { needsWindow: basis === 'peak' || needsNodeDays, needsNodeDays, scope: { node } };
-    const loaded = await load(source, context, wanted);
+    const loaded = await load(source, context, {
+      ...wanted,
+      prefersPrometheus:
+        node !== undefined && given.imageFilesystem === 'auto' && prefersPrometheus(given, context),
+    });
     if (basis === 'peak') requireHistory(loaded.snapshot);
     await explainNodes(node, given, { source, loaded }, context);
   });

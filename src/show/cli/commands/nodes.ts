@@ -4,6 +4,7 @@ import { withRecentEnds } from '../../../sources/incidents/recent-ends.ts';
 import { isOfNow } from '../../../sources/source.ts';
 import { signalChoice } from '../../answers/signal-choice.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
+import { prefersPrometheus } from '../first-answer.ts';
 import { loadPoolNames } from '../load-pools.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
@@ -49,7 +50,12 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
     }
     if (given.history && isOfNow(source)) throw new UsageError(noPrometheus);
     const readsHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
-    const needs = { scope, needsWindow: readsHistory, needsNodeDays: readsHistory };
+    const needs = {
+      scope,
+      needsWindow: readsHistory,
+      needsNodeDays: readsHistory,
+      prefersPrometheus: prefersPrometheus(given, context),
+    };
     for await (const loaded of loadRounds(source, context, needs, given)) {
       const snapshot = await withRecentEnds(loaded, source, sourceContext(context));
       // A snapshot of a running cluster has no history.
@@ -63,7 +69,7 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       });
       print(terminal, given.output, asScreen(given.verbose, formats), !given.headers);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
-      noteProblems({ snapshot, source }, context);
+      noteProblems({ snapshot, source: loaded.fallback ?? source }, context);
     }
   });
 }

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { findNamed } from '../../../explain/advice/names/named-subject.ts';
-import { asPodName, readWorkloadName, workloadMatcher } from '../../../rank/cluster/workload-name.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import { asPodName, readWorkloadName } from '../../../rank/cluster/workload-name.ts';
 import { recordsOfName } from '../../../sources/incidents/stored-name.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainEnd, listEndsOfNode } from '../explain-end.ts';
@@ -10,8 +9,10 @@ import { explainNodes } from '../explain-node.ts';
 import { explainPending } from '../explain-pending.ts';
 import { explainPod } from '../explain-pod.ts';
 import { explainScaledToZero } from '../explain-scaled-to-zero.ts';
+import { answerFromEither, forHistory, prefersPrometheus } from '../first-answer.ts';
 import { loadOwnPrometheus } from '../load-pods.ts';
 import { type LoadedSource, load, sourceContext } from '../load-source.ts';
+import { needsWeek, nodesOf } from '../named-pods.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
 import { type OutputOptions, outputOption, verboseOption } from '../terminal/output.ts';
 import { similarCommand, similarOption } from '../unknown-command.ts';
@@ -60,15 +61,18 @@ async function explainName(
   const source = chooseSource(given, context);
   const { namespace = readWorkloadName(name).namespace } = given;
   const scope = { pod: namespace && `${namespace}/` };
+  const prefers = source.kind === 'live' && misspelled === undefined && prefersPrometheus(given, context);
   // Only the answer about a node uses the growth and the limits of this reading.
-  const skipsNodes = source.kind === 'prometheus' && (namespace !== undefined || misspelled !== undefined);
-  const loaded = await load(source, context, { scope, isAbout: skipsNodes ? () => false : undefined }).catch(
-    (error: unknown) => {
-      throw misspelled ?? error;
-    },
-  );
-  const named = findNamed(loaded.snapshot, name, given.namespace);
-  const reading = { source: loaded.fallback ?? source, loaded };
+  const skipsNodes =
+    (prefers || source.kind === 'prometheus') && (namespace !== undefined || misspelled !== undefined);
+  const needs = { scope, isAbout: skipsNodes ? () => false : undefined, prefersPrometheus: prefers };
+  const loaded = await load(source, context, needs).catch((error: unknown) => {
+    throw misspelled ?? error;
+  });
+  // Prometheus still shows a pod that has just ended, and lacks one that has just started.
+  const own = loaded.apart?.kubelets ?? loaded;
+  const named = findNamed(own.snapshot, name, given.namespace);
+  const reading = { source: own.fallback ?? source, loaded };
   if (named.type === 'node')
     return explainNodes(
       named.name,
@@ -76,19 +80,46 @@ async function explainName(
       skipsNodes ? { source, loaded: await load(source, context) } : reading,
       context,
     );
-  // Programs get the same fields as for any pod or end, so only the screen has the advice of the week.
-  const advises = given.output === 'table' && given.at === undefined;
   if (named.type === 'pod') {
     const { namespace: _named, ...options } = given;
-    const withWeek = advises ? await findInOwnPrometheus(named.path, reading, context) : undefined;
+    const withWeek =
+      advises(given) && !prefers ? await findInOwnPrometheus(named.path, reading, context) : undefined;
     return explainPod(named.path, options, context, withWeek ?? reading);
   }
   const unknown =
     misspelled ??
     new UsageError(`no node, pod or running workload is named ${name}`, { remedy: named.remedy });
+  const question = { name, given, unknown, isMisspelled: misspelled !== undefined };
+  if (!prefers || own.fallback !== undefined) return explainGone(question, reading, context);
+  await answerFromEither({ source, prometheus: forHistory(loaded) }, context, (one) =>
+    explainGone(question, { source: one, loaded: own }, context),
+  );
+}
+
+/** Programs get the same fields as for any pod or end, so only the screen has the advice of the week. */
+function advises({ output, at }: WhyOptions): boolean {
+  return output === 'table' && at === undefined;
+}
+
+interface GoneName {
+  readonly name: string;
+  readonly given: WhyOptions;
+  /** Thrown if no record has the name. */
+  readonly unknown: UsageError;
+  readonly isMisspelled: boolean;
+}
+
+/** The answer about a name that runs on no node. */
+async function explainGone(
+  { name, given, unknown, isMisspelled }: GoneName,
+  reading: LoadedSource,
+  context: CommandContext,
+): Promise<void> {
   if (reading.source.kind === 'snapshot') throw unknown;
   const isPending = async (isOwner = false): Promise<boolean> =>
-    advises && !misspelled && explainPending({ name, namespace: given.namespace, isOwner }, reading, context);
+    advises(given) &&
+    !isMisspelled &&
+    explainPending({ name, namespace: given.namespace, isOwner }, reading, context);
   // Any other answer about a workload says more than its Pending pod.
   async function requirePendingWorkload(): Promise<void> {
     if (!(await isPending(true))) throw unknown;
@@ -97,14 +128,16 @@ async function explainName(
   const search = { ...given, since: '7d' };
   // A running cluster usually still has the pod that ended, and then needs no Prometheus.
   const records =
-    reading.source.kind === 'prometheus' || misspelled
+    reading.source.kind === 'prometheus' || isMisspelled
       ? await recordsOfName(reading.source, { name, since: search.since }, sourceContext(context))
       : reading.source;
   if (records === undefined) return requirePendingWorkload();
   // The first part of `jobs/report` can be a namespace, although it names a kind.
   const home = asPodName(name, given.namespace).namespace;
   const isScaledToZero =
-    advises && home !== undefined && (await explainScaledToZero({ name, namespace: home }, records, context));
+    advises(given) &&
+    home !== undefined &&
+    (await explainScaledToZero({ name, namespace: home }, records, context));
   try {
     await explainEnd(name, search, records, context);
   } catch (error) {
@@ -115,24 +148,14 @@ async function explainName(
   }
 }
 
-/**
- * The kubelets know no week, so a running cluster's Prometheus answers about a workload if it has its pods. While one of its
- * nodes evicts for memory, the fresher data of the kubelets matters more.
- */
+/** In a pipe, a running cluster's Prometheus answers only about a workload. */
 async function findInOwnPrometheus(
   path: string,
-  { source, loaded }: LoadedSource,
+  { source, loaded: { snapshot } }: LoadedSource,
   context: CommandContext,
 ): Promise<LoadedSource | undefined> {
   if (source.kind !== 'live' || readWorkloadName(path).kind === undefined) return undefined;
-  const isInWorkload = workloadMatcher(path);
-  const hasPod = ({ pods }: RankedNode): boolean => pods.some(({ pod }) => isInWorkload(pod));
-  if (
-    loaded.snapshot.nodes.some(
-      (node) => hasPod(node) && node.signals['memory.available'].state === 'evicting',
-    )
-  )
-    return undefined;
+  if (!needsWeek(path, snapshot)) return undefined;
   const found = await loadOwnPrometheus(source, context, { isAbout: () => false });
-  return found?.loaded.snapshot.nodes.some(hasPod) ? found : undefined;
+  return found && nodesOf(path, found.loaded.snapshot).length > 0 ? found : undefined;
 }

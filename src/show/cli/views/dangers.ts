@@ -165,8 +165,11 @@ export function describeUnmeasured(
     layout.isVerbose === true && gap('pid.available', 'process IDs'),
     isGrowthUnknown && 'memory growth',
   );
+  // A terminal has tried the cluster's Prometheus already.
   const remedy =
-    isGrowthUnknown && sourceKind === 'live' ? ' To measure growth, add --prometheus.service=auto.' : '';
+    isGrowthUnknown && sourceKind === 'live' && !layout.isFolded
+      ? ' To measure growth, add --prometheus.service=auto.'
+      : '';
   return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.${remedy}`;
 }
 

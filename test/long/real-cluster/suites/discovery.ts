@@ -22,6 +22,7 @@ const pod = { name: 'db', use: 100, request: 50 };
 const resources = ['nodes', 'pods', 'priorityclasses', 'services', 'services/proxy', 'nodes/proxy'];
 const ownRank = /monitoring\/db +1234 +\w+ +1\d\dMi/;
 const usesStack = /using Prometheus at the Service monitoring\/stack-prometheus:9090/;
+const withoutHistory = /this answer has no growth or history/;
 
 export const suite: Suite = {
   async run({ root, image }) {
@@ -42,8 +43,19 @@ export const suite: Suite = {
       rows.push(`| ${situation} | ${result} |`);
     }
 
+    async function checkBare(situation: string, result: string, ...expected: RegExp[]): Promise<string> {
+      const output = await plugin.runOnTerminal('evictrank');
+      process.stdout.write(`$ kubectl evictrank\n${output}\n`);
+      for (const pattern of [/1 pod uses more than it requests/, ...expected])
+        assert.match(output.replaceAll(/\s+/g, ' '), pattern);
+      rows.push(`| \`kubectl evictrank\` alone on a terminal, ${situation} | ${result} |`);
+      return output;
+    }
+
     for (const one of [...lookalikes, stores.community]) await publish(one);
+    await checkBare('without a usable Prometheus', 'Answers from the kubelet, and says so', withoutHistory);
     await publish(stores.stack, prometheusUrl);
+    assert.doesNotMatch(await checkBare('with one', 'Answers from it', usesStack), withoutHistory);
     await check(
       `\`review\`, next to ${lookalikes.length} exporters, agents and similar Services, and a Prometheus without pods`,
       'Answers, and names the Service',

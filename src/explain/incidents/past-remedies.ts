@@ -7,6 +7,8 @@
  * evictions.
  */
 
+import { ownerQuestion } from '../sizing/owner-question.ts';
+import { noteSentence } from '../sizing/plan-entry.ts';
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
@@ -129,7 +131,7 @@ export function planPastRemedies(
   const lessSystem =
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
   const isOwnNeed = culprit?.ranked === ranked && isPeakANeed(today);
-  const lessGrowth = culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages, isOwnNeed);
+  const lessGrowth = culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages, today);
   const grownBytes = Math.max(...shortages.map(growthOf));
   // The growth of pods that peaked at different times can add up to more than the node's capacity. Don't quote it then.
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
@@ -183,7 +185,7 @@ function objectionTo(
     : undefined;
 }
 
-/** Whether the workload's own screen advises a request for its peak, instead of asking why it grew. */
+/** Whether the workload's own screen advises a request for its peak, instead of asking its owner. */
 function isPeakANeed(summary: WorkloadSummary | undefined): boolean {
   if (summary === undefined || summary.rarePeak || summary.leak) return false;
   return coversDay(summary.hourly) && dueRaiseBytes(summary) !== undefined;
@@ -194,7 +196,7 @@ function withoutGrowth(
   { ranked, node }: FoundPod,
   { ranked: grower, fromBytes }: Culprit,
   shortages: readonly Shortage[],
-  isOwnNeed: boolean,
+  today: WorkloadSummary | undefined,
 ): string | undefined {
   const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
   const flat = shortages.map((shortage) => ({
@@ -205,9 +207,12 @@ function withoutGrowth(
   const [before, after] = [fromBytes, Math.max(...shortages.map(usageIn))].map((bytes) =>
     readableBytes(bytes),
   );
-  return grower === ranked && !isOwnNeed
-    ? `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`
-    : `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
+  if (grower !== ranked || isPeakANeed(today))
+    return `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
+  const question = ownerQuestion(today);
+  return question
+    ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${noteSentence(question.step)}`
+    : `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`;
 }
 
 function growthOf({ usage, extraPodUsageBytes, extraNodeUsageBytes = 0 }: Shortage): number {

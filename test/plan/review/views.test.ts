@@ -1,3 +1,4 @@
+import { changeGroups, reasonText } from '../../../src/show/report/change-list.ts';
 import { describe, expect, test } from 'vitest';
 import { excessOfHours } from '../../../src/explain/sizing/time-over.ts';
 import { plannedFindings } from '../../../src/plan/review/planned-findings.ts';
@@ -100,6 +101,21 @@ describe('the list of changes', () => {
     expect(screenOf(reportOf({ leaking }))).toMatch(
       /^Keeps growing\n {2}shop\/leaking .* stays .* it keeps growing by 100Mi/m,
     );
+  });
+
+  test('keeps the released status of growth in a pipe', () => {
+    const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
+    expect(reviewText(reportOf({ leaking }), { command: 'COMMAND' }, layout)).toMatch(/leaking .*Fix the code$/m);
+  });
+
+  test('has the note about a held raise once, also after a rare peak', () => {
+    const rarePeak = { peakHours: [0], coveringRequestBytes: mi(8192), hitLimit: false, isUnlimited: true };
+    const report = reportOf({ job: { request: 1024, peak: 7000, facts: { rarePeak, usualPeakBytes: mi(2000) } } });
+    const [change] = changeGroups(report).flatMap(({ shown }) => shown);
+    if (change === undefined) throw new Error('the sample has no change');
+    const heldRaiseNote = 'needs 2304Mi, but its pool has no room';
+    const entry = { ...change.entry, note: `${change.entry.note}; ${heldRaiseNote}`, heldRaiseNote };
+    expect(reasonText({ ...change, entry }, report).split(heldRaiseNote)).toHaveLength(2);
   });
 
   test('puts a lasting excess before a larger one that was brief', () => {

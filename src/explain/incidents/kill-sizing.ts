@@ -1,5 +1,5 @@
 import { ownerNameOf } from '../../rank/cluster/role.ts';
-import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../rank/ranking/workload-index.ts';
 import { summaryOfPod } from '../advice/remedies/covering-request.ts';
 import type { KillSizing } from '../advice/remedies/kill-fix.ts';
@@ -7,18 +7,20 @@ import type { PodEnd } from './pod-end.ts';
 
 /**
  * The sizing of the workload that a kill belongs to. A kill names only the owner, whose roles are sized separately, so if the pod
- * is gone, its role is found by the killed container.
+ * is gone, its role is found by the killed container. A workload between its runs has a sizing too.
  */
 export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
   const { cluster, namespace, name, workload = { kind: 'Pod', name } } = end;
-  const isOwn = ({ workload: other, killedContainers = [] }: Snapshot['workloads'][number]): boolean =>
-    killedContainers.some((one) => one.name === end.container) &&
+  const isOfOwner = ({ workload: other }: WorkloadSummary): boolean =>
     other.cluster === cluster &&
     other.namespace === namespace &&
     other.kind === workload.kind &&
     ownerNameOf(other.name) === workload.name;
+  const isOwn = (summary: WorkloadSummary): boolean =>
+    isOfOwner(summary) && (summary.killedContainers ?? []).some((one) => one.name === end.container);
   const summary =
     summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ??
-    workloadsNamedLike(workload.name, snapshot).find(isOwn);
+    workloadsNamedLike(workload.name, snapshot).find(isOwn) ??
+    snapshot.scaledToZero?.find((idle) => isOfOwner(idle) && idle.workload.name === workload.name);
   return { summary, margin: snapshot.requestMargin };
 }

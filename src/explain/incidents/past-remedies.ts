@@ -7,8 +7,6 @@
  * evictions.
  */
 
-import { ownerQuestion } from '../sizing/owner-question.ts';
-import { noteSentence } from '../sizing/plan-entry.ts';
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
@@ -32,6 +30,8 @@ import { systemRemedy } from '../advice/words/kill-wording.ts';
 import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
+import { ownerQuestion } from '../sizing/owner-question.ts';
+import { noteSentence } from '../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {

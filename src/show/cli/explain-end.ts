@@ -78,8 +78,13 @@ export async function explainEnd(
 async function readSizing(end: PodEnd, source: SourceWithPast, context: CommandContext): Promise<KillSizing> {
   if (source.kind !== 'prometheus') return {};
   const isAbout = podOrWorkloadMatcher(`${end.namespace}/${end.workload?.name ?? end.name}`);
+  // A CronJob usually has no pod now that could lead to its history.
+  const subject = end.workload?.kind === 'CronJob' && {
+    subject: { namespaces: [end.namespace], podPrefix: end.workload.name },
+  };
   try {
-    const { snapshot } = await loadSource(source, sourceContext(context), { needsWindow: true, isAbout });
+    const needs = { needsWindow: true, isAbout, ...subject };
+    const { snapshot } = await loadSource(source, sourceContext(context), needs);
     return sizingOfKill(end, snapshot);
   } catch (error) {
     if (error instanceof PrometheusError || error instanceof UnusableInputsError) return {};

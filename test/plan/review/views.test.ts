@@ -1,10 +1,10 @@
-import { changeGroups, reasonText } from '../../../src/show/report/change-list.ts';
 import { describe, expect, test } from 'vitest';
 import { excessOfHours } from '../../../src/explain/sizing/time-over.ts';
 import { plannedFindings } from '../../../src/plan/review/planned-findings.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewMarkdown, reviewText } from '../../../src/show/cli/review/text.ts';
 import { layoutOf } from '../../../src/show/cli/terminal/terminal.ts';
+import { changeGroups, reasonText } from '../../../src/show/report/change-list.ts';
 import { reviewHtml } from '../../../src/show/report/html.tsx';
 import type { Report } from '../../../src/show/report/report.ts';
 import { killed, leaking, type SampleWorkload, samplePlan } from './sample-plan.ts';
@@ -105,12 +105,16 @@ describe('the list of changes', () => {
 
   test('keeps the released status of growth in a pipe', () => {
     const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
-    expect(reviewText(reportOf({ leaking }), { command: 'COMMAND' }, layout)).toMatch(/leaking .*Fix the code$/m);
+    expect(reviewText(reportOf({ leaking }), { command: 'COMMAND' }, layout)).toMatch(
+      /leaking .*Fix the code$/m,
+    );
   });
 
   test('has the note about a held raise once, also after a rare peak', () => {
     const rarePeak = { peakHours: [0], coveringRequestBytes: mi(8192), hitLimit: false, isUnlimited: true };
-    const report = reportOf({ job: { request: 1024, peak: 7000, facts: { rarePeak, usualPeakBytes: mi(2000) } } });
+    const report = reportOf({
+      job: { request: 1024, peak: 7000, facts: { rarePeak, usualPeakBytes: mi(2000) } },
+    });
     const [change] = changeGroups(report).flatMap(({ shown }) => shown);
     if (change === undefined) throw new Error('the sample has no change');
     const heldRaiseNote = 'needs 2304Mi, but its pool has no room';

@@ -58,7 +58,9 @@ const screen = screensOf([
   {
     name: 'redis',
     kind: 'StatefulSet',
-    pods: [{ containers: [{ request: gi(36), limit: gi(36), usage: cacheUsage, restarts: killsAt(60, 20) }] }],
+    pods: [
+      { containers: [{ request: gi(36), limit: gi(36), usage: cacheUsage, restarts: killsAt(60, 20) }] },
+    ],
   },
   { name: 'renderer', pods: beforeAndAfter(crashing) },
   { name: 'queue', kind: 'StatefulSet', pods: beforeAndAfter({ ...crashing, request: mi(200) }) },
@@ -79,11 +81,15 @@ test.each([
   const { name, peak, others, wantFirst, wantSecond } = story;
   const amounts = `${wantFirst}Mi if it needs its highest peak, or else ${wantSecond}Mi`;
   const shown = await screen(`apps/${name}`);
-  expect(shown).toMatch(new RegExp(`^Decide how much apps/${name} should request\\. .*It peaked at ${peak} `));
+  expect(shown).toMatch(
+    new RegExp(`^Decide how much apps/${name} should request\\. .*It peaked at ${peak} `),
+  );
   expect(shown).toContain(`On other days, it peaks at ${others}.`);
   expect(shown).toContain(`do Request ${amounts}.`);
   expect(shown).not.toMatch(/grew|growing/);
-  expect(rowOf(name)).toContain(`it peaked at ${peak}; on other days, it peaks at ${others}; request ${amounts}`);
+  expect(rowOf(name)).toContain(
+    `it peaked at ${peak}; on other days, it peaks at ${others}; request ${amounts}`,
+  );
   expect(report).toContain(amounts);
 });
 

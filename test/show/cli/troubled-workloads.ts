@@ -39,9 +39,9 @@ export function screensOf(stories: readonly Story[]): (...args: string[]) => Pro
   const session = startSession({ nowMs, isTerminal: true, columns: 200, environment: { NO_COLOR: '1' } });
   let prometheus: TestPrometheus;
   beforeAll(async () => {
-    const series = [...seriesOf(cluster, { startMs: ago(98), endMs: nowMs, usageStepMs: 4 * minuteMs })].filter(
-      ({ labels }) => !/^container_memory_(?!working_set|rss)/.test(labels.__name__ ?? ''),
-    );
+    const series = [
+      ...seriesOf(cluster, { startMs: ago(98), endMs: nowMs, usageStepMs: 4 * minuteMs }),
+    ].filter(({ labels }) => !/^container_memory_(?!working_set|rss)/.test(labels.__name__ ?? ''));
     prometheus = await remembering(await startPrometheusWith(series));
   });
   afterAll(() => {
@@ -49,7 +49,11 @@ export function screensOf(stories: readonly Story[]): (...args: string[]) => Pro
     return prometheus.stop();
   });
   return async (...args) => {
-    const { stdout } = await session.run(...args, '--window.duration=4d', `--prometheus.url=${prometheus.url}`);
+    const { stdout } = await session.run(
+      ...args,
+      '--window.duration=4d',
+      `--prometheus.url=${prometheus.url}`,
+    );
     return stdout.replace(/\s+/g, ' ').trim();
   };
 }

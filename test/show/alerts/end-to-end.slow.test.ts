@@ -59,7 +59,7 @@ const endings: Readonly<Record<string, RegExp>> = {
     /(top -m.*What to do.*kubectl cordon ip-|What to do.*kubectl cordon ip-.*kubectl delete pod -n \w+ \S+)/s,
   '#/pods/': /limit.{0,40}\d\s?[MG]i/s,
   '#/workloads/':
-    /((Raise|Lower|Set) (the|a) (limit|request) .{0,30}\d+Mi|[Kk]eeps growing|Set elsewhere).*Peak with cache.*QoS class/s,
+    /((Raise|Lower|Set) (the|a) (limit|request) .{0,30}\d+Mi|whether it is a leak|Set elsewhere).*Peak with cache.*QoS class/s,
   '#/evictions': /thumbnailer/,
   '#/nodes': /Next eviction/,
   '#/data': /Data gaps \(\d+\)./,

@@ -15,20 +15,17 @@ export const shownRatio = (matchers: string): string =>
   `clamp_max(${peakOverRequest(matchers)}, ${withoutRequest})`;
 
 /**
- * The request that the plan advises: the one that ends OOM kills, that of the patch, the one to set elsewhere, or a large raise that needs a decision. A refused change has none.
+ * The request that the plan advises: the one that ends OOM kills, that of the patch, or the one to set elsewhere. A refused change has none.
  * @param at moves each selector in time.
  */
 export function plannedRequest(matchers: string, at = (selector: string): string => selector): string {
   const read = ({ name }: { readonly name: string }, matcher = matchers): string => at(select(name, matcher));
   const elsewhere = `${matchers},status="set_elsewhere"`;
-  // Only a large raise has neither a patch nor an amount for alerts.
-  const large = `(${read(metrics.workloadMemoryRecommendedRequest)} > ${read(metrics.workloadMemoryRequest)}) and ignoring (status, note) ${read(metrics.workloadPlanStatus, `${matchers},status="needs_decision"`)} unless ${read(metrics.workloadAdvisedRequest)}`;
   const advised = [
     read(metrics.workloadPlanChange),
     read(metrics.workloadPlanStatus, elsewhere),
     read(metrics.workloadIdlePlanStatus, elsewhere),
     `${read(metrics.workloadAdvisedRequest)} unless on (${workloadKey}) ${read(metrics.workloadReplicas)}`,
-    `(${large})`,
   ].join(' or ');
   const amounts = [
     metrics.workloadAdvisedRequest,
@@ -37,6 +34,14 @@ export function plannedRequest(matchers: string, at = (selector: string): string
   ];
   const amount = amounts.map((metric) => read(metric)).join(' or ');
   return maxBy(workloadKey, `(${amount}) and ignoring (status, note) (${advised})`);
+}
+
+/** The recommended raise of a workload that needs a decision, such as the first amount of the question about a large raise. */
+export function undecidedRequest(matchers: string): string {
+  const read = ({ name }: { readonly name: string }): string => select(name, matchers);
+  const raise = `${read(metrics.workloadMemoryRecommendedRequest)} > ${read(metrics.workloadMemoryRequest)}`;
+  const undecided = select(metrics.workloadPlanStatus.name, matchers, 'status="needs_decision"');
+  return maxBy(workloadKey, `${raise} and ignoring (status, note) ${undecided}`);
 }
 
 const frees = (matchers: string): string =>

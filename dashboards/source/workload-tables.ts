@@ -3,7 +3,7 @@
 import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
 import { workloadKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
-import { peakOverRequest, plannedRequest, planStatus } from './fit-queries.ts';
+import { peakOverRequest, plannedRequest, planStatus, undecidedRequest } from './fit-queries.ts';
 import { links } from './links.ts';
 import { colors, groups, noRequest, type Shown, statuses } from './look.ts';
 import { ofPickedWorkloads, pickedTable } from './pickers.ts';
@@ -31,11 +31,12 @@ export const standingColumns: Columns = {
   },
 };
 
-function requestColumns(rows: string): Columns {
+/** @param others has the new requests that no alert advises. */
+function requestColumns(rows: string, others: string): Columns {
   return {
     'Pod request': { ...inMebibytes(among(rows, request)), shown: noRequest, pixels: 100 },
     'New pod total': {
-      ...inMebibytes(among(rows, `${advised} or ${plannedRequest(ofChosenWorkloads)}`)),
+      ...inMebibytes(among(rows, `${advised} or ${others}`)),
       pixels: 115,
     },
   };
@@ -89,7 +90,10 @@ export const workloadTable = table({
     Namespace: { label: 'namespace' },
     ...standingColumns,
     Rank: { expr: among(highest, earliestRank), pixels: 56 },
-    ...requestColumns(highest),
+    ...requestColumns(
+      highest,
+      `${plannedRequest(ofChosenWorkloads)} or ${undecidedRequest(ofChosenWorkloads)}`,
+    ),
     Status: {
       label: 'status',
       shown: { ...statuses, running_pods: { text: 'Running pods only', color: colors.neutral } },
@@ -100,6 +104,8 @@ export const workloadTable = table({
 
 /** A cut that needs a decision has no patch, but its alert names this amount. */
 const freed = `((-${change} or (${request} - ${advised}) * ${workloadValue(metrics.workloadReplicas)}) > 0)`;
+
+const patched = `${workloadValue(metrics.workloadPlanRequest)} or ${workloadValue(metrics.workloadMemoryRecommendedRequest)}`;
 
 export const savingsTable = pickedTable({
   title: 'Workloads that can free the most',
@@ -113,7 +119,7 @@ export const savingsTable = pickedTable({
   columns: {
     Workload: workload,
     Namespace: { label: 'namespace' },
-    ...requestColumns(freed),
+    ...requestColumns(freed, patched),
     'Can be freed': { expr: freed, unit: 'bytes', level: 'anyIsWithin', pixels: 130 },
     Status: { label: 'status', shown: statuses, pixels: 135 },
   },

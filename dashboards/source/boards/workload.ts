@@ -6,7 +6,14 @@ import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/show/ale
 import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
-import { hasPlan, isReady, plannedRequest, shownRatio, withStatus } from '../fit-queries.ts';
+import {
+  hasPlan,
+  isReady,
+  plannedRequest,
+  shownRatio,
+  undecidedRequest,
+  withStatus,
+} from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
@@ -105,6 +112,8 @@ const step = tileRow({
   ],
 }).text(textSizes(15, 24));
 
+const largeRaise = `${undecidedRequest(chosen)} unless ${workloadValue(metrics.workloadAdvisedRequest, chosen)}`;
+
 const amounts = statRow({
   title: 'Request per pod',
   description:
@@ -119,7 +128,10 @@ const amounts = statRow({
       name: '{{cluster}} Now',
       expr: `${workloadValue(metrics.workloadMemoryRequest, chosen)} / ${mebibyte}`,
     },
-    { name: '{{cluster}} Change to', expr: `${plannedRequest(chosen)} / ${mebibyte}` },
+    {
+      name: '{{cluster}} Change to',
+      expr: `(${plannedRequest(chosen)} or ${largeRaise}) / ${mebibyte}`,
+    },
   ],
 }).text(textSizes(15, 24));
 

@@ -20,7 +20,11 @@ export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefine
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return growthAdvice(summary.leak);
   const question = ownerQuestion(summary);
-  if (question?.largeRaise) return questionText(question);
+  // The alert starts with the peak, but doesn't say whether it was rare.
+  if (question?.largeRaise)
+    return summary.rarePeak
+      ? questionText(question)
+      : sentences(question.otherDays, question.step).map(noteSentence).join(' ');
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const total = hasAmount && podTotalNote(advisedChange(entry).containers);
   return (

@@ -53,7 +53,7 @@ test('the API, the alerts and the pod ask about a large raise, and the metrics k
   expect(workloadListOf(snapshot, {}).workloads).toMatchObject([
     { status: 'needs_decision', plannedRequestBytes: null, recommendedRequestBytes: mi(11_500) },
   ]);
-  expect(excessNote(summary, undefined)).toBe(paragraph);
+  expect(excessNote(summary, undefined)).toBe(`On other days, it peaks at 4000Mi. ${step}`);
   expect(killFix({ kill: { limitBytes: Infinity } }, { summary })).toBe(paragraph);
   expect(planRequest({ ranked, node }, snapshot)).toEqual({ obstacle: 'large_raise' });
   const metrics = [...renderSnapshot(snapshot, 0)].join('');

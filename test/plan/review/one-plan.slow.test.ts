@@ -288,11 +288,13 @@ describe('the plan for the demo cluster', () => {
     expect(text.match(/^ {2}\S+\//gm)).toHaveLength(Object.keys(statuses).length - hidden);
   });
 
-  test('has an apply line whose flag sets the amount that the screen and the page show', async () => {
+  test('has a flag below its apply line that sets the amount that the screen and the page show', async () => {
     const text = await screen('review', '-n', 'media', 'transcoder');
     const [, amount] = /→ (\d+Mi)/.exec(text) ?? [];
-    const [, words = ''] = /^apply +kubectl evictrank review (.*) --write/m.exec(text) ?? [];
-    const patch = await output(...words.split(' '), '--patch');
+    const [, words = '', flag = ''] =
+      /^apply +kubectl evictrank review (.*) --write.*\n +Add (\S+)/m.exec(text) ?? [];
+    expect(words).toBe('-n media transcoder');
+    const patch = await output(...words.split(' '), flag, '--patch');
     expect(patch).toContain(`request 384Mi → ${amount}, limit 512Mi → ${amount}`);
     await pageWith('#/workloads?search=transcoder', `→ ${amount}`);
   });

@@ -28,6 +28,7 @@ const slowFiles: readonly string[] = [
   'show/alerts/timing',
   'show/web/disk-incident',
   'dashboards/first-screens',
+  'show/cli/first-answer',
 ];
 
 function placeOf({ moduleId }: TestSpecification): number {

@@ -6,6 +6,8 @@ import type { ServerResponse } from 'node:http';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { requireTool } from '../../../demo/tools.ts';
+import type { CommandContext } from '../../../src/show/cli/command-context.ts';
+import { prefersPrometheus } from '../../../src/show/cli/first-answer.ts';
 import { openShiftLoginCommands } from '../../../src/sources/discovery/openshift.ts';
 import { longestSilenceMs } from '../../../src/sources/discovery/patience.ts';
 import { service, stores } from '../../base/kubernetes/chart-services.ts';
@@ -306,6 +308,12 @@ it('stops waiting for a Prometheus that answers each query just in time', async 
     stdout: expect.stringMatching(/^1 danger/),
     stderr: expect.stringContaining('Prometheus needs more than 15 s'),
   });
+});
+
+it('keeps the kubelets for --watch', () => {
+  const context = { terminal: { isOutputTerminal: true } } as CommandContext;
+  expect(prefersPrometheus({ output: 'table' }, context)).toBe(true);
+  expect(prefersPrometheus({ output: 'table', watch: true }, context)).toBe(false);
 });
 
 describe('on OpenShift', () => {

@@ -46,7 +46,7 @@ export const suite: Suite = {
     async function checkBare(situation: string, result: string, ...expected: RegExp[]): Promise<string> {
       const output = await plugin.runOnTerminal('evictrank');
       process.stdout.write(`$ kubectl evictrank\n${output}\n`);
-      for (const pattern of [/1 pod uses more than it requests/, ...expected])
+      for (const pattern of [/Ratio, group and rank: kubectl evictrank pods/, ...expected])
         assert.match(output.replaceAll(/\s+/g, ' '), pattern);
       rows.push(`| \`kubectl evictrank\` alone on a terminal, ${situation} | ${result} |`);
       return output;

@@ -126,7 +126,7 @@ function largePeakFacts(
   return {
     peak: sentences(`peaked at ${formatAmount(raise.peakBytes)}`, age).join(' '),
     otherDays: isSimilar(raise, facts)
-      ? 'on other days, it peaks about as high'
+      ? 'on another day, it peaked about as high'
       : facts.otherDays && otherDaysText(facts.otherDays.peakBytes),
   };
 }
@@ -141,7 +141,7 @@ function largeStep(raise: LargeRaise, facts: RaiseFacts): string {
   }
   const lowerBytes = isSimilar(raise, facts) ? undefined : requestOfOtherDays(facts);
   if (lowerBytes === undefined || lowerBytes >= (requestBytes ?? Infinity))
-    return `${first} if it needs that much, or else set a memory limit`;
+    return `${first} if it needs that much, or else set a limit against a leak or a runaway`;
   const verb = lowerBytes === facts.requestBytes ? 'keep ' : requestBytes ? '' : 'request ';
   return `${first} ${ifNeeded}, or else ${verb}${formatMebibytes(lowerBytes)}`;
 }

@@ -77,12 +77,12 @@ test.each([
   {
     name: 'other days that are about as high',
     facts: { otherDays: { ...otherDays, peakBytes: mi(9500), requestBytes: mi(10_752) } },
-    wantStep: 'request 11264Mi if it needs that much, or else set a memory limit',
+    wantStep: 'request 11264Mi if it needs that much, or else set a limit against a leak or a runaway',
   },
   {
     name: 'no other day',
     facts: { otherDays: undefined },
-    wantStep: 'request 11264Mi if it needs that much, or else set a memory limit',
+    wantStep: 'request 11264Mi if it needs that much, or else set a limit against a leak or a runaway',
   },
   {
     name: 'other days within the request',

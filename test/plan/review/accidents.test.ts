@@ -449,7 +449,7 @@ async function output(...args: string[]): Promise<string> {
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
   const question =
-    'on other days, it peaks about as high; request 12032Mi if it needs that much, or else set a memory limit';
+    'on another day, it peaked about as high; request 12032Mi if it needs that much, or else set a limit against a leak or a runaway';
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
@@ -458,9 +458,11 @@ test('a large raise keeps its amount in JSON, and its findings ask the owner', (
 test('the screen of a large raise asks its owner', async () => {
   const shown = await output('apps/leak-and-rollouts');
   expect(shown).toMatch(
-    /^Decide how much apps\/leak-and-rollouts should request\. It has 1024Mi, and no known limit\. It peaked at 10\.7Gi \d+ h ago, and was evicted\. On other days, it peaks about as high\./,
+    /^Decide how much apps\/leak-and-rollouts should request\. It has 1024Mi, and no known limit\. It peaked at 10\.7Gi \d+ h ago, and was evicted\. On another day, it peaked about as high\./,
   );
-  expect(shown).toContain('do Request 12032Mi if it needs that much, or else set a memory limit.');
+  expect(shown).toContain(
+    'do Request 12032Mi if it needs that much, or else set a limit against a leak or a runaway.',
+  );
 });
 
 test('a large raise does not hide the step for a killed sidecar', async () => {
@@ -472,7 +474,7 @@ test('a large raise does not hide the step for a killed sidecar', async () => {
 test('the review lists large raises, and asks for no nodes', async () => {
   const shown = await output('review');
   expect(shown).toMatch(
-    /apps\/replicas-leak-in-turn [^;]* it peaked at \S+; on other days, it peaks about as high; request \d+Mi if/,
+    /apps\/replicas-leak-in-turn [^;]* it peaked at \S+; on another day, it peaked about as high; request \d+Mi if/,
   );
   expect(shown).not.toMatch(/add (a|\d+) node|larger nodes|Memory is short/);
 });

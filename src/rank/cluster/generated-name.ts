@@ -27,7 +27,18 @@ export const longestPrefix = 58;
 const uniqueEnd =
   /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,}|[b-df-hj-np-tv-xz24-9]{5})(?=:|$)/;
 
-/** A workload's name without the UUID, hash or random characters that a program has appended to it. */
-export function withoutUniqueEnd(name: string): string {
-  return name.replace(uniqueEnd, '');
+/** Airflow ends the names of its pods, which have no owner, in eight random letters and digits. */
+const endOfBarePod = /-[a-z\d]{8}$/;
+
+/** A workload's name without the UUID, hash or random characters that a program may have appended to it. */
+export function withoutUniqueEnd(name: string, kind: string): string {
+  return name.replace(kind === 'Pod' && !uniqueEnd.test(name) ? endOfBarePod : uniqueEnd, '');
+}
+
+/**
+ * Eight characters can also be a word or a numbered one, such as `customer` or `worker01`. Nine in ten random ones have a
+ * letter after a digit.
+ */
+export function looksGenerated(name: string): boolean {
+  return uniqueEnd.test(name) || /\d[a-z][a-z\d]*$/.test(name);
 }

@@ -6,7 +6,7 @@ import { isGroup, lastingKinds, ownerNameOf } from './role.ts';
 /** Returns the family that a workload of this kind and name could belong to. The ledger decides whether that family exists. */
 export function possibleFamilyOf<Workload extends WorkloadRef>(workload: Workload): Workload | undefined {
   if (lastingKinds.has(workload.kind) || isGroup(workload.name)) return undefined;
-  const name = withoutUniqueEnd(workload.name);
+  const name = withoutUniqueEnd(workload.name, workload.kind);
   return name === workload.name ? undefined : { ...workload, name };
 }
 

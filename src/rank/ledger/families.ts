@@ -1,7 +1,7 @@
 /**
  * Finds work that comes in runs with generated names. Each run has an owner of its own, and too little history to be sized or
  * judged, so the runs of a family share their past. Names alone don't show a family, because the databases of two tenants can
- * also differ only in a hash. Most of its members must be short-lived, and one must have ended before another began.
+ * also differ only in a hash. Most of its members must have a generated name and be short-lived, and one must have ended before another began.
  * Sizes that alternate are separate families. The larger ones have their request as a role, such as `task:8gi`.
  *
  * A family takes its team from its last runs. The review lists its current runs, or the family while it has none.
@@ -10,6 +10,7 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
+import { looksGenerated } from '../cluster/generated-name.ts';
 import type { WorkloadKey } from '../cluster/pod.ts';
 import { withRole } from '../cluster/role.ts';
 import { possibleFamilyOf } from '../cluster/run-family.ts';
@@ -85,6 +86,8 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
   const withOneSize = new Map<string, Family>();
   for (const [text, { key, members }] of candidates) {
     const runs = members.filter(({ templates }) => endOf(templates) - startOf(templates) < longestRunHours);
+    const generated = members.filter(({ owner }) => looksGenerated(owner.name));
+    if (2 * generated.length <= members.length) continue;
     // A family can't have the name of a real owner, because both would export the same series.
     if (2 * runs.length <= members.length || owners.has(text)) continue;
     const sizes = sizesOfRuns(runs.map(runOf));

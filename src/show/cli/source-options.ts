@@ -19,6 +19,7 @@ import type { CommandContext } from './command-context.ts';
 export interface SettingOptions {
   readonly 'prometheus.url'?: string;
   readonly 'prometheus.service'?: string;
+  readonly 'prometheus.selector'?: string;
   readonly 'config.file'?: string;
   readonly 'kubernetes.priorityClasses'?: string;
   readonly priorityClasses?: readonly string[];

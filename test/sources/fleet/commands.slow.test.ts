@@ -63,6 +63,12 @@ describe('with several clusters', () => {
     },
   );
 
+  it('opens a name that starts with its cluster, as tables print it', async () => {
+    const { stdout, stderr } = await run('south/shop/api -o json');
+    expect(stdout, stderr).toContain('south');
+    expect(stdout).not.toContain('north');
+  });
+
   it('review writes no patches that overwrite each other', async () => {
     // With the default margin, the pods would not fit on their nodes, and get no patch.
     const { status, stdout, stderr } = await run('review --patch --review.margin=5%');

@@ -4,7 +4,7 @@ import { UsageError } from '../../../base/foundation/errors.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { fullName } from '../../../rank/cluster/names.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
-import { hasRole, ownerNameOf } from '../../../rank/cluster/role.ts';
+import { hasRole, isGroup, ownerNameOf } from '../../../rank/cluster/role.ts';
 import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { closestName } from './nearest-name.ts';
@@ -17,6 +17,12 @@ type NamedSubject =
   | { readonly type: 'none'; readonly remedy: string };
 
 const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
+
+/** Without a kind, the name of a pod means that pod, and not the pods that it owns. Those have a role, such as `driver:exec`. */
+function standsForWorkload(name: string, { workload }: Pod): boolean {
+  if (name.split('/').length > 2) return true;
+  return workload.kind === 'Pod' ? hasRole(name) || isGroup(name) : workload.kind !== 'Node';
+}
 
 /** Completes the host name `ip-10-0-1-5` to `ip-10-0-1-5.ec2.internal`, if only one node has it. */
 export function wholeNodeName(nodes: Snapshot['nodes'], name: string): string {
@@ -33,7 +39,7 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
   if (pods.some((pod) => podPath(pod) === name)) return { type: 'pod', path: name };
   const isInWorkload = workloadMatcher(name);
   const paths = pods.flatMap((pod) => {
-    if (isInWorkload(pod) && !['Pod', 'Node'].includes(pod.workload.kind))
+    if (isInWorkload(pod) && standsForWorkload(name, pod))
       return `${pod.namespace}/${pod.workload.kind}/${hasRole(name) ? pod.workload.name : ownerNameOf(pod.workload.name)}`;
     return name === pod.name ? podPath(pod) : [];
   });

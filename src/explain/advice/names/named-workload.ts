@@ -48,7 +48,10 @@ export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
  * @throws NotFoundError if there is none, UsageError if several workloads have the name.
  */
 export function closestPodOf(snapshot: Snapshot, wanted: string): string {
-  const pods = requireWorkload(snapshot, wanted);
+  const withRoles = requireWorkload(snapshot, wanted);
+  // An owner's name stands for its roles only if it has no pods of its own.
+  const exact = withRoles.filter(({ pod }) => pod.workload.name === readWorkloadName(wanted).name);
+  const pods = exact.length > 0 ? exact : withRoles;
   const paths = [...new Set(pods.map(({ pod }) => workloadPath(pod)))];
   if (paths.length > 1) {
     throw new UsageError(`several workloads are named ${wanted}: ${enumerate(paths)}`, {

@@ -10,6 +10,7 @@ import { explainPending } from '../explain-pending.ts';
 import { explainPod } from '../explain-pod.ts';
 import { explainScaledToZero } from '../explain-scaled-to-zero.ts';
 import { answerFromEither, forHistory, prefersPrometheus } from '../first-answer.ts';
+import { inClusterOfFleet } from '../fleet-name.ts';
 import { loadOwnPrometheus } from '../load-pods.ts';
 import { type LoadedSource, load, sourceContext } from '../load-source.ts';
 import { needsWeek, nodesOf } from '../named-pods.ts';
@@ -69,6 +70,9 @@ async function explainName(
   const loaded = await load(source, context, needs).catch((error: unknown) => {
     throw misspelled ?? error;
   });
+  const inCluster = inClusterOfFleet(name, source, loaded.snapshot);
+  if (inCluster !== undefined)
+    return explainName(inCluster.name, { ...given, 'prometheus.selector': inCluster.selector }, context);
   // Prometheus still shows a pod that has just ended, and lacks one that has just started.
   const own = loaded.apart?.kubelets ?? loaded;
   const named = findNamed(own.snapshot, name, given.namespace);

@@ -1,0 +1,28 @@
+/** In a fleet, tables print `CLUSTER/NAMESPACE/NAME`. Such a name chooses its cluster. */
+
+import { labelMatcher } from '../../base/prometheus/promql.ts';
+import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Source } from '../../sources/source.ts';
+
+interface NameInCluster {
+  /** Without the cluster. */
+  readonly name: string;
+  /** The value of `--prometheus.selector` that reads only its cluster. */
+  readonly selector: string;
+}
+
+/** Undefined if the name doesn't start with a cluster. `NAMESPACE/Kind/NAME` is told apart by its capital. */
+export function inClusterOfFleet(
+  text: string,
+  source: Source,
+  { nodes }: Snapshot,
+): NameInCluster | undefined {
+  if (source.kind !== 'prometheus') return undefined;
+  const { clusterLabel, prometheusSelector } = source.config;
+  const cluster = clustersIn(nodes).find((one) => one && text.startsWith(`${one}/`));
+  if (clusterLabel === undefined || cluster === undefined) return undefined;
+  const name = text.slice(cluster.length + 1);
+  if (!/^[^A-Z/]+\//.test(name)) return undefined;
+  const matchers = [prometheusSelector, labelMatcher(clusterLabel, '=', cluster)];
+  return { name, selector: matchers.filter(Boolean).join(',') };
+}

@@ -10,9 +10,12 @@ import { anyOf, inClusters, workloadValue } from './queries.ts';
 export const peakOverRequest = (matchers: string): string =>
   `${workloadValue(metrics.workloadMemoryPeak, matchers)} / ${workloadValue(metrics.workloadMemoryRequest, matchers)}`;
 
+/** No workload is shown lower than one of its current pods. */
+const higherPodRatio = (matchers: string): string => workloadValue(metrics.workloadHigherPodRatio, matchers);
+
 /** A finite number, which Grafana can sort and name. */
 export const shownRatio = (matchers: string): string =>
-  `clamp_max(${peakOverRequest(matchers)}, ${withoutRequest})`;
+  `clamp_max(${higherPodRatio(matchers)} or ${peakOverRequest(matchers)}, ${withoutRequest})`;
 
 /**
  * The request that the plan advises: the one that ends OOM kills, that of the patch, or the one to set elsewhere. A refused change has none.

@@ -167,7 +167,6 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
   const isBar = isValue(column) && column.fullBar !== undefined;
   const pixels = pixelsOf(title, column);
   const label = isValue(column) ? '' : column.label;
-  const isOneLine = ['node', 'namespace'].includes(label);
   // A column of nodes with its own width has room for any name.
   const isNarrowNode = label === 'node' && pixels === undefined;
   return [
@@ -180,7 +179,7 @@ function lookOf(title: string, column: LabelColumn | ValueColumn): DynamicConfig
         ]
       : [
           { id: 'custom.filterable', value: true },
-          { id: 'custom.wrapText', value: !isOneLine && (pixels ?? minPixels) >= minWrappedPixels },
+          { id: 'custom.wrapText', value: (pixels ?? minPixels) >= minWrappedPixels },
         ]),
     ...(level === undefined ? [] : [{ id: 'thresholds', value: { mode: 'absolute', steps: steps(level) } }]),
     ...(isBar || (shown === undefined && level === undefined)

@@ -7,7 +7,7 @@ import { peakOverRequest, plannedRequest, planStatus, undecidedRequest } from '.
 import { links } from './links.ts';
 import { colors, groups, noRequest, type Shown, statuses } from './look.ts';
 import { ofPickedWorkloads, pickedTable } from './pickers.ts';
-import { labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
+import { inNamespaces, labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
 import { type Columns, inMebibytes, ratioColumns, table } from './table.ts';
 
 const change = workloadValue(metrics.workloadPlanChange);
@@ -19,7 +19,9 @@ const standings = select(metrics.workloadEarliestRank.name, ofChosenWorkloads);
 const among = (rows: string, vector: string): string => `(${vector}) and on (${workloadKey}) ${rows}`;
 
 /** One class and group for each workload, also while replicas disagree. */
-export const classAndGroup = `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, qos_class, group`, standings)})`;
+const oneStanding = (vector: string): string =>
+  `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, qos_class, group`, vector)})`;
+export const classAndGroup = oneStanding(standings);
 export const earliestRank = minBy(workloadKey, `${standings} > 0`);
 
 const unknown: Shown = { '': { text: '–', color: 'text' } };
@@ -51,27 +53,35 @@ const maxWorkloads = 1000;
 /** These values stand for a missing ratio, and sort it after all real ratios. */
 const [withoutRequest, notKnown] = [-1, -2];
 
+/** The join with the pickers chooses the workloads. Seven queries repeat this, and the dashboard must stay below 256 KiB. */
 const ratios = [
-  `${peakOverRequest(ofChosenWorkloads)} < Inf`,
-  ofRunningPods,
-  `${withoutRequest} * group by (${workloadKey}) (${request} == 0 or ${select(metrics.workloadEarliestRank.name, ofChosenWorkloads, 'qos_class="BestEffort"')})`,
-  `${notKnown} * group by (${workloadKey}) (${standings})`,
+  workloadValue(metrics.workloadHigherPodRatio, inNamespaces),
+  `${peakOverRequest(inNamespaces)} < Inf`,
+  workloadValue(metrics.workloadRunningPodsRatio, inNamespaces),
+  `${withoutRequest} * group by (${workloadKey}) (${select(metrics.workloadMemoryRequest.name, inNamespaces)} == 0 or ${select(metrics.workloadEarliestRank.name, inNamespaces, 'qos_class="BestEffort"')})`,
+  `${notKnown} * group by (${workloadKey}) (${select(metrics.workloadEarliestRank.name, inNamespaces)})`,
 ].join(' or ');
 const highest = `topk(${maxWorkloads}, ${ofPickedWorkloads(`(${ratios})`)})`;
+
+/**
+ * Each row's class and group, with the value that it is sorted by. Subtracting more than any ratio puts the workloads that
+ * are never evicted last, still in the order of their ratios.
+ */
+const neverEvicted = select(metrics.workloadEarliestRank.name, inNamespaces, 'group="protected"');
+const order = `${oneStanding(`${neverEvicted} - 1e6 or 0 * ${standings}`)} + on (${workloadKey}) group_left () ${highest}`;
 
 export const workloadTableTitle = `Workloads by 7-day memory peak / request (the first ${maxWorkloads.toLocaleString('en-US')})`;
 
 export const workloadTable = table({
   title: workloadTableTitle,
-  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only". The group is Over request if any pod is over it now, and the rank is the earliest of its pods. Click a name for the step to take. ${source}`,
+  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Workloads that are never evicted come last. The group is Over request if any pod is over it now, and the rank is the earliest of its pods. Click a name for the step to take. ${source}`,
   noValue: 'No workload matches the choices at the top',
   width: 24,
-  height: 9,
-  sortBy: 'Peak / request',
+  height: 12,
+  sortBy: { expr: order },
   descending: true,
   tiesBy: ['namespace', 'workload'],
   labels: [
-    among(highest, classAndGroup),
     among(
       highest,
       `${planStatus(ofChosenWorkloads)} or on (${workloadKey}) ${labeled(ofRunningPods, 'status', 'running_pods')}`,

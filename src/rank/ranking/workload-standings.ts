@@ -3,7 +3,7 @@
  * pods, so they also exist while the sizes of workloads are unknown.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
+import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { ComparatorGroup } from '../../base/kubelet/rank.ts';
 import { joinKey } from '../cluster/keys.ts';
@@ -13,10 +13,12 @@ import { allWorkloads, type RankedPod, type Snapshot, type WorkloadSummary } fro
 
 export interface WorkloadStanding {
   readonly workload: WorkloadKey;
-  readonly replicas: number;
+  readonly pods: readonly RankedPod[];
   readonly requestBytes: number | undefined;
-  /** The peak divided by today's request, or undefined without either. */
+  /** The peak divided by today's request, or the ratio of `higherPod`. Undefined without a peak or a request. */
   readonly ratio: number | undefined;
+  /** The pod whose own ratio is above that of the whole workload, usually because it requests less than the others. */
+  readonly higherPod: Pod | undefined;
   /** True if the peak of replaced pods is unknown, so that the ratio is a lower bound. */
   readonly isOfRunningPods: boolean;
   /** The class of the pod with the largest request. */
@@ -34,19 +36,37 @@ export type WorkloadPeak = Pick<
   'workload' | 'family' | 'requestBytes' | 'peakBytes' | 'hourly'
 >;
 
-export function workloadStandings(snapshot: Snapshot): readonly WorkloadStanding[] {
-  const pods = snapshot.nodes.flatMap((node) => node.pods);
-  return standingsOf(pods, allWorkloads(snapshot), snapshot.scaledToZero);
+type PodAmount = (pod: RankedPod) => number | undefined;
+
+export interface KnownPeaks {
+  readonly peaks: readonly WorkloadPeak[];
+  /** These get a row even without pods. */
+  readonly idle?: readonly WorkloadPeak[] | undefined;
+  /** For a command that has read the peaks of pods apart from its snapshot. */
+  readonly peakOfPod?: PodAmount | undefined;
 }
 
-/**
- * A family takes the place of its runs. Static pods have no workload, and are left out.
- * @param idle these get a row even without pods.
- */
+export function workloadStandings(snapshot: Snapshot): readonly WorkloadStanding[] {
+  const pods = snapshot.nodes.flatMap((node) => node.pods);
+  return standingsOf(pods, { peaks: allWorkloads(snapshot), idle: snapshot.scaledToZero });
+}
+
+const indexes = new WeakMap<Snapshot, ReadonlyMap<string, WorkloadStanding>>();
+
+/** Undefined for static pods, and for a single run of a family. */
+export function standingIn(snapshot: Snapshot, workload: WorkloadKey): WorkloadStanding | undefined {
+  const index = valueAt(
+    indexes,
+    snapshot,
+    () => new Map(workloadStandings(snapshot).map((one) => [workloadText(one.workload), one])),
+  );
+  return index.get(workloadText(workload));
+}
+
+/** A family takes the place of its runs. Static pods have no workload, and are left out. */
 export function standingsOf(
   all: readonly RankedPod[],
-  peaks: readonly WorkloadPeak[],
-  idle: readonly WorkloadPeak[] = [],
+  { peaks, idle = [], peakOfPod = ({ peak }) => peak.usageBytes }: KnownPeaks,
 ): readonly WorkloadStanding[] {
   const summaries = new Map(peaks.map((one) => [workloadText(one.workload), one]));
   const ownerOf = ownerTextLookup();
@@ -58,35 +78,53 @@ export function standingsOf(
   });
   const idleKeys = idle.map(({ workload }) => workloadText(workload));
   return [...new Set([...podsOf.keys(), ...idleKeys])].map((key) =>
-    standingOf(podsOf.get(key) ?? [], summaries.get(key)),
+    standingOf(podsOf.get(key) ?? [], summaries.get(key), peakOfPod),
   );
 }
 
 /** The first pod with the highest known amount, or else the first pod. Each refresh asks for this, so it doesn't sort. */
-function highestOf(
-  pods: readonly RankedPod[],
-  amountOf: (pod: RankedPod) => number | undefined,
-): RankedPod | undefined {
+export function highestPod(pods: readonly RankedPod[], amountOf: PodAmount): RankedPod | undefined {
   let [best] = pods;
   for (const pod of pods) if ((amountOf(pod) ?? -Infinity) > (amountOf(best ?? pod) ?? -Infinity)) best = pod;
   return best;
 }
 
-function standingOf(pods: readonly RankedPod[], summary: WorkloadPeak | undefined): WorkloadStanding {
-  const largest = highestOf(pods, ({ pod }) => pod.requestBytes)?.pod;
+const ratioOf = (bytes: number | undefined, requestBytes: number | undefined): number | undefined =>
+  bytes !== undefined && requestBytes ? bytes / requestBytes : undefined;
+
+/** Ratios are shown in whole percent, so a smaller difference is only rounding. */
+const leastDifference = 0.005;
+
+function standingOf(
+  pods: readonly RankedPod[],
+  summary: WorkloadPeak | undefined,
+  peakOf: PodAmount,
+): WorkloadStanding {
+  const largest = highestPod(pods, ({ pod }) => pod.requestBytes)?.pod;
   const { cluster, namespace = '', workload } = largest ?? {};
   const requestBytes = summary?.requestBytes ?? largest?.requestBytes;
-  const peakBytes = summary?.peakBytes ?? highestOf(pods, ({ peak }) => peak.usageBytes)?.peak.usageBytes;
+  const fullest = highestPod(pods, peakOf);
+  const ratio = ratioOf(summary?.peakBytes ?? (fullest && peakOf(fullest)), requestBytes);
+  const ownRatio: PodAmount = (one) => ratioOf(peakOf(one), one.pod.requestBytes);
+  const tightest = highestPod(pods, ownRatio);
+  const podRatio = (tightest && ownRatio(tightest)) ?? 0;
+  const isHigher = ratio !== undefined && podRatio > ratio + leastDifference;
   return {
     workload: summary?.workload ?? ({ cluster, namespace, ...workload } as WorkloadKey),
-    replicas: pods.length,
+    pods,
     requestBytes,
-    ratio: peakBytes !== undefined && requestBytes ? peakBytes / requestBytes : undefined,
+    ratio: isHigher ? podRatio : ratio,
+    higherPod: isHigher ? tightest?.pod : undefined,
     isOfRunningPods: summary?.peakBytes === undefined,
     qosClass: largest?.qosClass,
     group: groupOrder.find((group) => pods.some(({ now }) => now.group === group)),
-    rank: highestOf(pods, ({ now }) => now.rank && -now.rank)?.now.rank,
+    rank: highestPod(pods, ({ now }) => now.rank && -now.rank)?.now.rank,
   };
+}
+
+/** The kubelet evicts none of its pods, so its ratio doesn't lead a table. */
+export function isNeverEvicted({ group }: WorkloadStanding): boolean {
+  return group === 'protected';
 }
 
 /** Equal ratios are sorted by namespace and name. Workloads without a ratio come last, the earliest rank first. */

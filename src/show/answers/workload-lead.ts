@@ -41,3 +41,13 @@ export function usageText({
     ? `${start}, and was over it ${over}, not counting the hours that an earlier request covered.`
     : `${start}, and was over it ${over}.`;
 }
+
+/** Explains why the tables have a higher ratio than the workload's peak and request give. */
+export function smallerPodText({
+  requestBytes,
+  higherPodRatio: ratio,
+  higherPodRequestBytes: bytes,
+}: LeadFigures): string | undefined {
+  if (!ratio || !bytes || bytes >= (requestBytes ?? 0)) return undefined;
+  return `One pod requests only ${formatAmount(bytes)}, and peaked at ${percentText(ratio)} of that.`;
+}

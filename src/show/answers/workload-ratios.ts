@@ -1,6 +1,11 @@
 import { z } from 'zod';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { highestRatioFirst, workloadStandings } from '../../rank/ranking/workload-standings.ts';
+import {
+  highestRatioFirst,
+  isNeverEvicted,
+  workloadStandings,
+} from '../../rank/ranking/workload-standings.ts';
 import {
   answerSchemas,
   bytesOrNull,
@@ -18,7 +23,12 @@ const ratioRow = z.object({
   workload: z.string(),
   replicas: z.int(),
   requestBytes: bytesOrNull,
-  ratio: z.number().nullable().describe("Its peak, replaced pods included, divided by today's request."),
+  ratio: z
+    .number()
+    .nullable()
+    .describe(
+      "Its peak, replaced pods included, divided by today's request. It is at least the ratio of each current pod.",
+    ),
   isOfRunningPods: z
     .boolean()
     .describe('The peak of replaced pods is unknown, so the ratio is a lower bound.'),
@@ -29,25 +39,40 @@ const ratioRow = z.object({
 export type WorkloadRatioRow = z.infer<typeof ratioRow>;
 
 export const workloadRatios = z
-  .object({ workloads: z.array(ratioRow).describe('The highest ratio first.') })
+  .object({
+    workloads: z.array(ratioRow).describe('The highest ratio first.'),
+    neverEvicted: z
+      .object({ workloads: z.int(), staticPods: z.int() })
+      .describe('How many the kubelet never evicts. Static pods have no row.'),
+  })
   .register(answerSchemas, { id: 'WorkloadRatios' });
 export type WorkloadRatios = z.infer<typeof workloadRatios>;
 
-export function workloadRatiosOf(
-  snapshot: Snapshot,
-  query: { readonly cluster?: string | undefined; readonly limit: number },
-): Unwritten<WorkloadRatios> {
-  const chosen = workloadStandings(snapshot).filter(
-    ({ workload }) => query.cluster === undefined || workload.cluster === query.cluster,
-  );
-  const workloads = highestRatioFirst(chosen)
+interface RatioChoice {
+  readonly cluster?: string | undefined;
+  readonly limit: number;
+  readonly exclude?: 'protected' | undefined;
+}
+
+export function workloadRatiosOf(snapshot: Snapshot, query: RatioChoice): Unwritten<WorkloadRatios> {
+  const isChosen = ({ cluster }: Pod | WorkloadKey): boolean => cluster === (query.cluster ?? cluster);
+  const chosen = workloadStandings(snapshot).filter(({ workload }) => isChosen(workload));
+  const evictable = chosen.filter((row) => !isNeverEvicted(row));
+  const workloads = highestRatioFirst(query.exclude ? evictable : chosen)
     .slice(0, query.limit)
-    .map(({ workload: { cluster, namespace, kind, name }, ...figures }) => ({
+    .map(({ workload: { cluster, namespace, kind, name }, pods, higherPod: _, ...figures }) => ({
       ...clusterField(cluster),
       namespace,
       workloadKind: kind,
       workload: name,
+      replicas: pods.length,
       ...figures,
     }));
-  return { workloads };
+  const staticPods = snapshot.nodes.flatMap(({ pods }) =>
+    pods.filter(({ pod }) => pod.isStatic && isChosen(pod)),
+  );
+  return {
+    workloads,
+    neverEvicted: { workloads: chosen.length - evictable.length, staticPods: staticPods.length },
+  };
 }

@@ -26,6 +26,7 @@ import {
   type Snapshot,
   type WorkloadSummary,
 } from '../../rank/ranking/snapshot.ts';
+import { isNeverEvicted, standingIn } from '../../rank/ranking/workload-standings.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { podPeaks } from './pods.ts';
 import { requestAdvice } from './request-advice.ts';
@@ -84,6 +85,12 @@ const workloadRow = z.object({
   advisedRequestBytes: bytesOrNull.describe(
     'Of one pod after the change that the plan advises, also if that needs a flag or must be made by hand.',
   ),
+  isNeverEvicted: z.boolean().describe('All its pods are static or have a system priority.'),
+  higherPodRatio: z
+    .number()
+    .nullable()
+    .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
+  higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -266,6 +273,7 @@ export function workloadFigures(
 > {
   const { workload, hourly, abstention } = summary;
   const entry = snapshot.plan?.get(workloadText(workload));
+  const standing = standingIn(snapshot, workload);
   return {
     ...clusterField(workload.cluster),
     namespace: workload.namespace,
@@ -291,5 +299,8 @@ export function workloadFigures(
     killFixRequestBytes: entry?.killFix?.requestBytes,
     advisedRequestBytes: entry && advisedTotalBytes(entry),
     isPlanPending: snapshot.plan === undefined || (snapshot.unplanned?.has(workloadText(workload)) ?? false),
+    isNeverEvicted: summary.isStatic || (standing !== undefined && isNeverEvicted(standing)),
+    higherPodRatio: standing?.higherPod && standing.ratio,
+    higherPodRequestBytes: standing?.higherPod?.requestBytes,
   };
 }

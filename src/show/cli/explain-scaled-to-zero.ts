@@ -1,5 +1,6 @@
 /** `evictrank NAMESPACE/NAME` for a workload without pods, such as a CronJob between runs. Ratio alerts name this command. */
 
+import { longestPrefix } from '../../rank/cluster/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/role.ts';
 import { readWorkloadName, workloadMatcher } from '../../rank/cluster/workload-name.ts';
 import { pageCache } from '../../sources/extras/page-cache.ts';
@@ -25,9 +26,10 @@ export async function explainScaledToZero(
   source: Source,
   context: CommandContext,
 ): Promise<boolean> {
+  const prefix = ownerNameOf(readWorkloadName(name).name).slice(0, longestPrefix);
   const needs: Needs = {
     needsWindow: true,
-    subject: { namespaces: [namespace], podPrefix: ownerNameOf(readWorkloadName(name).name) },
+    subject: { prefixes: [{ namespace, prefix }] },
     isAbout: () => false,
     extras: [timeOver, pageCache, scaledToZeroPlan],
   };

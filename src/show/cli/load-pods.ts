@@ -8,7 +8,7 @@ import type { Pod } from '../../rank/cluster/pod.ts';
 import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { allWorkloads, type RankedPod, type Snapshot } from '../../rank/ranking/snapshot.ts';
-import type { WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
+import type { KnownPeaks } from '../../rank/ranking/workload-standings.ts';
 import { ifPrometheusIsFound } from '../../sources/incidents/records.ts';
 import { UnusableInputsError } from '../../sources/refresh.ts';
 import type { Needs, Source } from '../../sources/source.ts';
@@ -17,7 +17,7 @@ import type { CommandContext } from './command-context.ts';
 import { type LoadedSource, load, sourceContext } from './load-source.ts';
 import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod-choice.ts';
 import { withBackend } from './prometheus-source.ts';
-import { workloadRows } from './views/workload-rows.ts';
+import { type LoadedPeaks, workloadRows } from './views/workload-rows.ts';
 
 interface ScreenRows {
   readonly choice: PodChoice;
@@ -49,41 +49,60 @@ export async function oldPods(present: Snapshot): Promise<readonly Pod[]> {
   }).slice(0, 3);
 }
 
-interface LoadedPeaks {
-  readonly peaks: readonly WorkloadPeak[];
-  /** True if only the workloads with the highest current usage were read. */
-  readonly isPartial: boolean;
-}
-
 /** The week of this many pods costs Prometheus about 15 seconds of CPU time. */
 const maxPodsAtOnce = 2_000;
 
+/** Only a namespace can choose a workload without pods, because the other filters test a pod. */
+export interface TableOfWorkloads {
+  readonly namespace: string | undefined;
+  readonly filtersPods: boolean;
+}
+
+export function isFiltered({ namespace, filtersPods }: TableOfWorkloads): boolean {
+  return filtersPods || namespace !== undefined;
+}
+
 /**
  * The peaks of the workloads of these pods. Undefined if a query fails.
- * @param isShortened true if the table keeps only the rows of `workloadRows`.
+ * @param table undefined for a list of pods, which needs the peak of each of their workloads.
  */
 export async function loadWorkloadPeaks(
   { source, loaded: { snapshot, fallback } }: LoadedSource,
   chosen: readonly RankedPod[],
-  isShortened: boolean,
+  table: TableOfWorkloads | undefined,
   context: CommandContext,
 ): Promise<LoadedPeaks | undefined> {
   const read = fallback ?? source;
-  if (read.kind !== 'prometheus') return { peaks: allWorkloads(snapshot), isPartial: false };
+  const withChosenIdle = (known: KnownPeaks): KnownPeaks => ({
+    ...known,
+    idle: known.idle?.filter(
+      ({ workload }) =>
+        !table?.filtersPods && workload.namespace === (table?.namespace ?? workload.namespace),
+    ),
+  });
+  if (read.kind !== 'prometheus')
+    return {
+      ...withChosenIdle({ peaks: allWorkloads(snapshot), idle: snapshot.scaledToZero }),
+      isPartial: false,
+    };
   const withRatio = chosen.map(({ pod }) => pod).filter(({ requestBytes }) => requestBytes);
   const isPartial = withRatio.length > maxPodsAtOnce;
-  const shownWith = (peaks: readonly WorkloadPeak[] | undefined): string[] =>
-    workloadRows(chosen, peaks, isPartial).shown.map(({ workload }) => workloadText(workload));
+  const choice = { isPartial, isFiltered: table && isFiltered(table) };
+  const shownWith = (known: KnownPeaks | undefined): string[] =>
+    workloadRows(chosen, known && withChosenIdle(known), choice).shown.map(({ workload }) =>
+      workloadText(workload),
+    );
   const busiest = isPartial ? new Set(shownWith(undefined)) : undefined;
   const pods = withRatio.filter((pod) => busiest?.has(ownerText(pod)) ?? true);
-  const question = { snapshot, pods, shownWith: isShortened ? shownWith : undefined };
-  if (pods.length === 0) return { peaks: [], isPartial };
+  if (pods.length === 0 && table === undefined) return { peaks: [], isPartial };
+  const question = { snapshot, pods, runs: table, shownWith: table && shownWith };
   try {
-    const { peaks, failure } = await withBackend(read, context, (backend) =>
-      readWorkloadPeaks(question, backend),
-    );
-    if (failure !== undefined) context.note(`a ratio may include a rollback or a fixed leak: ${failure}`);
-    return { peaks, isPartial };
+    const found = await withBackend(read, context, (backend) => readWorkloadPeaks(question, backend));
+    if (found.failure !== undefined)
+      context.note(
+        `the history could not be read, so a ratio with ≥ covers only the running pods, and jobs between their runs may be missing: ${found.failure}`,
+      );
+    return { ...found, ...withChosenIdle(found), isPartial };
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
     context.note(`the peaks of workloads could not be read: ${describeError(error)}`);

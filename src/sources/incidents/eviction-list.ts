@@ -7,7 +7,7 @@ import { type Kill, mergeKills } from '../../explain/incidents/kills.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { withPrometheus } from '../backend.ts';
-import { partOfWorkloads } from '../ledger/selection.ts';
+import { partsByPrefix, prefixOfPod } from '../ledger/selection.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
 import type { HistoryContext } from './object-ends.ts';
 import {
@@ -69,7 +69,7 @@ export function listWorkloadEvictions(
     const keys = backend.scope.labels.ksm;
     const ofPods = [
       labelMatcher(keys.namespace, '=', pod.namespace),
-      ...partOfWorkloads([pod.namespace, [pod]]).pods(keys.pod),
+      ...partsByPrefix([prefixOfPod(pod)]).flatMap((part) => part.pods(keys.pod)),
     ];
     const reported = await readObjectsBehind(prometheus, search, context);
     const { evictions, ends } = await findEndHistory(backend, { ...search, ofPods }, reported.ends);

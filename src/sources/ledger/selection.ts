@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
-import { longestPrefix } from '../../rank/cluster/generated-name.ts';
+import { joinKey } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { namePrefixOf } from '../../rank/cluster/run-family.ts';
 import { ownerText } from '../../rank/cluster/workload.ts';
@@ -12,18 +12,37 @@ import { type Exporter, narrow, type QueryScope } from '../../rank/inputs/querie
 /**
  * `all`: every pod of the window. `running`: only the pods of the refresh, as for one node. A function: the workloads of the
  * pods that it accepts, and the peaks of the other pods on their nodes. `workloadsOf`: the same without those peaks.
- * `namespaces`: every pod of the window in these, or only those whose names start with `podPrefix`.
+ * `namespaces`: every pod of the window in these. `prefixes`: every pod of the window whose name starts with one of these.
  */
 export type PodSelection =
   | 'all'
   | 'running'
   | ((pod: Pod) => boolean)
   | { readonly workloadsOf: (pod: Pod) => boolean }
-  | { readonly namespaces: readonly string[]; readonly podPrefix?: string };
+  | { readonly namespaces: readonly string[] }
+  | { readonly prefixes: readonly NamePrefix[] };
+
+/** An empty prefix stands for the whole namespace. */
+export interface NamePrefix {
+  readonly namespace: string;
+  readonly prefix: string;
+}
+
+export function prefixOfPod(pod: Pod): NamePrefix {
+  return { namespace: pod.namespace, prefix: namePrefixOf(pod) };
+}
+
+/** Returns whether a name, or every name with a prefix, starts with one of the prefixes of its namespace. */
+export function coverageTest(prefixes: readonly NamePrefix[]): (one: NamePrefix) => boolean {
+  const keys = new Set(prefixes.map(({ namespace, prefix }) => joinKey(namespace, prefix)));
+  const lengths = [...new Set(prefixes.map(({ prefix }) => prefix.length))];
+  return ({ namespace, prefix }) =>
+    lengths.some((length) => keys.has(joinKey(namespace, prefix.slice(0, length))));
+}
 
 /** Whether the subject includes the workloads that have no pod now. */
 export function hasScaledToZeroWorkloads(subject: PodSelection): boolean {
-  return subject === 'all' || (typeof subject === 'object' && 'namespaces' in subject);
+  return subject === 'all' || (typeof subject === 'object' && !('workloadsOf' in subject));
 }
 
 export interface Part {
@@ -83,14 +102,10 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
     };
   }
   if (subject === 'running') return few(partsByName(pods.map(({ name }) => name)));
-  if ('namespaces' in subject && subject.podPrefix !== undefined) {
-    const pattern = `${quoteRegex(subject.podPrefix.slice(0, longestPrefix))}.*`;
-    return few(
-      subject.namespaces.map((namespace) => ({
-        namespace,
-        pods: (label) => [labelMatcher(label, '=~', pattern)],
-      })),
-    );
+  if ('prefixes' in subject) {
+    const isCovered = coverageTest(subject.prefixes);
+    const running = pods.filter(({ namespace, name }) => isCovered({ namespace, prefix: name }));
+    return { ...few(partsByPrefix(subject.prefixes)), hoursAtOnce: hoursFor(running.length) };
   }
   if ('namespaces' in subject) return selectNamespaces(subject.namespaces, pods);
   const needsNeighbors = typeof subject === 'function';
@@ -106,11 +121,15 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
   // Most of the cluster is read faster without names.
   const around =
     neighbors.length > pods.length / 2 ? splitAll((pods.length * minHours) / maxPodHours) : byName;
-  const workloads = [...groupBy(own, ({ namespace }) => namespace)].map(partOfWorkloads);
+  const workloads = partsByPrefix(own.map(prefixOfPod));
   return {
     ...few([...workloads, ...around.map((part): Part => ({ ...part, isOnlyPeaks: true }))]),
-    hoursAtOnce: Math.max(minHours, Math.floor(maxPodHours / Math.max(1, own.length + neighbors.length))),
+    hoursAtOnce: hoursFor(own.length + neighbors.length),
   };
+}
+
+function hoursFor(pods: number): number {
+  return Math.max(minHours, Math.floor(maxPodHours / Math.max(1, pods)));
 }
 
 function selectNamespaces(namespaces: readonly string[], pods: readonly Pod[]): Selection {
@@ -138,10 +157,30 @@ function splitAll(answers: number): Part[] {
   return partsOfAll(answers > 2 ? 2 * answers : answers).map((pods) => ({ pods }));
 }
 
-/** Most controllers name their pods after the workload. Otherwise, the whole namespace is read. */
-export function partOfWorkloads([namespace, pods]: readonly [string, readonly Pod[]]): Part {
-  const prefixes = [...new Set(pods.map(namePrefixOf))];
-  const pattern = `(${prefixes.map(quoteRegex).join('|')}).*`;
-  const isNamed = pattern.length < fewNamesBytes && !prefixes.includes('');
-  return { namespace, pods: (label) => (isNamed ? [labelMatcher(label, '=~', pattern)] : []) };
+/**
+ * Each namespace gets a part of its own. If there are too many, they share their parts, which then also have the pods with
+ * those prefixes in other namespaces.
+ */
+export function partsByPrefix(prefixes: readonly NamePrefix[]): Part[] {
+  const byNamespace = [...groupBy(prefixes, ({ namespace }) => namespace)].map(([namespace, own]) => {
+    const starts = [...new Set(own.map(({ prefix }) => prefix))];
+    return { namespace, starts, isWhole: starts.includes('') || patternOf(starts).length >= fewNamesBytes };
+  });
+  const shared = byNamespace.length > maxNamedParts ? byNamespace.filter(({ isWhole }) => !isWhole) : [];
+  const startingWith = (starts: readonly string[]): Part => ({
+    pods: (label) => [labelMatcher(label, '=~', patternOf(starts))],
+  });
+  return [
+    ...byNamespace
+      .filter(({ isWhole }) => isWhole || shared.length === 0)
+      .map(({ namespace, starts, isWhole }) => ({
+        namespace,
+        pods: isWhole ? () => [] : startingWith(starts).pods,
+      })),
+    ...chunksOf([...new Set(shared.flatMap(({ starts }) => starts))], fewNamesBytes).map(startingWith),
+  ];
+}
+
+function patternOf(prefixes: readonly string[]): string {
+  return `(${prefixes.map(quoteRegex).join('|')}).*`;
 }

@@ -1,43 +1,51 @@
 /**
- * Reads the peaks of workloads for a table, without the whole ledger. The peaks of pods give an estimate. Only if replaced
- * pods were clearly higher than the running ones is the history read, which leaves out a rollback or a fixed leak.
+ * Reads the peaks of workloads for a table, without the whole ledger. A name never makes a replaced pod count; it only
+ * chooses whose history is read. The running pods give a lower bound, and all past pods with the workload's prefix an upper
+ * one. If those are apart, the ledger decides. It also has the rows that running pods don't show (run-prefixes.ts).
  */
 
+import { describeError } from '../../base/foundation/errors.ts';
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { finishAtOnce } from '../../base/foundation/steps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
-import { sizesOf } from '../../plan/review/sized-snapshot.ts';
+import { type Sizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
 import { clusterOf } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
+import { prefixOfFamily } from '../../rank/cluster/pod-prefixes.ts';
 import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
 import { askPodPeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { estimateLookup, type NamedHours } from '../../rank/ledger/estimate.ts';
 import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import { createLedger, windowAt } from '../../rank/ledger/ledger.ts';
+import { type NamedHours, peakBounds } from '../../rank/ledger/peak-bounds.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
-import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
-import { isClearlyHigher, type WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { KnownPeaks, WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
 import { createLedgerReader } from '../ledger/reader.ts';
 import { type LedgerRefresh, usageSourceOf } from '../ledger/reading.ts';
-import { scopeOfPart, select } from '../ledger/selection.ts';
+import { coverageTest, type NamePrefix, prefixOfPod, scopeOfPart, select } from '../ledger/selection.ts';
 import { ledgerTasks } from '../ledger/steps.ts';
+import { readRunPrefixes } from './run-prefixes.ts';
 
 interface PeaksQuestion {
   readonly snapshot: Snapshot;
   /** The workloads of these pods are read. */
   readonly pods: readonly Pod[];
+  /** Also reads the families of runs and the workloads without pods, in one namespace or in all. */
+  readonly runs?: { readonly namespace: string | undefined } | undefined;
   /** Returns the workloads that get a row with these peaks, as `workloadText`. Omitted = all. */
-  readonly shownWith?: ((peaks: readonly WorkloadPeak[]) => readonly string[]) | undefined;
+  readonly shownWith?: ((known: KnownPeaks) => readonly string[]) | undefined;
 }
 
-interface ReadPeaks {
-  readonly peaks: readonly WorkloadPeak[];
-  /** Why a history could not be read. Its workloads keep their estimates. */
+export interface ReadPeaks extends KnownPeaks {
+  /** Why a history could not be read. Workloads that needed it have no peak, and those without pods are missing. */
   readonly failure?: string | undefined;
+  /** True if there were too many runs to read, so that the workloads without pods are missing. */
+  readonly hasTooManyRuns?: boolean | undefined;
 }
 
 interface Reading extends Backend {
@@ -45,11 +53,15 @@ interface Reading extends Backend {
   readonly windowMs: number;
 }
 
-/** @throws PrometheusError */
-export async function readWorkloadPeaks(
-  { snapshot, pods, shownWith }: PeaksQuestion,
-  backend: Backend,
-): Promise<ReadPeaks> {
+/** Bounds that are this close count as the peak. */
+const closeRatio = 1.02;
+
+/** The history of this many runs takes a command about half a minute. */
+const maxRuns = 20_000;
+
+/** @throws PrometheusError if not even the peaks of pods can be read. */
+export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backend): Promise<ReadPeaks> {
+  const { snapshot, pods, shownWith } = question;
   const refresh: LedgerRefresh = {
     evaluatedAtMs: snapshot.evaluatedAtMs,
     pods: snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod)),
@@ -58,34 +70,86 @@ export async function readWorkloadPeaks(
   const reading = { ...backend, refresh, windowMs: 1000 * snapshot.windowSeconds };
   const window = windowAt(createLedger(reading.windowMs), refresh.evaluatedAtMs);
   const wanted = new Set(pods.map(ownerText));
-  const estimateOf = estimateLookup(await readPodHours(wanted, window, reading), refresh.pods, window);
+  const [hours, runs] = await Promise.all([
+    readPodHours(wanted, window, reading),
+    findRuns(question, reading),
+  ]);
+  const bounds = peakBounds(hours, refresh.pods, window);
+  const podsOf = groupBy(refresh.pods, ownerText);
 
   const peaks = new Map<string, WorkloadPeak>();
   const doubtful = new Set<string>();
-  for (const [key, own] of groupBy(refresh.pods, ownerText)) {
+  for (const [key, own] of podsOf) {
     if (!wanted.has(key)) continue;
-    const [{ cluster, namespace, workload }] = own as [Pod];
-    const { hours, runningPeakBytes, isUncertain } = estimateOf(own);
-    const requestBytes = highest(own.map((pod) => pod.requestBytes ?? 0));
-    const peakBytes = Math.max(highest(hours), runningPeakBytes);
-    peaks.set(key, {
-      workload: { cluster, namespace, ...workload },
-      requestBytes,
-      peakBytes: peakBytes || undefined,
-      hourly: summarizeHourlyPeaks(hours, requestBytes),
-    });
-    if (isUncertain || isClearlyHigher(peakBytes / requestBytes, runningPeakBytes / requestBytes))
-      doubtful.add(key);
+    const lowerBytes = highest(own.map((pod) => bounds.ofPod(pod) ?? 0));
+    const upper = upperBoundOf(own, bounds.upperHours(own), lowerBytes);
+    peaks.set(key, upper);
+    if ((upper.peakBytes ?? 0) > closeRatio * lowerBytes) doubtful.add(key);
   }
 
+  const idle = new Map<string, WorkloadPeak>();
+  const known = (): KnownPeaks => ({
+    peaks: [...peaks.values(), ...idle.values()],
+    idle: [...idle.values()],
+    peakOfPod: ({ pod }) => bounds.ofPod(pod),
+  });
+  function dropBounds(keys: Iterable<string>): void {
+    for (const key of keys) {
+      peaks.set(key, { ...(peaks.get(key) as WorkloadPeak), peakBytes: undefined, hourly: undefined });
+      doubtful.delete(key);
+    }
+  }
   // A row that falls makes room for another, which may need its history too.
-  while (true) {
-    const due = new Set((shownWith?.([...peaks.values()]) ?? [...wanted]).filter((key) => doubtful.has(key)));
-    if (due.size === 0) return { peaks: [...peaks.values()] };
-    const { peaks: exact, failure } = await readHistory(due, snapshot, reading);
-    for (const summary of exact) peaks.set(workloadText(summary.workload), summary);
-    if (failure !== undefined) return { peaks: [...peaks.values()], failure };
-    for (const key of due) doubtful.delete(key);
+  for (let { prefixes: ofRuns } = runs; ; ofRuns = []) {
+    const due = (shownWith?.(known()) ?? [...wanted]).filter((key) => doubtful.has(key));
+    const prefixes = [...ofRuns, ...due.flatMap((key) => podsOf.get(key)?.map(prefixOfPod) ?? [])];
+    if (prefixes.length === 0) return { ...known(), ...runs.omission };
+    const history = await readHistory(prefixes, snapshot, reading);
+    dropBounds(history.failure === undefined ? due : doubtful);
+    if (history.failure !== undefined) return { ...known(), failure: history.failure };
+    const isCovered = coverageTest(prefixes);
+    for (const summary of history.workloads) {
+      const key = workloadText(summary.workload);
+      if (summary.peakBytes === undefined || !podsOf.get(key)?.map(prefixOfPod).every(isCovered)) continue;
+      peaks.set(key, summary);
+      doubtful.delete(key);
+    }
+    for (const summary of history.scaledToZero ?? []) {
+      const { workload } = summary;
+      if (isCovered({ ...workload, prefix: prefixOfFamily(workload) }))
+        idle.set(workloadText(workload), summary);
+    }
+  }
+}
+
+function upperBoundOf(pods: readonly Pod[], hours: readonly number[], lowerBytes: number): WorkloadPeak {
+  const [{ cluster, namespace, workload }] = pods as [Pod];
+  const requestBytes = highest(pods.map((pod) => pod.requestBytes ?? 0));
+  return {
+    workload: { cluster, namespace, ...workload },
+    requestBytes,
+    peakBytes: Math.max(highest(hours), lowerBytes) || undefined,
+    hourly: summarizeHourlyPeaks(hours, requestBytes),
+  };
+}
+
+interface FoundRuns {
+  readonly prefixes: readonly NamePrefix[];
+  /** Why some are missing. */
+  readonly omission?: Pick<ReadPeaks, 'failure' | 'hasTooManyRuns'>;
+}
+
+/** The ratios of running pods don't need this, so it never fails them. */
+async function findRuns({ runs }: PeaksQuestion, { refresh, ...reading }: Reading): Promise<FoundRuns> {
+  if (runs === undefined) return { prefixes: [] };
+  try {
+    const question = { ...reading, ...runs, timeMs: refresh.evaluatedAtMs, running: refresh.pods };
+    const { ofRuns, ofIdleOwners } = await readRunPrefixes(question);
+    if (ofRuns.length > maxRuns) return { prefixes: [], omission: { hasTooManyRuns: true } };
+    return { prefixes: [...ofRuns, ...ofIdleOwners] };
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    return { prefixes: [], omission: { failure: describeError(error) } };
   }
 }
 
@@ -117,23 +181,19 @@ async function readPodHours(
   return read;
 }
 
-/** The result also has the families of these workloads, with all their runs. */
+type ReadHistory = Pick<Sizes, 'workloads' | 'scaledToZero'> & Pick<ReadPeaks, 'failure'>;
+
 async function readHistory(
-  wanted: ReadonlySet<string>,
+  prefixes: readonly NamePrefix[],
   snapshot: Snapshot,
   { refresh, ...settings }: Reading,
-): Promise<ReadPeaks> {
-  const ledger = createLedgerReader({
-    ...settings,
-    subject: { workloadsOf: (pod) => wanted.has(ownerText(pod)) },
-    tasks: { usage: ledgerTasks.usage, revisions: ledgerTasks.revisions },
-  });
+): Promise<ReadHistory> {
+  const { usage, revisions, lastingOwners } = ledgerTasks;
+  const tasks = { usage, revisions, lastingOwners };
+  const ledger = createLedgerReader({ ...settings, subject: { prefixes }, tasks });
   await ledger.advance(refresh);
   return ledger.read(refresh.evaluatedAtMs, (history) => ({
-    peaks: allWorkloads(finishAtOnce(sizesOf(snapshot, { history, initNeedBytes: new Map() }))).filter(
-      ({ workload, family, peakBytes }) =>
-        peakBytes !== undefined && (family !== undefined || wanted.has(workloadText(workload))),
-    ),
+    ...finishAtOnce(sizesOf(snapshot, { history, initNeedBytes: new Map() })),
     failure: history.problems.find(({ kind }) => kind.endsWith('_failed'))?.message,
   }));
 }

@@ -24,6 +24,7 @@ interface Story {
   /** Its usage between 14 and 13 hours ago. */
   readonly night?: number;
   readonly kind?: string;
+  readonly priorityClass?: string;
 }
 
 /** A Deployment's pod is named `namespace/workload-hash-suffix`, and any other `namespace/workload-suffix`. */
@@ -38,8 +39,9 @@ function pod(path: string, story: Story): PodSpec {
     name,
     incarnation: String(from),
     node: 'n1',
-    owner: { kind: isDeployed ? 'ReplicaSet' : kind, name: owner },
-    workload: { kind, name: isDeployed ? owner.replace(/-\w+$/, '') : owner },
+    priorityClass: story.priorityClass,
+    owner: { kind: { Deployment: 'ReplicaSet', CronJob: 'Job' }[kind] ?? kind, name: owner },
+    workload: { kind, name: isDeployed || kind === 'CronJob' ? owner.replace(/-\w+$/, '') : owner },
     containers: [{ ...(request > 0 && { request: mi(request) }), usage: usageAt }],
     createdMs: ago(from),
     deletedMs: until === undefined ? undefined : ago(until),
@@ -69,6 +71,39 @@ const pods = [
   pod('cases/db-0', { life: [40, 7], usage: 300, night: 900, kind: 'StatefulSet' }),
   pod('cases/db-0', { life: [7], usage: 300, kind: 'StatefulSet' }),
 
+  pod('cases/slightly-6f7c-x2kq9', { life: [40, 15], usage: 400 }),
+  pod('cases/slightly-9d8b-p5wz7', { life: [15, 12], usage: 440 }),
+  pod('cases/slightly-6f7c-m4cv8', { life: [12], usage: 400 }),
+  // The peak of its predecessor counts against the workload's request, not against its own.
+  pod('cases/store-0', { life: [40, 7], request: 500, usage: 100, night: 340, kind: 'StatefulSet' }),
+  pod('cases/store-0', { life: [7], request: 500, usage: 100, kind: 'StatefulSet' }),
+  pod('cases/store-1', { usage: 100, kind: 'StatefulSet' }),
+
+  pod('resized/api-6f7c-x2kq9', { life: [5], request: 844, usage: 735 }),
+  pod('resized/api-6f7c-m4cv8', { request: 576, usage: 570 }),
+
+  pod('platform/operator-6f7c-x2kq9', {
+    request: 500,
+    usage: 3000,
+    priorityClass: 'system-cluster-critical',
+  }),
+  pod('platform/console-6f7c-x2kq9', { usage: 100 }),
+
+  pod('billing/invoices-29000000-x2kq9', { life: [12, 11], usage: 2300, kind: 'CronJob' }),
+
+  pod('builds/agent-x2kq9-b7n4d', { life: [20, 19], request: 0, usage: 5, kind: 'Job' }),
+  pod('builds/agent-m4cv8-b7n4d', { life: [1], request: 0, usage: 5, kind: 'Job' }),
+  pod('builds/agent-p5wz7-b7n4d', { life: [1], request: 0, usage: 5, kind: 'Job' }),
+
+  // Until its history is read, the first of these takes the last row. The second then seems to deserve it.
+  ...['a', 'b'].flatMap((name) => [
+    pod(`crowded/${name}-6f7c-x2kq9`, { usage: 10 }),
+    pod(`crowded/${name}-migrate-p5wz7`, { life: [20, 19], usage: name === 'a' ? 990 : 900, kind: 'Job' }),
+  ]),
+  ...Array.from({ length: 40 }, (_, i) =>
+    pod(`crowded/other${i}-6f7c-b7n4d`, { life: [2], usage: i < 9 ? 950 : 20 }),
+  ),
+
   pod('ci/runner-x2kq9-b7n4d', { life: [20, 19], usage: 950, kind: 'Job' }),
   pod('ci/runner-m4cv8-b7n4d', { life: [1], usage: 200, kind: 'Job' }),
   pod('ci/runner-p5wz7-b7n4d', { life: [1], usage: 100, kind: 'Job' }),
@@ -91,20 +126,22 @@ async function run(line: string, isTerminal = true): Promise<string> {
 
 /** Each row up to its QoS class. */
 const rowsOf = (screen: string): string[] =>
-  screen.match(/^\w+\/.*?(?= +(Burstable|BestEffort))/gm)?.map((row) => row.replaceAll(/ +/g, ' ')) ?? [];
+  screen.match(/^\w+\/.*?(?= +(Burstable|BestEffort|no pod))/gm)?.map((row) => row.replaceAll(/ +/g, ' ')) ??
+  [];
 
 test('starts with the highest ratios, although their pods are idle or gone', async () => {
   const screen = await run('pods');
   expect(rowsOf(screen)).toEqual([
     'moved/importer ×1 410%',
     'idle/worker ×1 400%',
+    'billing/invoices 230%',
     ...[0, 1, 2, 3, 4, 5, 6, 7].map((i) => expect.stringMatching(`^busy/service${i} ×1 112% \\(\\d h\\)$`)),
     'free/tool50 ×1 no request',
     'free/tool40 ×1 no request',
     'free/tool30 ×1 no request',
   ]);
   expect(screen.replaceAll('\n', ' ')).toContain(
-    '45 more workloads, and 2 smaller workloads without a request',
+    'Not listed: 1 workload that is never evicted, 90 within their request, and 3 without a request.',
   );
 });
 
@@ -116,11 +153,39 @@ test('follows a raise, leaves out a rollback and similar names, and marks only a
     'cases/api ×1 60%',
     'cases/undone ×1 50%',
     expect.stringMatching(/^cases\/young ×1 45% \(\d h\)$/),
+    'cases/slightly ×1 40%',
+    'cases/store ×2 34%',
   ]);
 });
 
 test('gives a family of runs one row', async () => {
   expect(rowsOf(await run('pods -n ci'))).toEqual([expect.stringMatching(/^ci\/runner ×2 95%/)]);
+});
+
+test('gives a family without a request one row', async () => {
+  expect(rowsOf(await run('pods -n builds'))).toEqual(['builds/agent ×2 no request']);
+});
+
+test('lists a CronJob between its runs, also in a namespace without pods', async () => {
+  expect(await run('pods -n billing')).toMatch(/^billing\/invoices +230% +no pod +-$/m);
+  expect(await run('pods --qos Burstable')).not.toContain('billing');
+});
+
+test('lists a workload that is never evicted only with a filter, and last', async () => {
+  const screen = await run('pods -n platform');
+  expect(rowsOf(screen)).toEqual(['platform/console ×1 10%', 'platform/operator ×1 600%']);
+  expect(screen).toMatch(/600% +Burstable +never evicted +-/);
+});
+
+test('shows no less than the ratio of a pod with a smaller request, and its screen says why', async () => {
+  expect(rowsOf(await run('pods -n resized'))).toEqual(['resized/api ×2 99%']);
+  expect((await run('resized/api')).replaceAll(/\s+/g, ' ')).toContain(
+    'One pod requests only 576Mi, and peaked at 99% of that.',
+  );
+});
+
+test('reads the history of a row that moves up because another one fell', async () => {
+  expect(rowsOf(await run('pods -n crowded')).at(-1)).toMatch(/^crowded\/other\d+ ×1 2%/);
 });
 
 test('tells the same workload in two clusters apart', () => {
@@ -153,7 +218,7 @@ test("keeps a pod's own ratio, and gives a person that of its workload too", asy
   expect(piped).not.toContain('410%');
 });
 
-test('reads the history only if replaced pods were clearly higher, and keeps the estimate if that fails', async () => {
+test('reads the history only if the bounds are apart, and keeps to the running pods if that fails', async () => {
   const flags = { 'prometheus.url': prometheus.url, 'window.duration': '24h' };
   const config = loadConfig({ flags, environment: {} });
   const wire = flaky(prometheus.url);
@@ -165,7 +230,17 @@ test('reads the history only if replaced pods were clearly higher, and keeps the
     return readWorkloadPeaks({ snapshot, pods: own.map(({ pod }) => pod) }, backend);
   };
   wire.fails = (id) => id !== 'pod_peak';
-  expect((await read('api-worker')).failure).toBeUndefined();
-  const { peaks, failure } = await read('importer');
-  expect([inMi(peaks[0]?.peakBytes), failure]).toEqual([4100, expect.stringContaining('timed out')]);
+  const raised = await read('raised');
+  expect([inMi(raised.peaks[0]?.peakBytes), raised.failure]).toEqual([800, undefined]);
+  const known = await read('a');
+  expect(known.failure).toContain('timed out');
+  const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.workload.name === 'a');
+  const layout = layoutOf({
+    isOutputTerminal: true,
+    environment: { NO_COLOR: '1', LANG: 'C.UTF-8' },
+    columns: 120,
+  });
+  expect(rowsOf(workloadTable(workloadRows(own, known).shown, 86_400, layout).join('\n'))).toEqual([
+    'crowded/a ×1 ≥ 1%',
+  ]);
 });

@@ -71,6 +71,35 @@ test('has the ratios of the current pods while the sizes of workloads are unknow
   expect([...renderSnapshot(core)].join('')).toMatch(/running_pods_peak_request_ratio\{.*"web"\} 1.4$/m);
 });
 
+test('counts the workloads that are never evicted, and leaves them out only if asked', () => {
+  const operator = ofOwner('operator', 'operator-1', { priority: 2e9 });
+  const given = snapshotOf([nodeOf({ pods: [operator, ...pods] })], {
+    peaks: { operator: 2000, importer: 1260 },
+  });
+  expect(workloadRatiosOf(given, { limit: 1 }).workloads).toMatchObject([{ workload: 'operator' }]);
+  expect(workloadRatiosOf(given, { limit: 1, exclude: 'protected' })).toMatchObject({
+    workloads: [{ workload: 'importer' }],
+    neverEvicted: { workloads: 1, staticPods: 1 },
+  });
+  const { workloads } = JSON.parse(JSON.stringify(workloadListOf(given, {}), (_, value) => value ?? null));
+  const last = inReviewOrder(workloads, []).slice(-2);
+  expect(last.map(({ workload }) => workload).sort()).toEqual(['n1', 'operator']);
+});
+
+test('gives the API and Grafana the ratio of a pod with a smaller request, if that is higher', () => {
+  const both = [
+    ofOwner('api', 'api-1', { requestBytes: 800 }),
+    ofOwner('api', 'api-2', { requestBytes: 500 }),
+  ];
+  const given = snapshotOf([nodeOf({ pods: both })], { peaks: { api: 700, 'api-1': 700, 'api-2': 640 } });
+  expect(workloadRatiosOf(given, { limit: 1 }).workloads).toMatchObject([{ ratio: 1.28, requestBytes: 800 }]);
+  expect(workloadListOf(given, {}).workloads).toMatchObject([
+    { higherPodRatio: 1.28, higherPodRequestBytes: 500 },
+  ]);
+  expect([...renderSnapshot(given)].join('')).toMatch(/higher_pod_peak_request_ratio\{.*"api"\} 1.28$/m);
+  expect([...renderSnapshot(snapshot)].join('')).not.toContain('higher_pod_peak_request_ratio{');
+});
+
 test('exports the rank of a family, and none of its runs', () => {
   const lines = [...renderSnapshot(snapshot)].join('').match(/^evictrank_workload_earliest_rank.*/gm);
   expect(

@@ -1,5 +1,6 @@
 /** A ratio of usage to request, as every view for people writes it. */
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import { count } from '../../../base/foundation/words.ts';
 import { wholeRatio } from './peak-name.ts';
 
 /** The hours behind a pod's peak. Undefined if they are most of the window, or unknown. */
@@ -30,15 +31,40 @@ export function requestRatioText({ ratio, requestBytes, hours }: RatioFacts): st
   return hours ? `${percentText(ratio)} (${hoursText(hours)})` : percentText(ratio);
 }
 
+/** How many workloads a table leaves out for each reason, and how many static pods. */
+export type Unlisted = Partial<
+  Readonly<Record<'within' | 'withoutRequest' | 'neverEvicted' | 'others' | 'staticPods', number>>
+>;
+
+/** False if nothing is left out. */
+export function unlistedText(unlisted: Unlisted): string | false {
+  const { within = 0, withoutRequest = 0, neverEvicted = 0, others = 0, staticPods = 0 } = unlisted;
+  const groups: readonly (readonly [number, string])[] = [
+    [neverEvicted, `that ${neverEvicted === 1 ? 'is' : 'are'} never evicted`],
+    [within, `within ${within === 1 ? 'its' : 'their'} request`],
+    [withoutRequest, 'without a request'],
+    [others, 'with a lower or unknown ratio'],
+  ];
+  const parts = groups
+    .filter(([number]) => number > 0)
+    .map(([number, kind], i) => `${i === 0 ? count(number, 'workload') : number} ${kind}`)
+    .concat(staticPods > 0 ? count(staticPods, 'static pod') : []);
+  const last = parts.pop();
+  return last !== undefined && `Not listed: ${parts.length > 0 ? `${parts.join(', ')}, and ` : ''}${last}.`;
+}
+
 interface WorkloadAmounts {
   readonly peakBytes: number | null | undefined;
   readonly requestBytes?: number | null | undefined;
+  readonly higherPodRatio?: number | null | undefined;
 }
 
-/** A workload's peak against today's request, as the ratio alerts compare them. */
-export function workloadRatio({ peakBytes, requestBytes }: WorkloadAmounts): RatioFacts {
+/** A workload's peak against today's request, as the ratio alerts compare them, or the higher ratio of one of its pods. */
+export function workloadRatio({ peakBytes, requestBytes, higherPodRatio }: WorkloadAmounts): RatioFacts {
   return {
     requestBytes,
-    ratio: typeof peakBytes === 'number' && requestBytes ? peakBytes / requestBytes : undefined,
+    ratio:
+      higherPodRatio ??
+      (typeof peakBytes === 'number' && requestBytes ? peakBytes / requestBytes : undefined),
   };
 }

@@ -1,6 +1,13 @@
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
-import { groupBy, maxBy, oneOf, overRange, withLabel } from '../../../base/prometheus/promql.ts';
+import {
+  groupBy,
+  labelMatcher,
+  maxBy,
+  oneOf,
+  overRange,
+  withLabel,
+} from '../../../base/prometheus/promql.ts';
 import {
   askByName,
   askDownsampled,
@@ -49,13 +56,28 @@ export function revisionOwnerQuery(scope: QueryScope): string {
   return `${ownerQuery(scope, 'replicaset')} or ${ownerQuery(scope, 'replicationcontroller')}`;
 }
 
-function podCreatorQuery(scope: QueryScope, range: string): string {
+function creatorQuery(scope: QueryScope, range: string): string {
   const { cluster, namespace, pod, node } = scope.labels.ksm;
-  const pods = groupBy(
+  return groupBy(
     [cluster, namespace, pod, 'created_by_kind', 'created_by_name'],
     overRange(series(scope, 'kube_pod_info', `${node}!=""`), range),
   );
-  return withWorkloadLabels(scope, pods, range);
+}
+
+function podCreatorQuery(scope: QueryScope, range: string): string {
+  return withWorkloadLabels(scope, creatorQuery(scope, range), range);
+}
+
+/** The pods of a past range with their controllers, except for those of some kinds. @throws PrometheusError */
+export function askPodCreators(
+  question: Question,
+  range: string,
+  skippedKinds: readonly string[],
+): Promise<readonly Sample[]> {
+  const scope = narrow(question.scope, [labelMatcher('created_by_kind', '!~', skippedKinds.join('|'))]);
+  return askHistoryInParts(scope.labels.ksm.pod, (matchers) =>
+    askDownsampled('owner_history', creatorQuery(narrow(scope, matchers), range), question),
+  );
 }
 
 /**

@@ -22,7 +22,7 @@ import { signalChoice, signalGaps } from '../../answers/signal-choice.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
 import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
-import { loadOwnPrometheus, loadWorkloadPeaks, oldPods, podsWithPeaks } from '../load-pods.ts';
+import { isFiltered, loadOwnPrometheus, loadWorkloadPeaks, oldPods, podsWithPeaks } from '../load-pods.ts';
 import { type LoadedSource, noteProblems, requireHistory } from '../load-source.ts';
 import { addPodChoice, choiceFilter, chosenTeam, type PodChoice, teamFilter } from '../pod-choice.ts';
 import { labelFilter } from '../pod-labels.ts';
@@ -63,7 +63,7 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 PEAK/REQUEST is the highest working set in the window, 7 days by default, divided by the memory request. \
-A terminal has a row for each workload, whose peak includes replaced pods; --sort-by lists each pod with its own. \
+A terminal has a row for each workload, whose peak includes replaced pods, and lists those that are never evicted only with a filter; --sort-by lists each pod with its own. \
 GROUP says whether the pod is over or within its request now. RANK is its place in the order in which its node evicts \
 for memory; = marks a tie.
 ${distanceHelp}
@@ -196,12 +196,17 @@ async function printPods(
   const rated = (listsPods ? evictable : selected)
     .map(({ ranked }) => ranked)
     .filter(({ observedHours }) => !listsPods || shortHistoryHours(observedHours, snapshot.windowSeconds));
+  const table = {
+    namespace,
+    filtersPods: (given.selector ?? given.qos ?? given.team ?? given.minPriority) !== undefined,
+  };
   const read =
     isScreen && withHistory
-      ? await loadWorkloadPeaks({ source, loaded }, rated, !listsPods, context)
+      ? await loadWorkloadPeaks({ source, loaded }, rated, listsPods ? undefined : table, context)
       : undefined;
   const screen: RatioScreenOptions = {
-    ...read,
+    read,
+    isFiltered: isFiltered(table),
     snapshot,
     selected,
     listsPods,
@@ -220,12 +225,14 @@ async function printPods(
       ? listFormats((showsDanger ? sortByDanger : sortPods)(evictable, order), limits, options)
       : placeFormats(sortPlaceRows(placeRows, order), limits);
   print(context.terminal, output, formats, !given.headers);
-  if (evictable.length === 0) noteEmptyList(selected, given, context);
+  const listsAll =
+    isScreen && !listsPods && isFiltered(table) && selected.some(({ ranked }) => !ranked.pod.isStatic);
+  if (evictable.length === 0 && !listsAll) noteEmptyList(selected, given, context);
   else if (!isScreen && output === 'table' && given.headers && signalName === undefined)
     context.note('-o wide adds the ratio, QoS class and group');
   const ownNodes = [...new Set(selected.map(({ node }) => node))];
   if (given.signal === undefined) noteWorseSignals(ownNodes, showsDanger, context);
-  noteNamespace(snapshot, given, context);
+  if (!read?.idle?.length) noteNamespace(snapshot, given, context);
   noteProblems({ snapshot, source, nodes: ownNodes }, context);
 }
 

@@ -3,15 +3,15 @@
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { kubectl } from '../../../explain/advice/remedies/commands.ts';
-import { hoursText, shortHistoryHours } from '../../../explain/advice/words/ratio-wording.ts';
+import { hoursText, shortHistoryHours, unlistedText } from '../../../explain/advice/words/ratio-wording.ts';
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import { findDangers } from '../../../explain/dangers/list.ts';
 import { subjectName } from '../../../explain/dangers/wording.ts';
 import { fullName } from '../../../rank/cluster/names.ts';
 import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
-import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
-import type { WorkloadPeak } from '../../../rank/ranking/workload-standings.ts';
+import type { FoundPod, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { isNeverEvicted, type WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
 import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
@@ -24,7 +24,7 @@ import {
   ratioTable,
   workloadTable,
 } from './ratio-table.ts';
-import { type WorkloadRows, workloadRows } from './workload-rows.ts';
+import { isAtRisk, type LoadedPeaks, workloadRows } from './workload-rows.ts';
 
 export interface RatioScreenOptions extends RatioTableOptions {
   readonly snapshot: Snapshot;
@@ -34,9 +34,9 @@ export interface RatioScreenOptions extends RatioTableOptions {
   readonly listsPods: boolean;
   /** If false, the pods keep their order. */
   readonly sortsByRatio: boolean;
-  readonly peaks?: readonly WorkloadPeak[];
-  /** True if the cluster is too large to read the peaks of all workloads. */
-  readonly isPartial?: boolean;
+  readonly isFiltered: boolean;
+  /** Undefined if the peaks of workloads are unknown. */
+  readonly read: LoadedPeaks | undefined;
 }
 
 /** How many of the chosen pods are close to each kind of limit. */
@@ -51,8 +51,8 @@ interface ExplainedTable {
 }
 
 function ofPods(pods: readonly FoundPod[], options: RatioScreenOptions, layout: Layout): ExplainedTable {
-  const { snapshot, windowSeconds, peaks = [], selected } = options;
-  const peakOf = new Map(peaks.map((one) => [workloadText(one.workload), one]));
+  const { snapshot, windowSeconds, read, selected } = options;
+  const peakOf = new Map(read?.peaks.map((one) => [workloadText(one.workload), one]));
   const all: readonly RatioRow[] = pods.map(({ node, ranked }) => ({
     ...podRow(node, ranked),
     ...written<PodHistory>(podHistoryOf(ranked)),
@@ -77,38 +77,58 @@ function sortedRatio(row: RatioRow): number {
 }
 
 function ofWorkloads(options: RatioScreenOptions, layout: Layout): ExplainedTable {
-  const { windowSeconds, peaks, isPartial, selected } = options;
-  const chosen = workloadRows(
-    selected.map(({ ranked }) => ranked),
-    peaks,
-    isPartial,
+  const { windowSeconds, read, isFiltered, selected } = options;
+  const pods = selected.map(({ ranked }) => ranked);
+  const { shown, hidden } = workloadRows(pods, read, { isFiltered, isPartial: read?.isPartial });
+  const spanOf = new Map(
+    read?.peaks.map(({ workload, hourly }) => [workloadText(workload), hourly?.spanHours]),
   );
-  const spanOf = new Map(peaks?.map(({ workload, hourly }) => [workloadText(workload), hourly?.spanHours]));
-  const rows = chosen.shown.map((row) => ({
+  const rows = shown.map((row) => ({
     ...row,
-    hours: shortHistoryHours(spanOf.get(workloadText(row.workload)), windowSeconds ?? 0),
+    // A job has data only while it runs, so its span says nothing about its age.
+    hours:
+      row.pods.length > 0
+        ? shortHistoryHours(spanOf.get(workloadText(row.workload)), windowSeconds ?? 0)
+        : undefined,
   }));
   const shortcut =
     'There are too many pods to read all peaks, so current usage chose these rows. Add -n to read all peaks of a namespace.';
-  const replicas = rows.find((row) => row.replicas > 1)?.replicas;
+  const replicas = rows.find((row) => row.pods.length > 1)?.pods.length;
   return {
-    lines: [...(isPartial ? wrap(shortcut, layout) : []), ...workloadTable(rows, windowSeconds, layout)],
+    lines: [
+      ...(read?.isPartial ? wrap(shortcut, layout) : []),
+      ...workloadTable(rows, windowSeconds, layout),
+    ],
     shortHours: rows.find(({ hours, ratio }) => hours && ratio)?.hours,
     notes: [
       replicas !== undefined && `×${replicas} has the worst group and rank of ${replicas} pods.`,
-      unlistedText(chosen, windowSeconds === undefined ? 'name' : 'ratio'),
+      ...unlistedNotes(hidden, pods, windowSeconds !== undefined),
+      read?.hasTooManyRuns === true &&
+        'There are too many runs to list the jobs without a pod; evictrank review has them.',
     ],
   };
 }
 
-function unlistedText({ hidden }: WorkloadRows, order: string): string | false {
-  const withoutRequest = hidden.filter(({ requestBytes }) => requestBytes === 0).length;
-  const withRequest = hidden.length - withoutRequest;
-  const parts = sentences(
-    withRequest > 0 && count(withRequest, 'more workload'),
-    withoutRequest > 0 && `${count(withoutRequest, 'smaller workload')} without a request`,
-  );
-  return hidden.length > 0 && `Not listed: ${parts.join(', and ')}. --sort-by ${order} lists each pod.`;
+function unlistedNotes(
+  hidden: readonly WorkloadStanding[],
+  pods: readonly RankedPod[],
+  hasPeaks: boolean,
+): (string | false)[] {
+  const evictable = hidden.filter((row) => !isNeverEvicted(row));
+  const withoutRequest = evictable.filter(({ requestBytes }) => requestBytes === 0).length;
+  const within = evictable.filter(
+    (row) => row.ratio !== undefined && !isAtRisk(row) && !(hasPeaks && row.isOfRunningPods),
+  ).length;
+  return [
+    unlistedText({
+      neverEvicted: hidden.length - evictable.length,
+      within,
+      withoutRequest,
+      others: evictable.length - withoutRequest - within,
+      staticPods: pods.filter(({ pod }) => pod.isStatic).length,
+    }),
+    evictable.length > 0 && `--sort-by ${hasPeaks ? 'ratio' : 'name'} lists each pod.`,
+  ];
 }
 
 /** A list by ratio doesn't show what is urgent, so these lines lead to the most urgent node of its pods. */

@@ -1,10 +1,12 @@
 /** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
 
+import { groupBy } from '../../../base/foundation/maps.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { windowName } from '../../../base/foundation/words.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { type RatioFacts, requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { fullName } from '../../../rank/cluster/names.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
 import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -23,7 +25,7 @@ const groupWords: Readonly<Record<ComparatorGroup, string>> = {
   no_stats: 'no stats',
   exceeds_request: 'over',
   within_request: 'within',
-  protected: 'protected',
+  protected: 'never evicted',
 };
 
 const addedColumns = {
@@ -58,11 +60,14 @@ function ratioColumn<Row>(windowSeconds: number | undefined, text: (row: Row) =>
   };
 }
 
-const qosColumn: Column<RatioRow | WorkloadRow> = { title: 'QOS', text: ({ qosClass }) => qosClass ?? '?' };
+const classText = ({ qosClass }: RatioRow | WorkloadRow): string => qosClass ?? '?';
+const groupText = ({ group }: RatioRow | WorkloadRow): string => (group ? groupWords[group] : '?');
+
+const qosColumn: Column<RatioRow | WorkloadRow> = { title: 'QOS', text: classText };
 
 const groupColumn: Column<RatioRow | WorkloadRow> = {
   title: 'GROUP',
-  text: ({ group }) => (group ? groupWords[group] : '?'),
+  text: groupText,
   color: ({ group }) => (group === 'exceeds_request' ? 'yellow' : undefined),
 };
 
@@ -71,19 +76,26 @@ export function workloadTable(
   windowSeconds: number | undefined,
   layout: Layout,
 ): string[] {
+  const namesakes = groupBy(rows, ({ workload }) => workloadText({ ...workload, kind: '' }));
+  function nameOf({ workload, pods }: WorkloadRow): string {
+    const { cluster, namespace, kind, name } = workload;
+    const isShared = namesakes.get(workloadText({ ...workload, kind: '' }))?.length !== 1;
+    const path = fullName({ cluster, name: [namespace, ...(isShared ? [kind] : []), name].join('/') });
+    return pods.length > 0 ? `${path} ×${pods.length}` : path;
+  }
   const columns: readonly Column<WorkloadRow>[] = [
-    {
-      title: 'WORKLOAD',
-      isName: true,
-      text: ({ workload: { cluster, namespace, name }, replicas }) =>
-        `${fullName({ cluster, name: `${namespace}/${name}` })} ×${replicas}`,
-    },
+    { title: 'WORKLOAD', isName: true, text: nameOf },
     ratioColumn(
       windowSeconds,
-      (row) => `${row.isOfRunningPods && row.ratio ? '≥ ' : ''}${requestRatioText(row)}`,
+      (row) => `${windowSeconds && row.isOfRunningPods && row.ratio ? '≥ ' : ''}${requestRatioText(row)}`,
     ),
-    qosColumn,
-    { ...groupColumn, title: 'GROUP NOW', shortTitle: 'GROUP' },
+    { ...qosColumn, text: (row) => (row.pods.length > 0 ? classText(row) : '') },
+    {
+      ...groupColumn,
+      title: 'GROUP NOW',
+      shortTitle: 'GROUP',
+      text: (row) => (row.pods.length > 0 ? groupText(row) : 'no pod'),
+    },
     { title: 'RANK', align: 'right', text: ({ rank }) => String(rank ?? '-') },
   ];
   return table(columns, rows, layout);

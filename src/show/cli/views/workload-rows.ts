@@ -1,15 +1,29 @@
 /** Which workloads get a row in the terminal's table of `pods`. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
-import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/snapshot.ts';
 import {
+  highestPod,
   highestRatioFirst,
+  isNeverEvicted,
+  type KnownPeaks,
   standingsOf,
-  type WorkloadPeak,
   type WorkloadStanding,
 } from '../../../rank/ranking/workload-standings.ts';
+import type { ReadPeaks } from '../../../sources/workloads/peaks.ts';
+
+export interface LoadedPeaks extends ReadPeaks {
+  /** True if only the workloads with the highest current usage were read. */
+  readonly isPartial: boolean;
+}
+
+export interface RowChoice {
+  /** True if a filter has chosen the pods, so that the workloads that are never evicted follow the others. */
+  readonly isFiltered?: boolean | undefined;
+  /** True if only some workloads were read, so that the others get no row. */
+  readonly isPartial?: boolean | undefined;
+}
 
 export interface WorkloadRows {
   readonly shown: readonly WorkloadStanding[];
@@ -21,43 +35,35 @@ const minRows = 10;
 const maxRows = 40;
 const maxRowsWithoutRequest = 3;
 
-/** Takes the highest current usage among the pods of each workload for its peak. */
-function currentUsage(pods: readonly RankedPod[]): Map<string, WorkloadPeak> {
-  const largestFirst = sortBy(pods, ({ now }) => now.usageBytes, { isDescending: true });
-  return new Map(
-    [...groupBy(largestFirst, ({ pod }) => ownerText(pod))].map(([key, own]) => {
-      const [{ pod, now }] = own as [RankedPod];
-      const workload = { cluster: pod.cluster, namespace: pod.namespace, ...pod.workload };
-      return [key, { workload, requestBytes: undefined, peakBytes: now.usageBytes, hourly: undefined }];
-    }),
-  );
-}
+const usageNow = ({ now }: RankedPod): number | undefined => now.usageBytes;
 
-function isAtRisk({ ratio = 0, group }: WorkloadStanding): boolean {
+export function isAtRisk({ ratio = 0, group }: WorkloadStanding): boolean {
   return ratio > 1 || group === 'exceeds_request' || group === 'no_stats';
 }
 
-/**
- * @param peaks undefined = the ratios are those of current usage.
- * @param isPartial true if only some workloads were read, so that the others get no row.
- */
+/** @param known undefined = the ratios are those of current usage. */
 export function workloadRows(
   pods: readonly RankedPod[],
-  peaks: readonly WorkloadPeak[] | undefined,
-  isPartial = false,
+  known: KnownPeaks | undefined,
+  { isFiltered, isPartial }: RowChoice = {},
 ): WorkloadRows {
-  const usage = currentUsage(pods);
-  const all = highestRatioFirst(standingsOf(pods, peaks ?? [...usage.values()]));
-  const rated = all.filter((row) => row.requestBytes !== 0 && !(isPartial && row.isOfRunningPods));
+  const all = highestRatioFirst(standingsOf(pods, known ?? { peaks: [], peakOfPod: usageNow }));
+  const read = new Set(known?.peaks.map(({ workload }) => workloadText(workload)));
+  const isRead = ({ workload }: WorkloadStanding): boolean =>
+    known === undefined || !isPartial || read.has(workloadText(workload));
+  const evictable = all.filter((row) => !isNeverEvicted(row));
+  const rated = evictable.filter((row) => row.requestBytes !== 0 && isRead(row));
   const largestWithoutRequest = sortBy(
-    all.filter(({ requestBytes }) => requestBytes === 0),
-    ({ workload }) => usage.get(workloadText(workload))?.peakBytes,
+    evictable.filter(({ requestBytes }) => requestBytes === 0),
+    (row) => highestPod(row.pods, usageNow)?.now.usageBytes,
     { isDescending: true },
   );
   const kept = rated.filter((row, i) => rated.length <= maxRows || i < minRows || isAtRisk(row));
+  const neverEvicted = isFiltered ? all.filter((row) => isNeverEvicted(row) && isRead(row)) : [];
   const shown = new Set([
     ...kept.slice(0, maxRows),
     ...largestWithoutRequest.slice(0, maxRowsWithoutRequest),
+    ...neverEvicted.slice(0, Math.max(0, maxRows - kept.length)),
   ]);
   return { shown: [...shown], hidden: all.filter((row) => !shown.has(row)) };
 }

@@ -24,7 +24,7 @@ import type {
 } from '../../../rank/ranking/snapshot.ts';
 import { podSteps } from '../../answers/pod-lead.ts';
 import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
-import { noStepText, usageText } from '../../answers/workload-lead.ts';
+import { noStepText, smallerPodText, usageText } from '../../answers/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
@@ -68,7 +68,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
     [
       ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
       ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
-      ...field('pods', podsText(workload.replicas, snapshot), layout),
+      ...field('pods', podsText(workload.replicas, facts), layout),
       ...field('danger', !isUrgent && dangerText(facts), layout),
       ...field(
         'node',
@@ -157,7 +157,7 @@ function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, la
   ];
 }
 
-function podsText(pods: readonly RankedPod[], snapshot: Snapshot): string {
+function podsText(pods: readonly RankedPod[], { summary, snapshot }: WorkloadFacts): string {
   const classes = enumerate([...new Set(pods.flatMap(({ pod }) => pod.qosClass ?? []))]);
   const over = pods.filter(({ now }) => now.group === 'exceeds_request');
   const rank = over.reduce((first, { now }) => Math.min(first, now.rank ?? Infinity), Infinity);
@@ -167,6 +167,7 @@ function podsText(pods: readonly RankedPod[], snapshot: Snapshot): string {
     : `${over.length === pods.length ? 'all' : over.length} over their request`;
   return sentences(
     `${count(pods.length, `${classes} pod`.trim())}${over.length > 0 ? `, ${excess} now` : ''}.`,
+    smallerPodText(workloadFigures(summary, snapshot)),
     rank <= firstPlaces.length && placeText(pods, rank, snapshot),
   ).join(' ');
 }

@@ -99,12 +99,17 @@ export const standingGauges = {
     name: 'evictrank_workload_earliest_rank',
     labels: ['qos_class', 'group'],
     help: 'Earliest rank of the pods of the workload, or 0 if none has a rank. The group is exceeds_request if any pod is over its request now, and no_pods while the workload has none. A family of runs has one series in place of its runs.',
-    samples: ({ rank = 0, qosClass = '', group = '', replicas }, add) =>
-      add(rank, qosClass, replicas > 0 ? group : 'no_pods'),
+    samples: ({ rank = 0, qosClass = '', group = '', pods }, add) =>
+      add(rank, qosClass, pods.length > 0 ? group : 'no_pods'),
   }),
   workloadRunningPodsRatio: standing({
     name: 'evictrank_workload_running_pods_peak_request_ratio',
     help: "Highest peak of the current pods, divided by today's request. Only while evictrank_workload_memory_peak_bytes is unknown.",
     samples: ({ isOfRunningPods, ratio }, add) => isOfRunningPods && add(shortened(ratio)),
+  }),
+  workloadHigherPodRatio: standing({
+    name: 'evictrank_workload_higher_pod_peak_request_ratio',
+    help: "Peak of a current pod, divided by its own request. Only if that is above the workload's peak divided by its request, as for a pod that requests less than the others.",
+    samples: ({ higherPod, ratio }, add) => higherPod !== undefined && add(shortened(ratio)),
   }),
 } as const;

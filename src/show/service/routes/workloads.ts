@@ -30,6 +30,7 @@ export const listWorkloadRatios = operation({
   query: z.strictObject({
     cluster: name.optional(),
     limit: z.coerce.number().int().min(1).max(1000).default(10),
+    exclude: z.literal('protected').optional().describe('Leave out the workloads that are never evicted.'),
   }),
   answer: workloadRatios,
   isOfSnapshotAlone: true,

@@ -1,5 +1,6 @@
 /** The part of the overview that is about requests: a line for each further view, and the workloads with the highest ratios. */
 import type { JSX } from 'preact';
+import { unlistedText } from '../../../explain/advice/words/ratio-wording.ts';
 import { overRequestSentence } from '../../../explain/advice/words/wording.ts';
 import { planHeadline } from '../../../plan/review/plan-totals.ts';
 import type { NodeRow } from '../../answers/nodes.ts';
@@ -64,14 +65,19 @@ const columns: readonly Column<WorkloadRatioRow>[] = [
 ];
 
 function HighestRatios({ cluster }: Pick<RequestsProps, 'cluster'>): JSX.Element | null {
-  const { data, error } = useResource<WorkloadRatios>(apiPath(['workload-ratios'], { cluster }));
+  const { data, error } = useResource<WorkloadRatios>(
+    apiPath(['workload-ratios'], { cluster, exclude: 'protected' }),
+  );
   if (data === undefined) return <Absent error={error} what="workloads" />;
   if (data.workloads.length === 0) return null;
+  const { workloads: neverEvicted, staticPods } = data.neverEvicted;
+  const unlisted = unlistedText({ neverEvicted, staticPods });
   const title = 'Workloads with the highest ratios';
   return (
     <>
       <h2>{title}</h2>
       <Table label={title} columns={columns} rows={data.workloads} />
+      {unlisted && <p class="minor">{unlisted}</p>}
     </>
   );
 }

@@ -7,7 +7,7 @@ import type { KillLead } from '../../answers/kill-lead.ts';
 import type { KillList } from '../../answers/kills.ts';
 import type { PodExplanation } from '../../answers/pod-explanation.ts';
 import type { PodList } from '../../answers/pods.ts';
-import { noStepText, usageText } from '../../answers/workload-lead.ts';
+import { noStepText, smallerPodText, usageText } from '../../answers/workload-lead.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
 import type { Address } from '../address.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
@@ -93,7 +93,8 @@ function Workload({
       {killed?.lead ? (
         <Killed lead={killed.lead}>
           <p>
-            {usageText(row)} {advice && (!step || row.status === 'ready') && `${advice.step}.`}
+            {usageText(row)} {smallerPodText(row)}{' '}
+            {advice && (!step || row.status === 'ready') && `${advice.step}.`}
           </p>
           {details}
         </Killed>
@@ -103,7 +104,9 @@ function Workload({
           aria-label="Verdict"
         >
           <h2 class="headline">{advice?.step ?? noStepText(row)}</h2>
-          <p>{usageText(row)}</p>
+          <p>
+            {usageText(row)} {smallerPodText(row)}
+          </p>
           {row.alertCondition && (
             <p>
               <AlertMark condition={row.alertCondition} /> {conditionText(row.alertCondition)}

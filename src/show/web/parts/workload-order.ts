@@ -1,6 +1,7 @@
 /** The API's workloads in the order of the review. */
 
 import { groupBy } from '../../../base/foundation/maps.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
 import { isForMemory } from '../../../explain/incidents/evictions.ts';
 import { mostUrgentFirst } from '../../../plan/review/change-order.ts';
 import { joinKey } from '../../../rank/cluster/keys.ts';
@@ -18,7 +19,10 @@ export function advisedChangeBytes({
     : replicas * (killFixRequestBytes - (requestBytes ?? 0));
 }
 
-/** Changes are not grouped by status, because in a long table that would bury a decision below all patches. */
+/**
+ * Changes are not grouped by status, because in a long table that would bury a decision below all patches. Workloads that
+ * are never evicted come last.
+ */
 export function inReviewOrder(
   rows: readonly WorkloadRow[],
   evictions: readonly EvictionRow[],
@@ -41,5 +45,9 @@ export function inReviewOrder(
       excessBytes: row.replicas * ((row.peakBytes ?? 0) - (row.requestBytes ?? 0)),
     };
   });
-  return [...mostUrgentFirst(changes).map(({ row }) => row), ...rows.filter(({ status }) => status === null)];
+  const ordered = [
+    ...mostUrgentFirst(changes).map(({ row }) => row),
+    ...rows.filter(({ status }) => status === null),
+  ];
+  return sortBy(ordered, ({ isNeverEvicted }) => Number(isNeverEvicted));
 }

@@ -16,16 +16,15 @@ export const systemPods = { least: 1_000, usual: 3_000, most: 10_000 } as const;
 export const systemParts = ['store', 'service', 'core', 'commands', 'dashboards', 'scrapes'] as const;
 export type SystemPart = (typeof systemParts)[number];
 
-const usualParts = ['service', 'heap', 'commands', 'reads', 'window', 'system'] as const;
+const usualParts = ['service', 'heap', 'commands', 'reads', 'runners', 'window', 'system'] as const;
 const partNames = [...usualParts, 'review', 'release'] as const;
 export type PartName = (typeof partNames)[number];
 
-const needsPrometheus = (part: PartName): boolean =>
-  part === 'reads' || part === 'window' || part === 'system';
+const needsPrometheus = (part: PartName): boolean => ['reads', 'runners', 'window', 'system'].includes(part);
 
 /** The parts that use each option. */
 const usersOfOption: Readonly<Record<string, readonly PartName[]>> = {
-  pods: partNames.filter((part) => part !== 'reads'),
+  pods: partNames.filter((part) => part !== 'reads' && part !== 'runners'),
   nodes: ['service', 'heap', 'window', 'release'],
   refreshes: ['service'],
   against: ['service', 'review', 'release'],

@@ -5,6 +5,7 @@ import { compareReviews, measureCommands } from './commands/measure.ts';
 import { commandBudgets, commandTable } from './commands/verdicts.ts';
 import { type PartName, type SuiteOptions, systemParts, systemPods } from './options.ts';
 import { measureReads } from './reads/measure.ts';
+import { measureRuns, runBudgets, runTable } from './reads/short-lived.ts';
 import { readBudgets, readTable } from './reads/verdicts.ts';
 import { windowTable } from './report.ts';
 import { baseline, heapBudgets, releaseBudgets, reviewBudgets, steadyBudgets } from './service/budgets.ts';
@@ -51,6 +52,10 @@ export const parts: Readonly<Record<PartName, Part>> = {
   async reads(_options, say) {
     const figures = await measureReads(say);
     return { figures, text: readTable(figures), verdicts: judge(readBudgets, figures) };
+  },
+  async runners(_options, say) {
+    const figures = await measureRuns(say);
+    return { figures, text: runTable(figures), verdicts: judge(runBudgets, figures) };
   },
   async review({ pods = 5_000, against = baseline }, say) {
     const figures = await compareReviews(pods, buildCommit(against, say));

@@ -107,10 +107,10 @@ async function measureAtSize(
 }
 
 /** The exit code proves nothing: `admit` and `check` fail if they find a danger. */
-async function runNode(args: readonly string[], proof: RegExp, cwd?: string): Promise<Usage> {
+export async function runNode(args: readonly string[], proof: RegExp, cwd?: string): Promise<Usage> {
   const child = spawn(process.execPath, ['--require', probe, ...args], {
     cwd,
-    env: {},
+    env: { NO_COLOR: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
   const [output = '', notes = '', report = ''] = await Promise.all(

@@ -10,10 +10,13 @@ export interface RunningCommand {
   isIdle(): boolean;
 }
 
-/** Starts the built program with a held clock, and lets it take its output for a terminal. */
+/** The flag of Node.js that holds a program's clock, and lets it take its output for a terminal. */
+export function terminalSetup(nowMs: number): string {
+  return `--import=data:text/javascript,Date.now=()=>${nowMs};Object.assign(process.stdout,{isTTY:true,columns:120})`;
+}
+
 export function startOnTerminal(args: readonly string[], nowMs: number): RunningCommand {
-  const setup = `Date.now=()=>${nowMs};Object.assign(process.stdout,{isTTY:true,columns:120})`;
-  const child = spawn(process.execPath, [`--import=data:text/javascript,${setup}`, program, ...args], {
+  const child = spawn(process.execPath, [terminalSetup(nowMs), program, ...args], {
     env: { NO_COLOR: '1' },
   });
   const threads = `/proc/${child.pid}/task`;

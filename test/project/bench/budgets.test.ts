@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type Budget, judge, windowBudgets } from '../../../bench/budgets.ts';
 import { commandBudgets } from '../../../bench/commands/verdicts.ts';
+import { runBudgets } from '../../../bench/reads/short-lived.ts';
 import { readBudgets } from '../../../bench/reads/verdicts.ts';
 import { count } from '../../../bench/report.ts';
 import { heapBudgets, releaseBudgets, reviewBudgets, steadyBudgets } from '../../../bench/service/budgets.ts';
@@ -85,6 +86,7 @@ describe('the gates of the benchmark', () => {
       heapBudgets,
       commandBudgets,
       readBudgets,
+      runBudgets,
       reviewBudgets,
       windowBudgets,
       systemBudgets,

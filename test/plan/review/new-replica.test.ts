@@ -13,7 +13,7 @@ import { type ReviewJson, runReview } from '../../support/review.ts';
 const nowMs = fixedMoment();
 const ago = (hours: number) => nowMs - hours * hourMs;
 
-const weeks = fc.sample(
+const drawn = fc.sample(
   fc.record({
     request: fc.constantFrom(512, 1024, 8192),
     usual: fc.constantFrom(400, 900, 5200),
@@ -26,11 +26,19 @@ const weeks = fc.sample(
     peakFactor: fc.constantFrom(1.7, 4, 8),
     doAllPeak: fc.boolean(),
     newMinutes: fc.integer({ min: 6, max: 59 }),
-    newShare: fc.constantFrom(0.1, 0.3, 0.6, 1),
+    newShare: fc.constantFrom(0.1, 0.2, 0.4, 1),
   }),
-  Number(process.env.EVICTRANK_FUZZ_RUNS ?? 24),
+  Number(process.env.EVICTRANK_FUZZ_RUNS ?? 18),
 );
-type Week = (typeof weeks)[number];
+type Week = (typeof drawn)[number];
+
+/** Few random weeks are decided by the peaks of their pods, so two of three are made so. */
+const kinds: readonly Partial<Week>[] = [
+  {},
+  { usual: 5200, request: 1024, hasLimit: false, peakHoursAgo: [] },
+  { usual: 900, request: 1024, replicas: 2, doAllPeak: true, peakFactor: 4, peakHoursAgo: [48] },
+];
+const weeks = drawn.map((week, index): Week => ({ ...week, ...kinds[index % kinds.length] }));
 
 function podsOf(week: Week, name: string, hasNewReplica: boolean): PodSpec[] {
   const { request, usual, hasLimit, replicas, rolloutHoursAgo, peakHoursAgo } = week;

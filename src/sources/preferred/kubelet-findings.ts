@@ -7,18 +7,18 @@ import { nextPodOf, rowOf } from '../../rank/ranking/signal-row.ts';
 import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isDanger, urgencyOf, verdictOf, worstSignal } from '../../rank/ranking/worst-signal.ts';
 
-/** Takes each node from its kubelet if that knows more about it. The other nodes only get the signals that they lack. */
-export function withKubeletFindings(stored: Snapshot, fresh: Snapshot): Snapshot {
-  const storedDangers = dangersOf(stored);
-  const missed = new Set(
-    [...dangersOf(fresh)].flatMap(([key, node]) => (storedDangers.has(key) ? [] : node)),
-  );
+/**
+ * Takes each node from its kubelet if that knows more about it. The other nodes only get the signals that they lack.
+ * @param hasAllNodes true if `fresh` is the whole cluster, so that a node that it lacks has been removed.
+ */
+export function withKubeletFindings(stored: Snapshot, fresh: Snapshot, hasAllNodes: boolean): Snapshot {
   const byName = new Map(fresh.nodes.map((ranked) => [ranked.node.name, ranked]));
-  const nodes = stored.nodes.map((ranked) => {
+  const outdated = outdatedNodes(stored, fresh);
+  const nodes = stored.nodes.flatMap((ranked) => {
     const own = byName.get(ranked.node.name);
     byName.delete(ranked.node.name);
-    if (own === undefined) return ranked;
-    return missed.has(own) || knowsMore(own, ranked) ? own : withMissingSignals(ranked, own);
+    if (own === undefined) return hasAllNodes ? [] : ranked;
+    return outdated.has(own.node.name) || knowsMore(own, ranked) ? own : withMissingSignals(ranked, own);
   });
   return { ...stored, nodes: [...nodes, ...byName.values()] };
 }
@@ -30,15 +30,29 @@ export function withReportedEnds(scraped: readonly PodEnd[], reported: readonly 
   return [...scraped, ...reported.filter((end) => !isScraped(end))];
 }
 
-/** The node of each danger. Memory limits are left out, because only their history shows whether they are a danger. */
-function dangersOf(snapshot: Snapshot): ReadonlyMap<string, RankedNode> {
-  return new Map(
-    findDangers(snapshot).flatMap(({ kind, place }) =>
-      place === undefined || kind === 'memory_limit'
-        ? []
-        : [[joinKey(kind, place.node.node.name), place.node] as const],
+const podsOf = ({ nodes }: Snapshot): ReadonlySet<string> =>
+  new Set(nodes.flatMap(({ pods }) => pods.map(({ pod }) => joinKey(pod.namespace, pod.name))));
+
+/** The names of the nodes on which Prometheus lacks a danger, or has one whose cause is gone. */
+function outdatedNodes(stored: Snapshot, fresh: Snapshot): ReadonlySet<string | undefined> {
+  const storedDangers = findDangers(stored).filter(({ place }) => place !== undefined);
+  const known = new Set(storedDangers.map(({ kind, node }) => joinKey(kind, node)));
+  // Only its history shows whether a container near its limit is in danger, so Prometheus decides if it has seen it there.
+  const nearLimits = new Set(
+    stored.nodes.flatMap(({ node }) =>
+      (node.nearMemoryLimits ?? []).map((one) => joinKey(one.namespace, one.pod)),
     ),
   );
+  const missed = findDangers(fresh).filter(({ kind, node, place }) => {
+    if (place === undefined) return false;
+    if (kind !== 'memory_limit' || !('ranked' in place)) return !known.has(joinKey(kind, node));
+    return !nearLimits.has(joinKey(place.ranked.pod.namespace, place.ranked.pod.name));
+  });
+  const present = podsOf(fresh);
+  const ended = storedDangers.filter(
+    ({ cause: { pod } }) => pod && !present.has(joinKey(pod.namespace, pod.name)),
+  );
+  return new Set([...missed, ...ended].map(({ node }) => node));
 }
 
 function knowsMore(fresh: RankedNode, stored: RankedNode): boolean {

@@ -45,7 +45,7 @@ export function loadPreferringPrometheus(
 async function addPrometheus(
   prometheus: PrometheusSource,
   { loaded, pods, kubelets }: KubeletReading,
-  { isAbout }: Needs,
+  { isAbout, scope }: Needs,
   context: SourceContext,
 ): Promise<LoadOutcome> {
   const podSpecs = specsOfPods(pods);
@@ -60,7 +60,7 @@ async function addPrometheus(
       ]);
       requireCurrent(snapshot);
       return {
-        snapshot: withKubeletFindings(snapshot, loaded.snapshot),
+        snapshot: withKubeletFindings(snapshot, loaded.snapshot, (scope?.node ?? scope?.pod) === undefined),
         recentEnds: withReportedEnds(scraped, endsOfObjects(loaded) ?? []),
         fallback: source,
         apart: { kubelets: loaded, stored: snapshot },

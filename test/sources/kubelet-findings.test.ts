@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { findDangers } from '../../src/explain/dangers/list.ts';
+import { withKubeletFindings } from '../../src/sources/preferred/kubelet-findings.ts';
+import { nodeOf, podOf, snapshotOf } from '../rank/ranking/sample-snapshot.ts';
+
+const web = podOf({ name: 'web' });
+const nearLimit = {
+  namespace: web.namespace,
+  pod: 'web',
+  container: 'app',
+  anonymousBytes: 99,
+  limitBytes: 100,
+};
+const withLimits = (...nearMemoryLimits: object[]) =>
+  snapshotOf([nodeOf({ pods: [web], nearMemoryLimits } as never)]);
+const timesOf = (snapshot: ReturnType<typeof snapshotOf>) => findDangers(snapshot).map(({ when }) => when);
+
+test('a container that only the kubelet shows at its limit is a danger', () => {
+  const fresh = withLimits({ ...nearLimit, isGrowthUnknown: true });
+  expect(timesOf(withKubeletFindings(withLimits(), fresh, true))).toEqual(['any_time']);
+  expect(timesOf(withKubeletFindings(withLimits(nearLimit), fresh, true))).toEqual(['steady']);
+});
+
+test('a danger ends with its pod, and with its node', () => {
+  const stored = withLimits({ ...nearLimit, secondsLeft: 60 });
+  expect(timesOf(stored)).toEqual(['soon']);
+  expect(timesOf(withKubeletFindings(stored, snapshotOf([nodeOf({ pods: [] })]), true))).toEqual([]);
+  expect(withKubeletFindings(stored, snapshotOf([]), true).nodes).toEqual([]);
+  expect(withKubeletFindings(stored, snapshotOf([]), false).nodes).toHaveLength(1);
+});

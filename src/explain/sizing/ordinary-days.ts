@@ -80,7 +80,8 @@ export function findOtherDays(
   if (hours.findLastIndex(hasData) - hours.findIndex(hasData) + 1 < minHoursForOtherDays) return undefined;
   const place = hours.lastIndexOf(highest(hours));
   const others = summarizeHourlyPeaks(withoutEpisodes(hours, [place]), undefined);
-  if (!others?.peakBytes) return undefined;
+  // If the peak has become the usual level, the other days say nothing about today.
+  if (!others?.peakBytes || usualPeakOf(hours, [place]) > others.peakBytes) return undefined;
   const { peakBytes } = others;
   return { peakHour: firstHour + place, peakBytes, requestBytes: withMargin(peakBytes, margin, others) };
 }

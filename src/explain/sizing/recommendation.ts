@@ -40,7 +40,7 @@ export const abstentions = {
   short_history: 'less than six hours of data',
   memory_autoscaler:
     'scaled on memory by a HorizontalPodAutoscaler: another request changes the number of pods',
-  leak: 'it keeps growing and has no limit, so what it needs is unknown',
+  leak: 'it keeps growing, so what it needs is unknown',
   impossible_peak:
     'its peak is above its limit of that time or the memory of any node, so its series are wrong',
   too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',

@@ -320,7 +320,7 @@ describe('no change is offered', () => {
     expect(planProtection(healthy, isChosen, mi(100)).changes).toHaveLength(1);
     expect(planProtection(leaking, isChosen, mi(100)).changes).toEqual([]);
     expect(requestAction(found, leaking)).toBeUndefined();
-    expect(whyNoRequest(found, leaking)).toContain('it keeps growing and has no limit');
+    expect(whyNoRequest(found, leaking)).toContain('because it keeps growing');
   });
 });
 

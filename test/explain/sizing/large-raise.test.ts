@@ -3,6 +3,7 @@ import { planRequest } from '../../../src/explain/advice/planner/pod-request.ts'
 import { killFix } from '../../../src/explain/advice/remedies/kill-fix.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../../../src/explain/sizing/large-raise.ts';
+import { findOtherDays } from '../../../src/explain/sizing/ordinary-days.ts';
 import { ownerQuestion } from '../../../src/explain/sizing/owner-question.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
 import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
@@ -30,6 +31,14 @@ test.each([
     exception: { workload: 'shop/feed', reason: 'import', isIgnored: false, floorBytes: mi(floor) },
   });
   expect(raise !== undefined).toBe(wantLarge);
+});
+
+test('other days give no lower amount once the peak has lasted for hours', () => {
+  const weekWith = (highHours: number) => ({
+    hours: Array.from({ length: 168 }, (_, i) => mi(i < 168 - highHours ? 800 : 7000)),
+  });
+  expect(findOtherDays(weekWith(2), 0.15)?.peakBytes).toBe(mi(800));
+  expect(findOtherDays(weekWith(10), 0.15)).toBeUndefined();
 });
 
 const otherDays = { peakHour: 0, peakBytes: mi(4000), requestBytes: mi(4608) };

@@ -37,6 +37,15 @@ test.each([
     wantSteady: true,
   },
   {
+    name: 'one pod that has been stuck far above the others',
+    median: 9000,
+    pods: [
+      [9000, 168],
+      [400, 168],
+    ],
+    wantSteady: false,
+  },
+  {
     name: 'an old pod that is small',
     median: 9000,
     pods: [

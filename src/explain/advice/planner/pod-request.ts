@@ -26,7 +26,7 @@ export interface HelpfulRequest {
 }
 
 export const obstacleTexts = {
-  leak: `No request is advised, because it keeps growing and has no limit: ${growthStep}.`,
+  leak: `No request is advised, because it keeps growing: ${growthStep}.`,
   limit: 'Its memory limits leave no room for a request that covers its usage. Raise them first.',
   nodes:
     'With a request that covers its usage, its DaemonSet would not fit on all its nodes. Move other pods off the full ones, or use a DaemonSet for each node pool.',

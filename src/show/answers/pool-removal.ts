@@ -136,7 +136,7 @@ export function keepReason({
   needs = [],
   isAfterPlan,
 }: RemovalLimit): string {
-  const step = `${isAfterPlan ? "with the plan's requests, " : ''}a drain and a failure could`;
+  const step = `${isAfterPlan ? 'with the requests that are planned or wait for a decision, ' : ''}a drain and a failure could`;
   const reasons: Readonly<Record<RemovalLimit['kind'], string>> = {
     requests: `${step} leave pods waiting for ${resourceNames[resource] ?? resource}`,
     overload: `${step} overload ${node}`,

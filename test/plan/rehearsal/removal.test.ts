@@ -75,7 +75,7 @@ test.each(['Deployment', 'Workflow'])('keeps the nodes that only the raise of a 
   ];
   const { pool } = sample(nodesOf(4, { pods }));
   expect(pool?.removableNodes).toEqual([]);
-  expect(pool?.removalLimit.reason).toContain("with the plan's requests");
+  expect(pool?.removalLimit.reason).toContain('with the requests that are planned or wait for a decision');
 });
 
 test('does not count on a lucky order', () => {

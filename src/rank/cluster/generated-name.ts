@@ -27,8 +27,11 @@ export const longestPrefix = 58;
 const uniqueEnd =
   /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,}|[b-df-hj-np-tv-xz24-9]{5})(?=:|$)/;
 
-/** Airflow ends the names of its pods, which have no owner, in eight random letters and digits. */
-const endOfBarePod = /-[a-z\d]{8}$/;
+/**
+ * Airflow ends the names of its pods, which have no owner, in eight random letters and digits. After a number, as in GitLab's
+ * `concurrent-2-…`, the rest names a slot for any job, and not a task.
+ */
+const endOfBarePod = /(?<!-\d+)-[a-z\d]{8}$/;
 
 /** A workload's name without the UUID, hash or random characters that a program may have appended to it. */
 export function withoutUniqueEnd(name: string, kind: string): string {

@@ -12,7 +12,7 @@ import type { KnownPeaks } from '../../rank/ranking/workload-standings.ts';
 import { ifPrometheusIsFound } from '../../sources/incidents/records.ts';
 import { UnusableInputsError } from '../../sources/refresh.ts';
 import type { Needs, Source } from '../../sources/source.ts';
-import { readWorkloadPeaks } from '../../sources/workloads/peaks.ts';
+import { type RunChoice, readWorkloadPeaks } from '../../sources/workloads/peaks.ts';
 import type { CommandContext } from './command-context.ts';
 import { type LoadedSource, load, sourceContext } from './load-source.ts';
 import { type ChosenTeam, choiceFilter, type PodChoice, teamFilter } from './pod-choice.ts';
@@ -52,13 +52,7 @@ export async function oldPods(present: Snapshot): Promise<readonly Pod[]> {
 /** The week of this many pods costs Prometheus about 15 seconds of CPU time. */
 const maxPodsAtOnce = 2_000;
 
-/** Only a namespace can choose a workload without pods, because the other filters test a pod. */
-export interface TableOfWorkloads {
-  readonly namespace: string | undefined;
-  readonly filtersPods: boolean;
-}
-
-export function isFiltered({ namespace, filtersPods }: TableOfWorkloads): boolean {
+export function isFiltered({ namespace, filtersPods }: RunChoice): boolean {
   return filtersPods || namespace !== undefined;
 }
 
@@ -69,7 +63,7 @@ export function isFiltered({ namespace, filtersPods }: TableOfWorkloads): boolea
 export async function loadWorkloadPeaks(
   { source, loaded: { snapshot, fallback } }: LoadedSource,
   chosen: readonly RankedPod[],
-  table: TableOfWorkloads | undefined,
+  table: RunChoice | undefined,
   context: CommandContext,
 ): Promise<LoadedPeaks | undefined> {
   const read = fallback ?? source;
@@ -85,15 +79,15 @@ export async function loadWorkloadPeaks(
       ...withChosenIdle({ peaks: allWorkloads(snapshot), idle: snapshot.scaledToZero }),
       isPartial: false,
     };
-  const withRatio = chosen.map(({ pod }) => pod).filter(({ requestBytes }) => requestBytes);
-  const isPartial = withRatio.length > maxPodsAtOnce;
+  const all = chosen.map(({ pod }) => pod);
+  const isPartial = all.filter(({ requestBytes }) => requestBytes).length > maxPodsAtOnce;
   const choice = { isPartial, isFiltered: table && isFiltered(table) };
   const shownWith = (known: KnownPeaks | undefined): string[] =>
     workloadRows(chosen, known && withChosenIdle(known), choice).shown.map(({ workload }) =>
       workloadText(workload),
     );
   const busiest = isPartial ? new Set(shownWith(undefined)) : undefined;
-  const pods = withRatio.filter((pod) => busiest?.has(ownerText(pod)) ?? true);
+  const pods = all.filter((pod) => busiest?.has(ownerText(pod)) ?? true);
   if (pods.length === 0 && table === undefined) return { peaks: [], isPartial };
   const question = { snapshot, pods, runs: table, shownWith: table && shownWith };
   try {

@@ -15,6 +15,7 @@ import { type Sizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
 import { clusterOf } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { prefixOfFamily } from '../../rank/cluster/pod-prefixes.ts';
+import { possibleFamilyOf } from '../../rank/cluster/run-family.ts';
 import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
 import { askPodPeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -31,12 +32,18 @@ import { coverageTest, type NamePrefix, prefixOfPod, scopeOfPart, select } from 
 import { ledgerTasks } from '../ledger/steps.ts';
 import { readRunPrefixes } from './run-prefixes.ts';
 
+export interface RunChoice {
+  readonly namespace: string | undefined;
+  /** True if a filter tests pods, so that it can choose no workload without one. */
+  readonly filtersPods: boolean;
+}
+
 interface PeaksQuestion {
   readonly snapshot: Snapshot;
   /** The workloads of these pods are read. */
   readonly pods: readonly Pod[];
   /** Also reads the families of runs and the workloads without pods, in one namespace or in all. */
-  readonly runs?: { readonly namespace: string | undefined } | undefined;
+  readonly runs?: RunChoice | undefined;
   /** Returns the workloads that get a row with these peaks, as `workloadText`. Omitted = all. */
   readonly shownWith?: ((known: KnownPeaks) => readonly string[]) | undefined;
 }
@@ -44,7 +51,7 @@ interface PeaksQuestion {
 export interface ReadPeaks extends KnownPeaks {
   /** Why a history could not be read. Workloads that needed it have no peak, and those without pods are missing. */
   readonly failure?: string | undefined;
-  /** True if there were too many runs to read, so that the workloads without pods are missing. */
+  /** True if a job had too many runs to read, so that it has no row between them. */
   readonly hasTooManyRuns?: boolean | undefined;
 }
 
@@ -56,9 +63,6 @@ interface Reading extends Backend {
 /** Bounds that are this close count as the peak. */
 const closeRatio = 1.02;
 
-/** The history of this many runs takes a command about half a minute. */
-const maxRuns = 20_000;
-
 /** @throws PrometheusError if not even the peaks of pods can be read. */
 export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backend): Promise<ReadPeaks> {
   const { snapshot, pods, shownWith } = question;
@@ -69,7 +73,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
   };
   const reading = { ...backend, refresh, windowMs: 1000 * snapshot.windowSeconds };
   const window = windowAt(createLedger(reading.windowMs), refresh.evaluatedAtMs);
-  const wanted = new Set(pods.map(ownerText));
+  const wanted = new Set(pods.filter(({ requestBytes }) => requestBytes).map(ownerText));
   const [hours, runs] = await Promise.all([
     readPodHours(wanted, window, reading),
     findRuns(question, reading),
@@ -140,13 +144,15 @@ interface FoundRuns {
 }
 
 /** The ratios of running pods don't need this, so it never fails them. */
-async function findRuns({ runs }: PeaksQuestion, { refresh, ...reading }: Reading): Promise<FoundRuns> {
+async function findRuns({ runs, pods }: PeaksQuestion, { refresh, ...reading }: Reading): Promise<FoundRuns> {
   if (runs === undefined) return { prefixes: [] };
+  // A running run needs its history to find its family, however many others that has.
+  const ofRunning = pods.filter(({ workload }) => possibleFamilyOf(workload)).map(prefixOfPod);
+  if (runs.filtersPods) return { prefixes: ofRunning };
   try {
     const question = { ...reading, ...runs, timeMs: refresh.evaluatedAtMs, running: refresh.pods };
-    const { ofRuns, ofIdleOwners } = await readRunPrefixes(question);
-    if (ofRuns.length > maxRuns) return { prefixes: [], omission: { hasTooManyRuns: true } };
-    return { prefixes: [...ofRuns, ...ofIdleOwners] };
+    const { prefixes, hasTooManyRuns } = await readRunPrefixes(question);
+    return { prefixes: [...ofRunning, ...prefixes], omission: { hasTooManyRuns } };
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
     return { prefixes: [], omission: { failure: describeError(error) } };

@@ -1,9 +1,11 @@
 /** Finds the workloads that the running pods don't show: jobs between their runs, families of runs, and those scaled to zero. */
 
+import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
 import { formatDuration } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { labelMatcher } from '../../base/prometheus/promql.ts';
-import { clusterOf } from '../../rank/cluster/keys.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
 import { controllerOf, ownerIn } from '../../rank/cluster/owner.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { prefixOf } from '../../rank/cluster/pod-prefixes.ts';
@@ -23,11 +25,14 @@ interface RunQuestion extends Question {
 }
 
 export interface RunPrefixes {
-  /** One for each pod of the window whose owner has a generated name, such as the Job of a CronJob. */
-  readonly ofRuns: readonly NamePrefix[];
-  /** One for each owner that exists, and has no pod now. */
-  readonly ofIdleOwners: readonly NamePrefix[];
+  readonly prefixes: readonly NamePrefix[];
+  /** True if the most frequent jobs were left out. */
+  readonly hasTooManyRuns: boolean;
 }
+
+/** The history of 2,000 runs takes a command about a second. A job every five minutes has that many in a week. */
+const maxRunsOfOne = 2_500;
+const maxRuns = 20_000;
 
 /** @throws PrometheusError */
 export async function readRunPrefixes({ namespace, running, ...given }: RunQuestion): Promise<RunPrefixes> {
@@ -39,18 +44,28 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
     collectLastingOwners(question),
   ]);
   const withPods = new Set(running.map(ownerText));
-  return {
-    ofRuns: creators.flatMap((sample) => {
-      const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = sample.labels;
-      const workload = controllerOf(sample) ?? { kind: 'Pod', name };
-      return possibleFamilyOf(workload) ? { namespace, prefix: namePrefixOf({ name, workload }) } : [];
-    }),
-    ofIdleOwners: owners.flatMap((sample) => {
-      const [owner, namespace = ''] = [ownerIn(sample), sample.labels[keys.namespace]];
-      const workload = owner && { cluster: clusterOf(sample, keys), namespace, ...owner };
-      return workload && !withPods.has(workloadText(workload))
-        ? { namespace, prefix: prefixOf(workload) }
-        : [];
-    }),
-  };
+  const ofRuns = creators.flatMap((sample) => {
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = sample.labels;
+    const workload = controllerOf(sample) ?? { kind: 'Pod', name };
+    return possibleFamilyOf(workload) ? { namespace, prefix: namePrefixOf({ name, workload }) } : [];
+  });
+  const ofIdleOwners = owners.flatMap((sample) => {
+    const [owner, namespace = ''] = [ownerIn(sample), sample.labels[keys.namespace]];
+    const workload = owner && { cluster: clusterOf(sample, keys), namespace, ...owner };
+    return workload && !withPods.has(workloadText(workload)) ? { namespace, prefix: prefixOf(workload) } : [];
+  });
+  return rarestPrefixes([...ofRuns, ...ofIdleOwners]);
+}
+
+/** @param all has a prefix once for each of its runs. */
+export function rarestPrefixes(all: readonly NamePrefix[]): RunPrefixes {
+  const jobs = [...groupBy(all, ({ namespace, prefix }) => joinKey(namespace, prefix)).values()];
+  const prefixes: NamePrefix[] = [];
+  let total = 0;
+  for (const runs of sortBy(jobs, ({ length }) => length)) {
+    total += runs.length;
+    if (runs.length > maxRunsOfOne || total > maxRuns) break;
+    prefixes.push(runs[0] as NamePrefix);
+  }
+  return { prefixes, hasTooManyRuns: prefixes.length < jobs.length };
 }

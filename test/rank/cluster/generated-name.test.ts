@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { controllerNameOf } from '../../../src/rank/cluster/generated-name.ts';
+import {
+  controllerNameOf,
+  looksGenerated,
+  withoutUniqueEnd,
+} from '../../../src/rank/cluster/generated-name.ts';
 
 it.each([
   ['api-7d9c6b5f4-x2k9z', 'api-7d9c6b5f4'],
@@ -12,4 +16,14 @@ it.each([
   ['db', undefined],
 ])('finds the controller of %s', (name, controller) => {
   expect(controllerNameOf(name)).toBe(controller);
+});
+
+it.each([
+  ['Pod', 'copy-rows-u7ykw0ai', 'copy-rows', true],
+  ['Pod', 'copy-rows-worker01', 'copy-rows', false],
+  ['Pod', 'copy-rows-customer', 'copy-rows', false],
+  ['Job', 'copy-rows-u7ykw0ai', 'copy-rows-u7ykw0ai', true],
+  ['Pod', 'runner-project-7-concurrent-2-u7ykw0ai', 'runner-project-7-concurrent-2-u7ykw0ai', true],
+])('the %s %s may be a run of %s, and looks generated: %s', (kind, name, wantFamily, wantGenerated) => {
+  expect([withoutUniqueEnd(name, kind), looksGenerated(name)]).toEqual([wantFamily, wantGenerated]);
 });

@@ -10,6 +10,7 @@ import { workloadTable } from '../../../src/show/cli/views/ratio-table.ts';
 import { workloadRows } from '../../../src/show/cli/views/workload-rows.ts';
 import { readPrometheus } from '../../../src/sources/prometheus.ts';
 import { readWorkloadPeaks } from '../../../src/sources/workloads/peaks.ts';
+import { rarestPrefixes } from '../../../src/sources/workloads/run-prefixes.ts';
 import { ago, flaky, inMi, nowMs } from '../../rank/ledger/world.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { clusterOf } from '../../support/cluster.ts';
@@ -164,6 +165,7 @@ test('gives a family of runs one row', async () => {
 
 test('gives a family without a request one row', async () => {
   expect(rowsOf(await run('pods -n builds'))).toEqual(['builds/agent ×2 no request']);
+  expect(rowsOf(await run('pods -n builds --qos BestEffort'))).toEqual(['builds/agent ×2 no request']);
 });
 
 test('lists a CronJob between its runs, also in a namespace without pods', async () => {
@@ -186,6 +188,27 @@ test('shows no less than the ratio of a pod with a smaller request, and its scre
 
 test('reads the history of a row that moves up because another one fell', async () => {
   expect(rowsOf(await run('pods -n crowded')).at(-1)).toMatch(/^crowded\/other\d+ ×1 2%/);
+});
+
+test('many jobs without a pod leave room for a workload that is over its request now', () => {
+  const api = podOf({ name: 'api-1', workload: { kind: 'Deployment', name: 'api' }, usageBytes: 250 });
+  const idle = Array.from({ length: 50 }, (_, i) => ({
+    workload: { cluster: undefined, namespace: 'ci', kind: 'CronJob', name: `job${i}` },
+    requestBytes: 100,
+    peakBytes: 300,
+    hourly: undefined,
+  }));
+  const ranked = snapshotOf([nodeOf({ pods: [api] })]).nodes.flatMap((node) => node.pods);
+  const { shown } = workloadRows(ranked, { peaks: idle, idle, peakOfPod: ({ now }) => now.usageBytes });
+  expect(shown.map(({ pods }) => pods.length)).toEqual([...Array(10).fill(0), 1]);
+});
+
+test('a job that runs every minute costs the others no row', () => {
+  const runs = (prefix: string, length: number) => Array(length).fill({ namespace: 'ops', prefix });
+  expect(rarestPrefixes([...runs('ping', 10_080), ...runs('sync', 2016), ...runs('nightly', 7)])).toEqual({
+    prefixes: [...runs('nightly', 1), ...runs('sync', 1)],
+    hasTooManyRuns: true,
+  });
 });
 
 test('tells the same workload in two clusters apart', () => {

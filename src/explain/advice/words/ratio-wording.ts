@@ -43,7 +43,7 @@ export function unlistedText(unlisted: Unlisted): string | false {
     [neverEvicted, `that ${neverEvicted === 1 ? 'is' : 'are'} never evicted`],
     [within, `within ${within === 1 ? 'its' : 'their'} request`],
     [withoutRequest, 'without a request'],
-    [others, 'with a lower or unknown ratio'],
+    [others, `that may be over ${others === 1 ? 'its' : 'their'} request`],
   ];
   const parts = groups
     .filter(([number]) => number > 0)

@@ -103,8 +103,7 @@ function ofWorkloads(options: RatioScreenOptions, layout: Layout): ExplainedTabl
     notes: [
       replicas !== undefined && `×${replicas} has the worst group and rank of ${replicas} pods.`,
       ...unlistedNotes(hidden, pods, windowSeconds !== undefined),
-      read?.hasTooManyRuns === true &&
-        'There are too many runs to list the jobs without a pod; evictrank review has them.',
+      read?.hasTooManyRuns === true && 'Jobs with thousands of runs are listed only while they have a pod.',
     ],
   };
 }

@@ -41,6 +41,14 @@ export function isAtRisk({ ratio = 0, group }: WorkloadStanding): boolean {
   return ratio > 1 || group === 'exceeds_request' || group === 'no_stats';
 }
 
+function shortened(rows: readonly WorkloadStanding[]): readonly WorkloadStanding[] {
+  if (rows.length <= maxRows) return rows;
+  const kept = rows.filter((row, i) => i < minRows || isAtRisk(row));
+  // Many jobs must not push out a workload that is over its request now.
+  const laterJobs = new Set(kept.filter(({ pods }) => pods.length === 0).slice(minRows));
+  return kept.filter((row) => !laterJobs.has(row)).slice(0, maxRows);
+}
+
 /** @param known undefined = the ratios are those of current usage. */
 export function workloadRows(
   pods: readonly RankedPod[],
@@ -58,10 +66,10 @@ export function workloadRows(
     (row) => highestPod(row.pods, usageNow)?.now.usageBytes,
     { isDescending: true },
   );
-  const kept = rated.filter((row, i) => rated.length <= maxRows || i < minRows || isAtRisk(row));
+  const kept = shortened(rated);
   const neverEvicted = isFiltered ? all.filter((row) => isNeverEvicted(row) && isRead(row)) : [];
   const shown = new Set([
-    ...kept.slice(0, maxRows),
+    ...kept,
     ...largestWithoutRequest.slice(0, maxRowsWithoutRequest),
     ...neverEvicted.slice(0, Math.max(0, maxRows - kept.length)),
   ]);

@@ -119,6 +119,8 @@ describe('the service on the demo cluster', () => {
       metrics.workloadMemoryLeak.name,
       metrics.workloadException.name,
       metrics.workloadRunningPodsRatio.name,
+      // The replicas of each workload have one request.
+      metrics.workloadHigherPodRatio.name,
       metrics.workloadIdlePlanStatus.name,
       metrics.workloadPlanPending.name,
       metrics.workloadCutNote.name,

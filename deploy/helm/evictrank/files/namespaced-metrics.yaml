@@ -41,6 +41,7 @@
 - evictrank_workload_replicas
 - evictrank_workload_earliest_rank
 - evictrank_workload_running_pods_peak_request_ratio
+- evictrank_workload_higher_pod_peak_request_ratio
 - evictrank_workload_plan_status
 - evictrank_workload_idle_plan_status
 - evictrank_workload_plan_pending

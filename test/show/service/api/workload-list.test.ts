@@ -44,6 +44,9 @@ describe('GET /api/v1/workloads', () => {
           requestedBytes: 400,
           changeBytes,
           advisedRequestBytes: null,
+          isNeverEvicted: false,
+          higherPodRatio: null,
+          higherPodRequestBytes: null,
           limitToRaiseBytes: null,
           exception: null,
           excessTimeRatio: null,
@@ -106,9 +109,9 @@ describe('GET /api/v1/workloads', () => {
     const reply = await api.get('/api/v1/workloads?format=csv');
     expect(reply.type).toBe('text/csv');
     expect(reply.text.split('\n')).toEqual([
-      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team,isPlanPending,killFixRequestBytes,alertCondition,hadOtherRequests,advisedRequestBytes',
-      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,,true,,,,",
-      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,,true,,,,',
+      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team,isPlanPending,killFixRequestBytes,alertCondition,hadOtherRequests,advisedRequestBytes,isNeverEvicted,higherPodRatio,higherPodRequestBytes',
+      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,,true,,,,,false,,",
+      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,,true,,,,,false,,',
       '',
     ]);
   });

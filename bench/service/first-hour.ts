@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { readableBytes } from '../../src/base/foundation/byte-text.ts';
-import { arePeaksKnown } from '../../src/rank/ranking/snapshot.ts';
+import { arePeaksKnown } from '../../src/rank/ranking/window-coverage.ts';
 import { spread } from '../percentile.ts';
 import { type AskedMeanwhile, scrape, scrapeWhile } from '../scrape.ts';
 import { type ClusterSize, startWireServer } from '../start-wire-server.ts';

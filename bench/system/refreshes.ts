@@ -11,7 +11,7 @@ import type { ServedSnapshot } from '../../src/explain/dangers/alert-state.ts';
 import { inputCatalogue } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import { containerRequests } from '../../src/rank/inputs/catalogue/pod-inputs.ts';
 import { podUsageSources } from '../../src/rank/inputs/queries/usage-sources.ts';
-import { arePeaksKnown } from '../../src/rank/ranking/snapshot.ts';
+import { arePeaksKnown } from '../../src/rank/ranking/window-coverage.ts';
 import { createPodChooser } from '../../src/show/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';

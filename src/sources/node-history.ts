@@ -1,7 +1,8 @@
 import { explainNodeHour } from '../explain/advice/causes/node-memory.ts';
 import { collectNodeHour } from '../rank/inputs/incidents/node-hour.ts';
 import { inCluster } from '../rank/inputs/queries/scope.ts';
-import type { RankedNode, Snapshot } from '../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { withPrometheus } from './backend.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { readPrometheus } from './prometheus.ts';

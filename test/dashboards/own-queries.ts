@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { groupBy } from '../../src/base/foundation/maps.ts';
-import type { RankedPod } from '../../src/rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../src/rank/ranking/ranked-node.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { ask, inCompact, type Store } from './store.ts';

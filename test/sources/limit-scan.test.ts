@@ -1,6 +1,6 @@
 // A service that compares with its last answer, against one that asks Prometheus for all growth each minute.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { RankedNode } from '../../src/rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../src/rank/ranking/ranked-node.ts';
 import { growthAt } from '../../src/sources/outlook/container-runs.ts';
 import { createLimitScanner, scanLimits } from '../../src/sources/outlook/limit-scan.ts';
 import { clientFor } from '../base/prometheus/settings.ts';

@@ -1,7 +1,8 @@
 /** An entry of the list that commands, API, page, alerts and dashboards all show. */
 import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { RowSignal } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { PodEnd } from '../incidents/pod-end.ts';
 
 /** The first four and `evicted` are dangers of a node, the others of a workload. */

@@ -3,8 +3,9 @@
 import { configurableDiskSignals } from '../../base/config/disk-settings.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
 import { trendOf } from '../../rank/ranking/near-eviction.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { RowSignal } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { advanceWait, noWait, type Wait, waitAfter } from '../../rank/ranking/warning-wait.ts';
 
 export const warnedSignals: readonly RowSignal[] = ['memory.available', ...configurableDiskSignals];

@@ -5,7 +5,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
 import { heldOf } from '../../rank/cluster/memory-limits.ts';
 import { ownerText } from '../../rank/cluster/workload.ts';
-import type { FoundPod, RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { judgePods } from '../advice/threats/judge-pod.ts';
 import {
   distanceText,

@@ -8,8 +8,8 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { LastShortage } from '../../rank/cluster/cluster.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { SignalRow } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
 import { diskCulpritOf } from '../advice/causes/disk-culprit.ts';
 import { describeSystemUse, type SystemUse } from '../advice/causes/system-use.ts';
 import { nearestLimitDanger, soonestFirst } from '../advice/threats/near-limit.ts';

@@ -2,8 +2,8 @@
 
 import { conditionOf } from '../../base/kubelet/conditions.ts';
 import { SIGNALS, type StarvedResource } from '../../base/kubelet/threshold.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { rowOf, type SignalRow } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../rank/ranking/worst-signal.ts';
 import type { SystemUseOf } from '../advice/causes/system-use.ts';
 import type { NodeThreat } from '../advice/threats/threat.ts';

@@ -7,7 +7,7 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { subtract } from '../../base/kubelet/headroom.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type explainNodeHour, notableBytes } from '../advice/causes/node-memory.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { type Incident, justAfter, mayBeCausedOutsidePods, sampledShortages } from './incident.ts';

@@ -5,7 +5,7 @@ import { leastFreed, nearestThreshold, subtract } from '../../base/kubelet/headr
 import { heldMemory } from '../../base/kubelet/memory-kinds.ts';
 import { timesUntil } from '../../base/prometheus/range-until.ts';
 import type { NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type NodeTotals, sumUpNode } from '../advice/causes/node-sums.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import type { Shortage } from '../advice/planner/trial.ts';

@@ -1,6 +1,7 @@
 import { ownerNameOf } from '../../rank/cluster/role.ts';
-import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../rank/ranking/workload-index.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { summaryOfPod } from '../advice/remedies/covering-request.ts';
 import type { KillSizing } from '../advice/remedies/kill-fix.ts';
 import type { PodEnd } from './pod-end.ts';

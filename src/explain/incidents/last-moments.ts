@@ -5,7 +5,7 @@ import { nearestThreshold } from '../../base/kubelet/headroom.ts';
 import type { PodIdentity } from '../../rank/cluster/pod-identity.ts';
 import { ownerText } from '../../rank/cluster/workload.ts';
 import type { CloseSamples, UsageSample } from '../../rank/inputs/incidents/close-samples.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { reportedUsage } from './evicted-pod.ts';

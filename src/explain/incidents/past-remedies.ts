@@ -11,7 +11,9 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
-import type { FoundPod, RankedPod, Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import {

@@ -6,10 +6,10 @@ import { type DiskOrPidSignal, isDiskOrPidSignal } from '../../base/kubelet/thre
 import type { Series } from '../../base/prometheus/client.ts';
 import { mountOf } from '../../rank/cluster/disk-and-pids.ts';
 import { availableField } from '../../rank/inputs/catalogue/disk-inputs.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { settingOf } from '../../rank/ranking/signal-readings.ts';
 import { largestUser, type PodInOrder, rowOf } from '../../rank/ranking/signal-row.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { mountText } from '../advice/nodes/signal-sentences.ts';
 import { amountText, unitOf } from '../advice/words/signal-wording.ts';

@@ -1,6 +1,6 @@
 /** A pod that Prometheus has not sampled is not a pod without stats: the kubelet measures more often. */
 import type { Pod } from '../../rank/cluster/pod.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
 /** A pod that is pending at this age may be running seconds later. */

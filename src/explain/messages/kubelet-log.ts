@@ -1,7 +1,7 @@
 /** Reads the log of pkg/kubelet/eviction/eviction_manager.go, as text or JSON. */
 
 import { sentences } from '../../base/foundation/words.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
 import { nodeRemedy } from './eviction-message.ts';
 import { RESOURCE } from './kubelet-messages.ts';

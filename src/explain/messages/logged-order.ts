@@ -2,7 +2,7 @@
 
 import { count, enumerate, ordinal, sentences } from '../../base/foundation/words.ts';
 import type { EvictionCandidate } from '../../base/kubelet/rank.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   type Decider,
   evictableOf,

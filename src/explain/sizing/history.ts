@@ -6,7 +6,7 @@ import type { KilledContainer } from '../../rank/cluster/workload-figures.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
-import type { RolloutKills } from '../../rank/ranking/snapshot.ts';
+import type { RolloutKills } from '../../rank/ranking/workload-size.ts';
 import type { GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
 import type { RevisionNotes } from './rollbacks.ts';

@@ -7,7 +7,8 @@
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import type { KilledContainer } from '../../rank/cluster/workload-figures.ts';
-import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 const minFactor = 3;
 const minAddedBytes = 4096 * mebibyte;

@@ -5,7 +5,7 @@ import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import { isService, type Template } from '../../rank/ledger/ledger.ts';
 import type { WorkloadTemplates } from '../../rank/ledger/workloads.ts';
-import type { RolloutKills } from '../../rank/ranking/snapshot.ts';
+import type { RolloutKills } from '../../rank/ranking/workload-size.ts';
 
 const minKills = 3;
 const minCalmHours = 24;

@@ -1,6 +1,6 @@
 /** Decides whether a workload's peak is its ordinary usage, so that a large raise needs no decision. */
 
-import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { isLoading, type PodPeak } from './pod-peaks.ts';
 
 /** Usage is steady if the median hour reaches this share of the peak… */

@@ -5,7 +5,7 @@ import { manifestName } from '../../base/kubernetes/manifests.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
 import type { PodScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type HostOutcome, leastHeadroomFirst, simulateArrivals } from './host-outcome.ts';
 import { newNodeCheck } from './new-nodes.ts';
 import {

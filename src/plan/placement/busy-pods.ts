@@ -2,7 +2,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import type { ScaledToZeroWorkload } from '../../rank/ranking/snapshot.ts';
+import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import {
   type Amounts,
   isRestricted,

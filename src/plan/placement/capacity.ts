@@ -11,7 +11,7 @@ import type {
   PoolCapacity,
   PoolVerdict,
 } from '../../rank/cluster/pool-figures.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { clusterPools, machinesByCluster, type Pool } from './cluster-pools.ts';
 import { failureRemedies, withPlannedRequests } from './failure-remedy.ts';
 import { largestChanges } from './largest-changes.ts';

@@ -2,8 +2,9 @@ import { extend } from '../../base/foundation/objects.ts';
 import type { LabelMap, SchedulingRules } from '../../base/kubernetes/scheduling-rules.ts';
 import { lastingTaints, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { nodeObstacle } from './node-filters.ts';
 
 interface KnownRules {

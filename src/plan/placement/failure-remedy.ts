@@ -6,7 +6,7 @@ import { compareText } from '../../base/foundation/text.ts';
 import type { FailureRemedy, UnscheduledPod } from '../../rank/cluster/pool-figures.ts';
 import { ownerTextLookup } from '../../rank/cluster/workload.ts';
 import type { PlanEntry } from '../../rank/cluster/workload-figures.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Pool } from './cluster-pools.ts';
 import { isCordoned } from './node-pools.ts';
 import { type ClusterSpares, countSpares } from './pool-spares.ts';

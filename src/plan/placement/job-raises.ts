@@ -5,7 +5,7 @@
 import { hourAt } from '../../base/foundation/time.ts';
 import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
-import type { ScaledToZeroWorkload } from '../../rank/ranking/snapshot.ts';
+import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import { type Moment, podsAt, requestedOf } from './pool-moments.ts';
 
 /** Returns the request that the job's next run may have. That includes a large raise, to which its owner may still agree. */

@@ -10,7 +10,7 @@ import type { Pod } from '../../rank/cluster/pod.ts';
 import { type KeptNode, keepReasons, type RemovalLimit } from '../../rank/cluster/pool-figures.ts';
 import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
 import { kindOfDriver } from '../../rank/cluster/volume-drivers.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { movingPods } from './node-loss.ts';
 import { isOfNode, type KnownTraits } from './node-pools.ts';
 import { matchesSelector } from './selectors.ts';

@@ -4,7 +4,8 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { LargestChanges, PoolChange } from '../../rank/cluster/pool-figures.ts';
 import { ownerTextLookup } from '../../rank/cluster/workload.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 /** Only the pods on these nodes count, because a workload can span pools. */
 export function largestChanges(nodes: readonly RankedNode[], plan: Snapshot['plan']): LargestChanges {

@@ -6,7 +6,7 @@ import type { Pod } from '../../rank/cluster/pod.ts';
 import { poolTaints } from '../../rank/cluster/pools.ts';
 import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
 import { ownerTextLookup } from '../../rank/cluster/workload.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { ModelWorkload, NodeAffinity } from '../rehearsal/model.ts';
 import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';
 import type { Pool } from './cluster-pools.ts';

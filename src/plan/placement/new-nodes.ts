@@ -5,7 +5,7 @@ import { statePrefix } from '../../base/kubernetes/scheduling-rules.ts';
 import { isAddedOnDemand, largestLike, largestNodeForPodBytes } from '../../rank/cluster/node-supply.ts';
 import { isMadeForPod, karpenterLabel } from '../../rank/cluster/pools.ts';
 import type { NodeScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode } from './node-pools.ts';
 import { canHost, type NewPod, placePods, requestedBytes, seemsReserved } from './place-pods.ts';
 

@@ -5,7 +5,7 @@ import type { Pod } from '../../rank/cluster/pod.ts';
 import { isMadeForPod, taintText } from '../../rank/cluster/pools.ts';
 import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   type HostOutcome,
   leastHeadroomFirst,

@@ -6,7 +6,7 @@ import type { Taint } from '../../base/kubernetes/scheduling-rules.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { isMadeForPod, type NodeTraits, poolNameOf, poolTaints } from '../../rank/cluster/pools.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { nodeObstacle, withTolerations } from './node-filters.ts';
 
 /** By cluster and name. */

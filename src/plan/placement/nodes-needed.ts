@@ -5,7 +5,7 @@ import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { ownerText } from '../../rank/cluster/workload.ts';
 import type { WorkloadFacts } from '../../rank/cluster/workload-facts.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode, isReserved, taintGroups } from './node-pools.ts';
 
 export interface NodesEstimate {

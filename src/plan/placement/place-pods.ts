@@ -13,7 +13,7 @@ import { canSimulate } from '../../explain/advice/simulation/simulate.ts';
 import { comparePods, type Pod } from '../../rank/cluster/pod.ts';
 import { taintText } from '../../rank/cluster/pools.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { scoredBytes } from '../rehearsal/scheduler.ts';
 import { createAntiAffinity, hostLabel } from './anti-affinity.ts';
 import { nodeObstacle, withPressureTaints } from './node-filters.ts';

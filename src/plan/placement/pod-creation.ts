@@ -16,7 +16,7 @@ import {
 import { brokenBounds, withRangeDefaults } from '../../rank/cluster/limit-ranges.ts';
 import { objectWorkloadLookup } from '../../rank/cluster/owner.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type Charge, type CountedPod, quotaDemands } from './quotas.ts';
 
 export interface Creation {

@@ -17,7 +17,9 @@ import { isControlPlane } from '../../rank/cluster/pools.ts';
 import { restrictionScheduling, type SchedulingFacts } from '../../rank/cluster/scheduling.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
 import { idleWorkloads } from '../../rank/ranking/idle-workloads.ts';
-import type { RankedNode, ScaledToZeroWorkload, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import {
   basicResources,
   type ModelNode,

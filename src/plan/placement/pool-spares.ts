@@ -17,7 +17,7 @@
 
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { SpareLimit } from '../../rank/cluster/pool-figures.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Pool } from './cluster-pools.ts';
 import { movingPods } from './node-loss.ts';
 import { isSteady, sumMoments } from './pool-moments.ts';

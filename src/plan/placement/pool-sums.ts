@@ -1,6 +1,6 @@
 /** Sums over today's nodes, and how many of them the sums of the window leave spare. */
 import { type Capacity, maxSpareNodes, type SpareLimit } from '../../rank/cluster/pool-figures.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { isCordoned, isOfNode } from './node-pools.ts';
 import { lastingMoments, type Moment, podsUsage } from './pool-moments.ts';
 import { fewest, limitOfResource, mostOf, type Spare } from './spare-nodes.ts';

@@ -4,7 +4,7 @@ import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { RemovalLimit } from '../../rank/cluster/pool-figures.ts';
 import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
-import { enoughRatio } from '../../rank/ranking/snapshot.ts';
+import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
 import type { Pool } from './cluster-pools.ts';
 import type { PoolSnapshot } from './pool-model.ts';
 import { isUnbroken, type Moment, requestedOf, toleratedRatio } from './pool-moments.ts';

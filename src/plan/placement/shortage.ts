@@ -14,8 +14,9 @@ import { largestLike } from '../../rank/cluster/node-supply.ts';
 import type { FullNode, UnscheduledPod } from '../../rank/cluster/pool-figures.ts';
 import { ownerTextLookup } from '../../rank/cluster/workload.ts';
 import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Pool } from './cluster-pools.ts';
 import { isCordoned, isOfNode } from './node-pools.ts';
 

@@ -2,7 +2,7 @@
 
 import { enumerate, sentences } from '../../base/foundation/words.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { selectsNodes } from './node-filters.ts';
 import { canHost } from './place-pods.ts';
 import { isReachUnknown } from './volumes.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import type { LastingShare } from '../../rank/cluster/workload-figures.ts';
-import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;

@@ -12,15 +12,11 @@ import { possibleFamilyOf } from '../../rank/cluster/run-family.ts';
 import { isOptedOut, teamOf } from '../../rank/cluster/teams.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
-import {
-  isRunOfFamily,
-  type RankedNode,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';
+import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 /** The default thresholds of EvictrankWorkloadOverRequest. */
 export const overRequestThresholds = { ratio: 1.1, share: 0.2, timeOver: 0.25 } as const;

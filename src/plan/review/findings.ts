@@ -1,6 +1,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 export interface Finding<Id extends string = string> {
   readonly id: Id;

@@ -6,7 +6,7 @@ import { shortageOf, takeMemory } from '../../explain/advice/planner/short-node.
 import { evictedBy, type Trial, tryChanges } from '../../explain/advice/planner/trial.ts';
 import { fits } from '../../explain/advice/remedies/counterfactuals.ts';
 import { canSimulate } from '../../explain/advice/simulation/simulate.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 
 export interface NewRequest {
   readonly pods: readonly RankedPod[];

@@ -7,7 +7,7 @@ import { growthStep, growthText } from '../../explain/sizing/growth-text.ts';
 import { questionFacts } from '../../explain/sizing/owner-question.ts';
 import { flagNotePattern, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
-import type { RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { containerNeedText, keptLimitText, killCountText } from './kill-findings.ts';
 import type { Offer } from './offers.ts';
 import { isSmall, type ReviewPatch } from './patch-plan.ts';

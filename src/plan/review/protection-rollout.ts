@@ -13,7 +13,8 @@ import { type WorkloadPatch, workloadPatch } from '../../explain/sizing/workload
 import type { BoundsLookup } from '../../rank/cluster/namespace-bounds.ts';
 import type { WorkloadKey } from '../../rank/cluster/pod.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import type { RankedPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';
 import type { ReviewFacts } from './workload-sizing.ts';

@@ -13,13 +13,8 @@ import type { BoundsLookup } from '../../rank/cluster/namespace-bounds.ts';
 import { largestLike } from '../../rank/cluster/node-supply.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import {
-  clustersIn,
-  type PriorityCount,
-  type RankedNode,
-  type RankedPod,
-  type Snapshot,
-} from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { PriorityCount, Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';

@@ -2,7 +2,7 @@
 import { compareText } from '../../base/foundation/text.ts';
 import { fitsNodes } from '../../explain/sizing/gate.ts';
 import { type NodeWithPods, nodeBoundsLookup, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
-import type { RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { highestBytes, type ReviewPatch } from './patch-plan.ts';
 import { nameOf } from './review.ts';
 

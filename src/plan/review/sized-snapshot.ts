@@ -1,22 +1,23 @@
 /** Adds the workloads to the core of a snapshot. */
 import { finishAtOnce, type Steps } from '../../base/foundation/steps.ts';
-import { rankCluster, type SnapshotParts, type SnapshotSettings } from '../../rank/ranking/build-snapshot.ts';
 import {
-  coverageOf,
-  peakCoverageOf,
-  type Snapshot,
-  type WindowCoverage,
-} from '../../rank/ranking/snapshot.ts';
+  rankCluster,
+  type SnapshotParts,
+  type SnapshotSettings,
+  unsized,
+} from '../../rank/ranking/build-snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { coverageOf, peakCoverageOf, type WindowCoverage } from '../../rank/ranking/window-coverage.ts';
 import { type SizingParts, summarizeWorkloads } from './workload-summary.ts';
 
-export type Sizes = Pick<Snapshot, 'workloads' | 'scaledToZero'> & WindowCoverage;
+export type ReadSizes = Pick<Snapshot, 'workloads' | 'scaledToZero'> & WindowCoverage;
 
-export const noSizes: Sizes = { workloads: [], windowCoverageRatio: 0 };
+export const noSizes: ReadSizes = { workloads: [], windowCoverageRatio: 0 };
 
 export function* sizesOf(
   { nodes, requestMargin, exceptions, evaluatedAtMs }: Snapshot,
   parts: SizingParts,
-): Steps<Sizes> {
+): Steps<ReadSizes> {
   const rule = { margin: requestMargin, exceptions };
   const { workloads, scaledToZero } = yield* summarizeWorkloads({ nodes, evaluatedAtMs }, parts, rule);
   return {
@@ -27,7 +28,7 @@ export function* sizesOf(
 }
 
 /** The window counts as read only as far as the sizes had it. */
-export function withSizes(core: Snapshot, sizes: Sizes): Snapshot {
+export function withSizes(core: Snapshot, sizes: ReadSizes): Snapshot {
   const { windowGapRatio: _gaps, ...rest } = core;
   const isAhead = core.windowCoverageRatio !== sizes.windowCoverageRatio;
   return Object.freeze({ ...rest, ...(isAhead && { peakCoverageRatio: peakCoverageOf(core) }), ...sizes });
@@ -37,7 +38,7 @@ export function buildSnapshot(
   parts: SnapshotParts & Pick<SizingParts, 'history'>,
   settings: SnapshotSettings,
 ): Snapshot {
-  const core = finishAtOnce(rankCluster(parts, settings));
+  const core = unsized(finishAtOnce(rankCluster(parts, settings)), settings);
   return withSizes(
     core,
     finishAtOnce(sizesOf(core, { ...parts, initNeedBytes: parts.cluster.initNeedBytes })),

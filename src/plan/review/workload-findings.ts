@@ -11,7 +11,7 @@ import { otherDaysText, rareEventText } from '../../explain/sizing/owner-questio
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { timeOverText } from '../../explain/sizing/time-over.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
-import type { RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
 import type { clusterFindings, Finding, FindingRule, nodeFindings } from './findings.ts';
 import { explainKills } from './kill-findings.ts';

@@ -25,15 +25,10 @@ import type { Cluster } from '../../rank/cluster/cluster.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
 import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
-import {
-  clustersIn,
-  coverageOf,
-  isHistoryKnown,
-  type RankedPod,
-  type ScaledToZeroWorkload,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { coverageOf, isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
+import type { ScaledToZeroWorkload, WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 interface Tally {
   readonly workload: WorkloadKey;

@@ -18,7 +18,7 @@ export interface LabelValues {
   readonly namespaces: ReadonlyMap<string, string>;
 }
 
-/** Undefined = not read. Never stored. */
+/** Undefined = not read. */
 export interface OwnerLabels {
   readonly teams?: LabelValues | undefined;
   readonly optOuts?: LabelValues | undefined;

@@ -12,14 +12,9 @@ import { givenDiskLimits } from './disk-threshold-setting.ts';
 import { evictionProblems } from './eviction-problems.ts';
 import { type ThresholdOf, thresholdLookup, thresholdProblems } from './node-thresholds.ts';
 import { rankNode } from './rank-node.ts';
-import {
-  coverageOf,
-  type InputState,
-  isHistoryKnown,
-  type PriorityCount,
-  type RankedNode,
-  type Snapshot,
-} from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
+import type { InputState, PriorityCount, Ranking, Snapshot } from './snapshot.ts';
+import { coverageOf, isHistoryKnown } from './window-coverage.ts';
 
 export type SnapshotSettings = ReturnType<typeof snapshotSettings>;
 
@@ -42,11 +37,11 @@ export interface SnapshotParts {
   readonly kubelets?: KubeletThresholds | undefined;
 }
 
-/** The core of a snapshot, without workloads. It yields to the event loop, because it takes seconds on the largest clusters. */
+/** The core of a snapshot. It yields to the event loop, because it takes seconds on the largest clusters. */
 export function* rankCluster(
   { cluster, history, inputs, kubelets }: SnapshotParts,
-  { threshold, diskThresholds, windowMs, requestMargin, exceptions, hasClusterLabel }: SnapshotSettings,
-): Steps<Snapshot> {
+  { threshold, diskThresholds, windowMs, hasClusterLabel }: SnapshotSettings,
+): Steps<Ranking> {
   const thresholdOf = thresholdLookup(threshold, kubelets);
   const nodes = yield* rankNodes(cluster, history, thresholdOf, diskThresholds);
   const ofThresholds = [
@@ -57,15 +52,17 @@ export function* rankCluster(
     evaluatedAtMs: cluster.evaluatedAtMs,
     windowSeconds: windowMs / 1000,
     ...coverageOf(history),
-    requestMargin,
-    ...(exceptions && { exceptions }),
     hasClusterLabel,
     nodes: Object.freeze(nodes),
-    workloads: [],
     priorities: Object.freeze(countPriorities(nodes)),
     inputs: Object.freeze(inputs),
     problems: Object.freeze([...cluster.problems, ...ofThresholds, ...history.problems]),
   });
+}
+
+/** A snapshot whose workloads have not been sized yet. */
+export function unsized(ranking: Ranking, { requestMargin, exceptions }: SnapshotSettings): Snapshot {
+  return Object.freeze({ ...ranking, requestMargin, ...(exceptions && { exceptions }), workloads: [] });
 }
 
 /** Nodes per step, about 20 ms. */

@@ -1,5 +1,6 @@
 import { workloadText } from '../cluster/workload.ts';
-import type { ScaledToZeroWorkload, Snapshot } from './snapshot.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { ScaledToZeroWorkload } from './workload-size.ts';
 
 /** Lists the workloads that have no pod now. A family with a current run is left out, because that run counts in its place. */
 export function idleWorkloads({

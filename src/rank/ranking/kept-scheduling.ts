@@ -10,7 +10,8 @@ import {
   restrictionScheduling,
   type SchedulingFacts,
 } from '../cluster/scheduling.ts';
-import type { RankedNode, Snapshot } from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
+import type { Snapshot } from './snapshot.ts';
 
 export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snapshot {
   if (facts === restrictionScheduling) return snapshot;

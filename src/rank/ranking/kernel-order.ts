@@ -13,7 +13,7 @@ import { type KubeletRules, rulesOfKubelet } from '../../base/kubelet/kubelet-ve
 import { scoredSharedMemory } from '../../base/kubelet/memory-kinds.ts';
 import { oomScoreBytes, scoredTotalBytes } from '../../base/kubelet/oom-score.ts';
 import type { Pod } from '../cluster/pod.ts';
-import type { RankedNode } from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
 
 export interface KernelPlace {
   readonly pod: Pod;

@@ -9,8 +9,8 @@ import { joinKey } from '../cluster/keys.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { NodeWeek } from '../ledger/node-week.ts';
 import { isEvictionOff } from './memory-eviction.ts';
+import type { NodeDays, RankedNode } from './ranked-node.ts';
 import { isHeadroomUpperBound } from './signal-state.ts';
-import type { NodeDays, RankedNode } from './snapshot.ts';
 
 /** Memory of a node at another time, or the highest values of a period. */
 export interface NodeUsage {

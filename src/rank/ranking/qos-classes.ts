@@ -1,5 +1,5 @@
 import type { QosClass } from '../../base/kubelet/qos.ts';
-import type { RankedNode } from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
 
 type QosCounts = Partial<Record<QosClass, number>>;
 

@@ -18,10 +18,10 @@ import { memoryCandidates } from '../cluster/memory-candidates.ts';
 import type { Pod } from '../cluster/pod.ts';
 import type { PodPeak } from '../ledger/pod-peaks.ts';
 import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
+import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './ranked-node.ts';
 import { thresholdAmounts } from './signal-readings.ts';
 import { withSignalRows } from './signal-rows.ts';
 import { softIfFirst } from './signal-state.ts';
-import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './snapshot.ts';
 
 const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
 

@@ -9,8 +9,8 @@ import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../../bas
 import { type DiskOrPidSignal, SIGNALS } from '../../base/kubelet/threshold.ts';
 import type { NodeDiskAndPids, PodDiskAndPids } from '../cluster/disk-and-pids.ts';
 import type { Pod } from '../cluster/pod.ts';
+import type { RankedPod } from './ranked-node.ts';
 import type { PodInOrder, SignalRow } from './signal-row.ts';
-import type { RankedPod } from './snapshot.ts';
 
 /** Where evictions start and stop. */
 export type Reach = Pick<SignalRow, 'untilEviction' | 'minimumReclaim'>;

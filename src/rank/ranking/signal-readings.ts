@@ -10,10 +10,10 @@ import {
 } from '../../base/kubelet/threshold.ts';
 import type { NodeDiskAndPids } from '../cluster/disk-and-pids.ts';
 import { hasInputDoubt } from '../cluster/order-doubts.ts';
+import type { RankedNode } from './ranked-node.ts';
 import { memoryOrder, type OrderOf, orderFor } from './signal-order.ts';
 import type { ByDiskOrPidSignal, SignalAmounts } from './signal-row.ts';
 import { isHeadroomUpperBound, softIfFirst } from './signal-state.ts';
-import type { RankedNode } from './snapshot.ts';
 
 /** Everything that the rows follow from. */
 export type NodeWithoutRows = Omit<RankedNode, 'signals'>;

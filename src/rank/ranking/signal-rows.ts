@@ -3,6 +3,7 @@ import { extend } from '../../base/foundation/objects.ts';
 import type { FilesystemLayout } from '../../base/kubelet/disk-usage.ts';
 import { DISK_AND_PID_SIGNALS, SIGNALS } from '../../base/kubelet/threshold.ts';
 import { isRunningOut, trendOf } from './near-eviction.ts';
+import type { RankedNode, RankedPod } from './ranked-node.ts';
 import type { OrderOf, Reach } from './signal-order.ts';
 import {
   diskOrPidReading,
@@ -12,7 +13,6 @@ import {
 } from './signal-readings.ts';
 import type { NodeState, PodInOrder, RowSignal, SignalAmounts, SignalRow, SignalRows } from './signal-row.ts';
 import { tightAmount } from './signal-state.ts';
-import type { RankedNode, RankedPod } from './snapshot.ts';
 
 /** Computes the rows. They refer to the node's pods, so call it again after replacing those. */
 export function withSignalRows(ranked: NodeWithoutRows): RankedNode {

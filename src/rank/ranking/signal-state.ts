@@ -1,4 +1,4 @@
-import type { RankedNode } from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
 
 /** With less headroom than this share of the capacity, one pod that grows is enough to start evictions. */
 export const tightRatio = 0.05;

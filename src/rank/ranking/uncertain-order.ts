@@ -1,5 +1,6 @@
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import type { RankedNode, Snapshot } from './snapshot.ts';
+import type { RankedNode } from './ranked-node.ts';
+import type { Snapshot } from './snapshot.ts';
 
 /** Returns the PriorityClasses whose unknown values could change the order of this node. */
 export function unknownClassesOn(

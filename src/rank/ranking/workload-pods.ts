@@ -1,6 +1,6 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { ownerText } from '../cluster/workload.ts';
-import type { RankedNode, RankedPod } from './snapshot.ts';
+import type { RankedNode, RankedPod } from './ranked-node.ts';
 
 /** By `workloadText`. */
 export function groupPods(nodes: readonly RankedNode[]): ReadonlyMap<string, readonly RankedPod[]> {

@@ -9,7 +9,9 @@ import type { ComparatorGroup } from '../../base/kubelet/rank.ts';
 import { joinKey } from '../cluster/keys.ts';
 import type { Pod, WorkloadKey } from '../cluster/pod.ts';
 import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
-import { allWorkloads, type RankedPod, type Snapshot, type WorkloadSummary } from './snapshot.ts';
+import type { RankedPod } from './ranked-node.ts';
+import { allWorkloads, type Ranking, type Sizes } from './snapshot.ts';
+import type { WorkloadSummary } from './workload-size.ts';
 
 export interface WorkloadStanding {
   readonly workload: WorkloadKey;
@@ -46,15 +48,15 @@ export interface KnownPeaks {
   readonly peakOfPod?: PodAmount | undefined;
 }
 
-export function workloadStandings(snapshot: Snapshot): readonly WorkloadStanding[] {
+export function workloadStandings(snapshot: Ranking & Sizes): readonly WorkloadStanding[] {
   const pods = snapshot.nodes.flatMap((node) => node.pods);
   return standingsOf(pods, { peaks: allWorkloads(snapshot), idle: snapshot.scaledToZero });
 }
 
-const indexes = new WeakMap<Snapshot, ReadonlyMap<string, WorkloadStanding>>();
+const indexes = new WeakMap<Ranking, ReadonlyMap<string, WorkloadStanding>>();
 
 /** Undefined for static pods, and for a single run of a family. */
-export function standingIn(snapshot: Snapshot, workload: WorkloadKey): WorkloadStanding | undefined {
+export function standingIn(snapshot: Ranking & Sizes, workload: WorkloadKey): WorkloadStanding | undefined {
   const index = valueAt(
     indexes,
     snapshot,

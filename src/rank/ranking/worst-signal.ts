@@ -6,8 +6,8 @@ import {
   isDiskOrPidSignal,
   SIGNALS,
 } from '../../base/kubelet/threshold.ts';
+import type { RankedNode } from './ranked-node.ts';
 import { type NodeState, nodeStates, type RowSignal, rowOf } from './signal-row.ts';
-import type { RankedNode } from './snapshot.ts';
 
 export interface SignalVerdict {
   readonly signal: RowSignal;

@@ -5,7 +5,7 @@ import { containerLimitQuery, containerUsageQuery } from '../../rank/inputs/cont
 import { askByName, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster, series } from '../../rank/inputs/queries/scope.ts';
 import { type GrowingContainer, growingContainer } from '../../rank/ranking/near-eviction.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { containerKey } from '../../sources/outlook/node-growth.ts';
 
 /** Returns the containers that were on a node at each step of a period. @throws PrometheusError */

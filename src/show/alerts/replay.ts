@@ -12,7 +12,7 @@ import {
   projectGrowth,
   spanMinutes,
 } from '../../rank/ranking/near-eviction.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { TimedTrend } from '../../rank/ranking/trend.ts';
 import { advanceWait, holdMinutes, noWait } from '../../rank/ranking/warning-wait.ts';
 import { readContainers, valuesByTime } from './replay-containers.ts';

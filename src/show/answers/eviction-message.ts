@@ -4,7 +4,7 @@ import type { Finding } from '../../explain/messages/findings.ts';
 import { compareOrder } from '../../explain/messages/kubelet-log.ts';
 import type { PodName } from '../../explain/messages/logged-order.ts';
 import { otherCauses } from '../../explain/messages/other-causes.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   answerSchemas,
   decidedBy,

@@ -11,8 +11,9 @@ import { orderWarning } from '../../rank/cluster/order-doubts.ts';
 import { kernelRankLookup } from '../../rank/ranking/kernel-order.ts';
 import { memoryExceptionOf, memoryExceptions } from '../../rank/ranking/memory-eviction.ts';
 import { thresholdSources } from '../../rank/ranking/node-thresholds.ts';
+import type { Basis, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { isHeadroomUpperBound } from '../../rank/ranking/signal-state.ts';
-import type { Basis, RankedNode, RankedPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import {
   answerSchemas,
   bytes,

@@ -12,6 +12,7 @@ import {
 } from '../../explain/advice/threats/threat.ts';
 import { signalUnits } from '../../explain/advice/words/signal-wording.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import {
   type NodeState,
   nextPodOf,
@@ -19,7 +20,6 @@ import {
   type RowSignal,
   rowOf,
 } from '../../rank/ranking/signal-row.ts';
-import type { FoundPod, RankedNode, RankedPod } from '../../rank/ranking/snapshot.ts';
 import { worstSignal } from '../../rank/ranking/worst-signal.ts';
 import { answerSchemas, type Unwritten } from './schema.ts';
 

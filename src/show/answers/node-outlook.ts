@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { isSignalNearEviction } from '../../rank/ranking/near-eviction.ts';
 import { firstAtPeaks } from '../../rank/ranking/node-days.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { bytes, type Unwritten } from './schema.ts';
 
 export const outlookFields = {

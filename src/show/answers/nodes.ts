@@ -13,8 +13,9 @@ import { joinKey } from '../../rank/cluster/keys.ts';
 import { kernelRankLookup } from '../../rank/ranking/kernel-order.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import { countQosClasses, countQosInversions } from '../../rank/ranking/qos-classes.ts';
+import type { Basis, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../rank/ranking/signal-row.ts';
-import type { Basis, RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { firstMet, worstSignal } from '../../rank/ranking/worst-signal.ts';
 import { diskAndPidFacts, diskAndPidFields, storageLimit } from './disk-and-pids.ts';
 import {

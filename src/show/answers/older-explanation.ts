@@ -4,7 +4,7 @@ import { requestText, size } from '../../base/foundation/words.ts';
 import type { BasisExplanation, PodExplanation } from '../../explain/advice/explain/pod-explanation.ts';
 import type { ResourceExplanation } from '../../explain/advice/explain/resources.ts';
 import { fits, placesAfter, placeText } from '../../explain/advice/remedies/counterfactuals.ts';
-import type { Basis, FoundPod } from '../../rank/ranking/snapshot.ts';
+import type { Basis, FoundPod } from '../../rank/ranking/ranked-node.ts';
 
 export const olderKinds = ['request_covers_now', 'request_covers_peak', 'own_peak'] as const;
 

@@ -9,8 +9,8 @@ import { noEvictionError } from '../../explain/incidents/last-end.ts';
 import type { PastShortage } from '../../explain/incidents/past-shortage.ts';
 import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
 import { podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { PodInOrder } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { orderedPod, orderedPodOf } from './memory-order.ts';
 import {
   answerSchemas,

@@ -5,7 +5,7 @@ import { compareValues } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
-import type { RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 
 /** Undefined = unknown, which is sorted last. */
 export type SortKey = number | string | undefined;

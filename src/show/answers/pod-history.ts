@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { summaryOfPod } from '../../explain/advice/remedies/covering-request.ts';
 import { shortHistoryHours, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
-import type { RankedPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isClearlyHigher, type WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
 import { bytesOrNull, group, type Unwritten } from './schema.ts';
 

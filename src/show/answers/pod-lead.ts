@@ -6,7 +6,8 @@ import { needsAction } from '../../explain/advice/threats/need-for-action.ts';
 import { dangerKinds } from '../../explain/dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../../explain/dangers/pod-verdict.ts';
 import { furtherSteps, runawayOf, stepFor } from '../../explain/dangers/steps.ts';
-import type { FoundPod, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { actions } from './memory-order.ts';
 import type { Unwritten } from './schema.ts';
 

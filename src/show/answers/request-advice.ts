@@ -28,7 +28,8 @@ import {
 import { recommendRequest, type requestSetters } from '../../explain/sizing/recommendation.ts';
 import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import type { Snapshot, WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { bytesOrNull, type Unwritten } from './schema.ts';
 
 export const requestAdvice = z.object({

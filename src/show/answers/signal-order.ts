@@ -14,10 +14,11 @@ import { type DiskUse, diskUseOf } from '../../explain/advice/causes/disk-use.ts
 import { describePastSignal } from '../../explain/advice/nodes/past-state.ts';
 import { describeSignal } from '../../explain/advice/nodes/signal-sentences.ts';
 import { nodeActions, signalActions } from '../../explain/advice/planner/actions.ts';
+import type { Basis, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { unranked } from '../../rank/ranking/signal-order.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../rank/ranking/signal-row.ts';
 import { withLayout } from '../../rank/ranking/signal-rows.ts';
-import type { Basis, RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { firstMet, isDanger, verdictsByCondition } from '../../rank/ranking/worst-signal.ts';
 import { type MemoryOrder, memoryOrderOf, type OrderedPod } from './memory-order.ts';
 import { clusterField, written } from './schema.ts';

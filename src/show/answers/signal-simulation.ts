@@ -3,8 +3,8 @@
 import { UsageError } from '../../base/foundation/errors.ts';
 import type { Scenario } from '../../explain/advice/simulation/scenario.ts';
 import { evictedAt } from '../../explain/advice/threats/simulate-signal.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { type PlaceRow, placeRow } from './disk-and-pids.ts';
 import { type SignalName, signalChoice, signalNamed } from './signal-choice.ts';
 

@@ -8,6 +8,7 @@ import { describeWorstSignal } from '../../explain/advice/nodes/signal-sentences
 import { signalUnits, unitOf } from '../../explain/advice/words/signal-wording.ts';
 import { mountOf } from '../../rank/cluster/disk-and-pids.ts';
 import { thresholdSources } from '../../rank/ranking/node-thresholds.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   nextPodOf,
   nodeStates,
@@ -15,7 +16,6 @@ import {
   rowOf,
   type SignalRow,
 } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { urgencyOf, worstSignal } from '../../rank/ranking/worst-signal.ts';
 import { byHeadroom } from './memory-order.ts';
 import { answerSchemas, type Unwritten } from './schema.ts';

@@ -19,13 +19,9 @@ import { ownerNameOf } from '../../rank/cluster/role.ts';
 import { teamOf } from '../../rank/cluster/teams.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
 import { kindMatcher } from '../../rank/cluster/workload-name.ts';
-import {
-  historyProgress,
-  isHistoryKnown,
-  isRunOfFamily,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { historyProgress, isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
+import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { isNeverEvicted, standingIn } from '../../rank/ranking/workload-standings.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { podPeaks } from './pods.ts';

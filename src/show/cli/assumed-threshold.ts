@@ -1,6 +1,6 @@
 import { enumerate, size } from '../../base/foundation/words.ts';
 import { fullName } from '../../rank/cluster/names.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { CommandContext } from './command-context.ts';
 
 /** Names the nodes whose predicted evictions depend on the default memory threshold. */

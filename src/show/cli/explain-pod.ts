@@ -8,7 +8,7 @@ import { tieredReservationEffect } from '../../explain/advice/remedies/side-effe
 import { recentMs } from '../../explain/dangers/danger.ts';
 import { podVerdict } from '../../explain/dangers/pod-verdict.ts';
 import { podOrWorkloadMatcher, readWorkloadName } from '../../rank/cluster/workload-name.ts';
-import type { FoundPod } from '../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
 import { pageCache } from '../../sources/extras/page-cache.ts';
 import { workloadPlan } from '../../sources/extras/plan.ts';
 import { policies } from '../../sources/extras/policies.ts';

@@ -1,7 +1,8 @@
 /** In a fleet, tables print `CLUSTER/NAMESPACE/NAME`. Such a name chooses its cluster. */
 
 import { labelMatcher } from '../../base/prometheus/promql.ts';
-import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Source } from '../../sources/source.ts';
 
 interface NameInCluster {

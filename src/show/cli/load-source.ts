@@ -10,13 +10,9 @@ import { kubectl } from '../../explain/advice/remedies/commands.ts';
 import { costOrder } from '../../rank/cluster/missing-series.ts';
 import { withoutRepeatedClasses } from '../../rank/cluster/priority.ts';
 import type { InputProblem } from '../../rank/cluster/problem.ts';
-import {
-  arePeaksKnown,
-  clustersIn,
-  isHistoryKnown,
-  type RankedNode,
-  type Snapshot,
-} from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { arePeaksKnown, isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import { isDanger, worstSignal } from '../../rank/ranking/worst-signal.ts';
 import type { HistoryContext } from '../../sources/incidents/object-ends.ts';
 import { loadSource } from '../../sources/load.ts';

@@ -2,7 +2,8 @@
 
 import { namesWorkload } from '../../explain/advice/names/named-workload.ts';
 import { podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Loaded, PrometheusSource } from '../../sources/source.ts';
 import { forHistory } from './first-answer.ts';
 

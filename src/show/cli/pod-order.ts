@@ -5,7 +5,7 @@ import { UsageError } from '../../base/foundation/errors.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { judgePod, urgencyLookup } from '../../explain/advice/threats/judge-pod.ts';
 import { comparableDistance } from '../../explain/advice/threats/threat.ts';
-import type { Basis, FoundPod, RankedPod } from '../../rank/ranking/snapshot.ts';
+import type { Basis, FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { PlaceRow } from '../answers/disk-and-pids.ts';
 import { podDanger } from '../answers/nearest-threat.ts';
 import { podOrders } from '../answers/pods.ts';

@@ -2,7 +2,7 @@
 
 import { formatMoment } from '../../base/foundation/time.ts';
 import { count, enumerate } from '../../base/foundation/words.ts';
-import { clustersIn } from '../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { Report } from './report.ts';
 import { scopeText } from './scope.ts';
 

@@ -11,7 +11,8 @@ import type { ScopedReview } from '../../plan/review/choice.ts';
 import { tryNewRequests } from '../../plan/review/new-requests.ts';
 import { planPatchSet } from '../../plan/review/patch-set.ts';
 import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
-import { clustersIn, type RankedPod, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 export interface TradeOff {
   /** The answer of `protect` for the pods of the report. */

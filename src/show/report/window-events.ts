@@ -12,7 +12,7 @@ import { joinKey } from '../../rank/cluster/keys.ts';
 import { fullName } from '../../rank/cluster/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pod.ts';
 import { workloadText } from '../../rank/cluster/workload.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Report, Section } from './report.ts';
 import { listedNameOf, withoutFurtherRuns } from './text.ts';
 

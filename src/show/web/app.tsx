@@ -1,6 +1,6 @@
 import { type ComponentType, render } from 'preact';
 import { count, windowName } from '../../base/foundation/words.ts';
-import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/snapshot.ts';
+import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/window-coverage.ts';
 import type { Status } from '../answers/status.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
 import { currentAddress } from './older-addresses.ts';

@@ -1,7 +1,7 @@
 /** Requests to the service: its status every few seconds, everything else whenever there is new data. */
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext, useEffect, useRef, useState } from 'preact/hooks';
-import { arePeaksKnown } from '../../rank/ranking/snapshot.ts';
+import { arePeaksKnown } from '../../rank/ranking/window-coverage.ts';
 import type { ProblemDetails } from '../answers/schema.ts';
 import type { Status } from '../answers/status.ts';
 

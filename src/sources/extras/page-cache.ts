@@ -14,15 +14,10 @@ import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../rank/inputs/workloads/page-cache.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
-import {
-  allWorkloads,
-  isHistoryKnown,
-  isRunOfFamily,
-  mapWorkloads,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import { allWorkloads, mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
+import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 

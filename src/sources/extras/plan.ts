@@ -15,12 +15,9 @@ import { workloadText } from '../../rank/cluster/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import {
-  allWorkloads,
-  isHistoryKnown,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { cpu } from './cpu.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';

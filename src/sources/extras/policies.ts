@@ -8,7 +8,7 @@ import { boundsFromSeries } from '../../rank/cluster/namespace-bounds.ts';
 import { planInputIds } from '../../rank/inputs/catalogue/catalogue.ts';
 import { collectInputs } from '../../rank/inputs/refresh/collect.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import { clustersIn } from '../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 
 export interface Policies extends Pick<ReviewFacts, 'boundsOf' | 'setterOf'> {

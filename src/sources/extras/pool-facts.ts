@@ -7,7 +7,7 @@ import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { createNodeWeek } from '../../rank/ledger/node-week.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
-import { isHistoryKnown } from '../../rank/ranking/snapshot.ts';
+import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import { readPoolWeek } from '../nodes/moments.ts';
 import { readTraits } from '../nodes/traits.ts';
 import { keyOfNode } from '../outlook/node-usage.ts';

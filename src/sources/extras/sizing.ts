@@ -1,7 +1,7 @@
 import { finishInBackground } from '../../base/foundation/background.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import { noHistory } from '../../explain/sizing/history.ts';
-import { noSizes, type Sizes, sizesOf, withSizes } from '../../plan/review/sized-snapshot.ts';
+import { noSizes, type ReadSizes, sizesOf, withSizes } from '../../plan/review/sized-snapshot.ts';
 import type { KnownWeeks } from '../../plan/review/workload-summary.ts';
 import { owners } from '../../rank/inputs/refresh/extra-inputs.ts';
 import type { Extra } from '../../rank/inputs/refresh/extras.ts';
@@ -18,7 +18,7 @@ export const roles: Extra<readonly Sample[], readonly Sample[]> = {
   run: (question, pods) => askOperatorContainers(question, pods),
 };
 
-export const sizing: SnapshotExtra<Sizes, CoreFacts, KnownWeeks> = {
+export const sizing: SnapshotExtra<ReadSizes, CoreFacts, KnownWeeks> = {
   name: 'sizing',
   what: 'the sizes of workloads',
   cost: 'No workload is listed.',

@@ -1,5 +1,5 @@
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import { isHistoryKnown } from '../../rank/ranking/snapshot.ts';
+import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import {
   createTimeOverReader,
   type TimeOverReader,

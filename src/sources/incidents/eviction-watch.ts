@@ -8,7 +8,8 @@ import { mayBeSamePod } from '../../explain/incidents/pod-end.ts';
 import { generationKey, joinKey } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { createEvictionSearch, type EvictionSearch } from './eviction-search.ts';
 import { createEvictionSigns, type EvictionSigns } from './eviction-signs.ts';
 

@@ -19,7 +19,7 @@ import { collectCloseSamples } from '../../rank/inputs/incidents/close-samples.t
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster } from '../../rank/inputs/queries/scope.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { pastSnapshot } from '../past.ts';
 import type { RefreshParts } from '../refresh.ts';
 

@@ -9,7 +9,7 @@ import { askHours, type HourlyQuery } from '../../rank/inputs/queries/hours.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
 import type { NodeSeries } from '../../rank/ledger/node-week.ts';
 import { type DailyPeaks, dailyPeaks, type NodeUsage } from '../../rank/ranking/node-days.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { hourlySeries } from './lives.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 

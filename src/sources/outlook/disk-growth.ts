@@ -10,8 +10,8 @@ import { availableField, availableOnMountsQuery } from '../../rank/inputs/catalo
 import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { turningPoints, withPrecedents } from '../../rank/ranking/disk-cycles.ts';
 import { isNearEviction, isWithinReach, projectGrowth, trendOf } from '../../rank/ranking/near-eviction.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type ByDiskOrPidSignal, type Growth, rowOf } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';

@@ -15,7 +15,7 @@ import {
 import { createTimer } from '../../rank/inputs/refresh/schedule.ts';
 import { valuesOf } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { mayReachLimit } from '../../rank/ranking/limit-growth.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type Runs, readRuns } from './container-runs.ts';
 import { askComingCandidates, scannedRatio } from './limit-candidates.ts';
 import { containerKey } from './node-growth.ts';

@@ -13,7 +13,7 @@ import { askByName, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts
 import { fieldsIn } from '../../rank/inputs/queries/memory-kinds.ts';
 import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
 import { type Growth, isWarmUp, watchedRatio } from '../../rank/ranking/limit-growth.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { growthAt, type Runs, splitAtStarts } from './container-runs.ts';
 import { type LimitQuestion, type LimitScan, type LimitScanner, scanLimits } from './limit-scan.ts';
 import { containerKey } from './node-growth.ts';

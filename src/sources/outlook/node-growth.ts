@@ -35,8 +35,8 @@ import {
   type UsageAgo,
 } from '../../rank/ranking/near-eviction.ts';
 import { headroomWith, type NodeUsage } from '../../rank/ranking/node-days.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Growth } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
 
 /** Containers are grouped by `podKey`. */

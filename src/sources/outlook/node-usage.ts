@@ -5,7 +5,7 @@ import { nodeUsageQueries, onFewNodes } from '../../rank/inputs/catalogue/node-p
 import { askHistoryInParts, askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
 import type { NodeUsage } from '../../rank/ranking/node-days.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 
 export interface NodesQuestion extends Question {
   readonly nodes: readonly RankedNode[];

@@ -19,8 +19,8 @@ import type { LastShortage, Node, ShortageCause } from '../../rank/cluster/clust
 import { joinKey } from '../../rank/cluster/keys.ts';
 import { collectNodeHour, nodeQueries } from '../../rank/inputs/incidents/node-hour.ts';
 import type { Backend, Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
-import type { RankedNode } from '../../rank/ranking/snapshot.ts';
 import { keyOfNode } from './node-usage.ts';
 
 /** How far back the last samples of a silent node are looked for. */

@@ -5,7 +5,7 @@ import {
   type LimitedScenario,
   withinLimits,
 } from '../../explain/advice/simulation/scenario-limits.ts';
-import type { FoundPod, RankedNode } from '../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { PodDetailOutcome } from './pod-detail.ts';
 
 /** Reads the limits of the pods that grow in a scenario, one pod at a time, and applies them. */

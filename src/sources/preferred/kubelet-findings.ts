@@ -3,8 +3,9 @@
 import { findDangers } from '../../explain/dangers/list.ts';
 import { mayBeSamePod, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import { joinKey } from '../../rank/cluster/keys.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { nextPodOf, rowOf } from '../../rank/ranking/signal-row.ts';
-import type { RankedNode, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isDanger, urgencyOf, verdictOf, worstSignal } from '../../rank/ranking/worst-signal.ts';
 
 /**

@@ -4,7 +4,8 @@ import { listConstraintObjects, listVolumes, podRulesOf } from '../../base/kuber
 import { withConstraintObjects, withConstraints } from '../../plan/placement/volumes.ts';
 import { unknownConstraints } from '../../rank/cluster/constraints.ts';
 import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import { clustersIn, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
 import { poolNames, volumes } from '../extras/pool-facts.ts';
 import { applyExtrasOnce } from '../extras/snapshot-extra.ts';

@@ -10,14 +10,11 @@ import type { Pod } from '../../rank/cluster/pod.ts';
 import { problemKinds } from '../../rank/cluster/problem.ts';
 import type { PodPeak } from '../../rank/ledger/pod-peaks.ts';
 import { countPods, rankNode } from '../../rank/ranking/rank-node.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
-import {
-  isHistoryKnown,
-  type RankedNode,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { readHourlyPeaks } from './from-stored.ts';
 
 function known<Value>(schema: z.ZodType<Value>): z.ZodType<Value | undefined> {

@@ -3,14 +3,10 @@
 import { extend } from '../../base/foundation/objects.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
+import type { PodOnBasis, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
-import type {
-  PodOnBasis,
-  RankedNode,
-  RankedPod,
-  Snapshot,
-  WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredHourlyPeaks,

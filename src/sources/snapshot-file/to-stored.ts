@@ -3,13 +3,9 @@
 import { nullForUnknown } from '../../base/foundation/json.ts';
 import { extend } from '../../base/foundation/objects.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
-import type {
-  PodOnBasis,
-  RankedNode,
-  RankedPod,
-  Snapshot,
-  WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import type { PodOnBasis, RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { SavedNode, SavedSnapshot } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSize } from '../../rank/ranking/workload-size.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredNode,
@@ -24,13 +20,13 @@ import type {
 /** Programs without an automatic margin read a number, so they get their own default. */
 const autoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
 
-export function storedJson(snapshot: Snapshot): string {
+export function storedJson(snapshot: SavedSnapshot): string {
   // Nodes are converted one at a time, so that no copy of all pods is held.
   const nodes = snapshot.nodes.map((node) => ({ toJSON: (): StoredRankedNode => storedRankedNode(node) }));
   return JSON.stringify({ ...storedWithoutNodes(snapshot), nodes }, nullForUnknown);
 }
 
-function storedWithoutNodes(snapshot: Snapshot): Omit<StoredSnapshot, 'nodes'> {
+function storedWithoutNodes(snapshot: SavedSnapshot): Omit<StoredSnapshot, 'nodes'> {
   const { requestMargin } = snapshot;
   return {
     ...pick(snapshot, sameFields.snapshot),
@@ -42,7 +38,7 @@ function storedWithoutNodes(snapshot: Snapshot): Omit<StoredSnapshot, 'nodes'> {
   };
 }
 
-function storedRankedNode(ranked: RankedNode): StoredRankedNode {
+function storedRankedNode(ranked: SavedNode): StoredRankedNode {
   const { softThreshold, growth, days, scheduling, minimumReclaims } = ranked;
   return extend(pick(ranked, sameFields.rankedNode), {
     node: storedNode(ranked.node),
@@ -68,7 +64,7 @@ function storedRankedNode(ranked: RankedNode): StoredRankedNode {
   });
 }
 
-function storedNode(node: RankedNode['node']): StoredNode {
+function storedNode(node: SavedNode['node']): StoredNode {
   return extend(pick(node, sameFields.node), {
     ...('diskAndPids' in node && {
       pressure: node.diskAndPids && pick(node.diskAndPids, sameFields.nodeDiskAndPids),
@@ -110,7 +106,7 @@ function storedPod(pod: Pod): StoredPod {
   });
 }
 
-function storedWorkload(summary: WorkloadSummary): StoredWorkload {
+function storedWorkload(summary: WorkloadSize): StoredWorkload {
   const { hourly, leak } = summary;
   return extend(pick(summary, sameFields.workload), {
     workload: pick(summary.workload, sameFields.workloadKey),

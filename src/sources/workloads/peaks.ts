@@ -11,7 +11,7 @@ import type { HourRange } from '../../base/foundation/time.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
-import { type Sizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
+import { type ReadSizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
 import { clusterOf } from '../../rank/cluster/keys.ts';
 import type { Pod } from '../../rank/cluster/pod.ts';
 import { prefixOfFamily } from '../../rank/cluster/pod-prefixes.ts';
@@ -187,7 +187,7 @@ async function readPodHours(
   return read;
 }
 
-type ReadHistory = Pick<Sizes, 'workloads' | 'scaledToZero'> & Pick<ReadPeaks, 'failure'>;
+type ReadHistory = Pick<ReadSizes, 'workloads' | 'scaledToZero'> & Pick<ReadPeaks, 'failure'>;
 
 async function readHistory(
   prefixes: readonly NamePrefix[],

@@ -9,7 +9,7 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { StepsQuestion } from '../../rank/inputs/workloads/usage-steps.ts';
 import { askUsageSteps, usageStepMs } from '../../rank/inputs/workloads/usage-steps.ts';
-import type { WorkloadSummary } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 /** One entry for each hour of the window. */
 export interface Counts {

@@ -21,14 +21,9 @@ import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { stepsIn } from '../../rank/inputs/workloads/usage-steps.ts';
 import { lastCompleteHour } from '../../rank/ledger/ledger.ts';
-import {
-  allWorkloads,
-  isRunOfFamily,
-  mapWorkloads,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../rank/ranking/snapshot.ts';
+import { allWorkloads, mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
+import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
 import { batchesOf, type Counts, movedTo, prefixesOf, readBatch, type Subject } from './samples-over.ts';

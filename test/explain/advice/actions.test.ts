@@ -5,7 +5,8 @@ import { describeSystemUse, findSystemUse } from '../../../src/explain/advice/ca
 import { describeNode } from '../../../src/explain/advice/nodes/node-state.ts';
 import { nodeActions, podActions } from '../../../src/explain/advice/planner/actions.ts';
 import type { Pod } from '../../../src/rank/cluster/pod.ts';
-import type { RankedNode, Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeFacts } from '../../../src/show/answers/memory-order.ts';
 import { app, mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';

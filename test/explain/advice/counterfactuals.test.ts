@@ -6,7 +6,8 @@ import { findCounterfactuals } from '../../../src/explain/advice/remedies/counte
 import { buildSnapshot } from '../../../src/plan/review/sized-snapshot.ts';
 import type { Pod } from '../../../src/rank/cluster/pod.ts';
 import { problem } from '../../../src/rank/cluster/problem.ts';
-import type { Basis, RankedNode, RankedPod, Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { Basis, RankedNode, RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, settings, snapshotOf, windowOf } from '../../rank/ranking/sample-snapshot.ts';
 import { assertProperty } from '../../support/property.ts';
 import { arbitrarySnapshot } from './arbitrary-nodes.ts';

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { coveringRequest } from '../../../src/explain/advice/remedies/covering-request.ts';
-import type { WorkloadSummary } from '../../../src/rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { sendJson } from '../../base/prometheus/wire-server.ts';
 import { seedFiles } from '../../show/cli/kubectl-output.ts';
 import { answerRecorded, startRecordedApi } from '../../show/cli/recorded-api.ts';

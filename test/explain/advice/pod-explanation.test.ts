@@ -5,7 +5,8 @@ import { explainPod, type PodExplanation } from '../../../src/explain/advice/exp
 import type { Node } from '../../../src/rank/cluster/cluster.ts';
 import type { Pod } from '../../../src/rank/cluster/pod.ts';
 import { problem } from '../../../src/rank/cluster/problem.ts';
-import type { RankedNode, RankedPod, Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { assertProperty } from '../../support/property.ts';
 import { arbitrarySnapshot } from './arbitrary-nodes.ts';

@@ -3,7 +3,7 @@ import { UsageError } from '../../../src/base/foundation/errors.ts';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { ScenarioError } from '../../../src/explain/advice/simulation/scenario.ts';
 import { simulateScenario } from '../../../src/explain/advice/simulation/simulate.ts';
-import type { RankedNode } from '../../../src/rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 
 function ranked(facts: Parameters<typeof nodeOf>[0], threshold: string): RankedNode {

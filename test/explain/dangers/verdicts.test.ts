@@ -9,7 +9,7 @@ import { findDangers } from '../../../src/explain/dangers/list.ts';
 import { podVerdict } from '../../../src/explain/dangers/pod-verdict.ts';
 import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
 import { withSignalRows } from '../../../src/rank/ranking/signal-rows.ts';
-import type { WorkloadSummary } from '../../../src/rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { arbitraryCluster, calmNodes, clusterWith, type PodFacts } from './sample-clusters.ts';
 
 const workload = { kind: 'Deployment', name: 'api' };

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { RankedNode } from '../../../src/rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import { replayAlert } from '../../../src/show/alerts/replay.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
 import { fixedMoment } from '../../support/moment.ts';

@@ -4,7 +4,7 @@ import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, gi, hourMs, mi } from '../../../demo/cluster/units.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { trySizing } from '../../../src/plan/review/sizing-trial.ts';
-import type { WorkloadSummary } from '../../../src/rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { clusterOf } from '../../support/cluster.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';

@@ -7,7 +7,7 @@ import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.t
 import { planPatchSet } from '../../../src/plan/review/patch-set.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import type { WorkloadSummary } from '../../../src/rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';
 import { memory, mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { podActions, whyNoRequest } from '../../../src/explain/advice/planner/actions.ts';
 import { limitActions } from '../../../src/explain/advice/planner/limit-actions.ts';
-import type { FoundPod, Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../src/rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { app } from '../review/sample-review.ts';
 import { sample } from './sample-pools.ts';
 

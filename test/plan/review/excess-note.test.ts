@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { PlanEntry } from '../../../src/explain/sizing/plan-entry.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
 import { rolloutNotes } from '../../../src/plan/review/plan-room.ts';
-import type { WorkloadSummary } from '../../../src/rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 
 const summary = { requestBytes: 100, hourly: { peakBytes: 200 } } as WorkloadSummary;
 const noteFor = (status: PlanEntry['status'], note: string, rolloutNotes: string[] = []) =>

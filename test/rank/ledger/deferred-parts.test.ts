@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
 import { withoutHeavyWork } from '../../../src/base/foundation/heavy-work.ts';
-import { knownWindowCoverage, type Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import { knownWindowCoverage } from '../../../src/rank/ranking/window-coverage.ts';
 import { createLedgerReader } from '../../../src/sources/ledger/reader.ts';
 import { minutesAgo } from '../../show/service/loop-at.ts';
 import { deployed, service, world } from './world.ts';

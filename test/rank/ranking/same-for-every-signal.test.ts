@@ -5,9 +5,9 @@ import { signalActions } from '../../../src/explain/advice/planner/actions.ts';
 import { simulateEvictions } from '../../../src/explain/advice/simulation/simulate.ts';
 import { projectGrowth } from '../../../src/rank/ranking/near-eviction.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
+import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import { type RowSignal, rowOf, unknownPods } from '../../../src/rank/ranking/signal-row.ts';
 import { withSignalRows } from '../../../src/rank/ranking/signal-rows.ts';
-import type { RankedNode } from '../../../src/rank/ranking/snapshot.ts';
 import { simulateSignal } from '../../../src/show/answers/signal-simulation.ts';
 import { nodeOf, podOf, snapshotOf } from './sample-snapshot.ts';
 

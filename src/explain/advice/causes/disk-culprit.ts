@@ -1,7 +1,7 @@
 /** The pod that fills a disk. The kubelet often evicts others first. */
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { largestUser, type PodInOrder, type SignalRow } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 
 export interface DiskCulprit {
   readonly place: PodInOrder;

@@ -1,7 +1,7 @@
 /** What fills the disk of a node. */
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import type { PodDiskUsage } from '../../../base/kubelet/disk-usage.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 
 interface DiskParts {
   readonly imagesBytes: number;

@@ -6,7 +6,7 @@ import type { ShortageCause } from '../../../rank/cluster/cluster.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
 import { minutesUntil, type NodeHour } from '../../../rank/inputs/incidents/node-hour.ts';
 import { startMinutes } from '../../../rank/ranking/near-eviction.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { type Amount, highest, type NodeSums, sumUpNode } from './node-sums.ts';
 
 /** Smaller growth is not reported as a cause. */

@@ -2,7 +2,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { valueAt } from '../../../base/foundation/maps.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
 
 /** From this multiple of the median on, usage is unusual. */

@@ -1,7 +1,7 @@
 import { size } from '../../../base/foundation/words.ts';
 import { type NearestThreshold, nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
-import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { evictableOf, type NodeOrder } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
 import { verbsFor } from '../words/tense.ts';

@@ -2,16 +2,10 @@ import { requestText, sentences } from '../../../base/foundation/words.ts';
 import { explainQosClass } from '../../../base/kubelet/qos.ts';
 import { orderWarning } from '../../../rank/cluster/order-doubts.ts';
 import type { PodDetail } from '../../../rank/cluster/pod-detail.ts';
-import {
-  arePeaksKnown,
-  type Basis,
-  type FoundPod,
-  historyProgress,
-  type RankedNode,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../../rank/ranking/snapshot.ts';
+import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { arePeaksKnown, historyProgress } from '../../../rank/ranking/window-coverage.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { exceptionText } from '../../sizing/exceptions.ts';
 import { growthText } from '../../sizing/growth-text.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';

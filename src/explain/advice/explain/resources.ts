@@ -19,7 +19,7 @@ import { listContainers, type PodSpec, type Resources } from '../../../base/kube
 import { explainQosClass, explainReportedClass, type QosClass } from '../../../base/kubelet/qos.ts';
 import { cgroupRequest, podRequest } from '../../../base/kubelet/request.ts';
 import type { PodDetail } from '../../../rank/cluster/pod-detail.ts';
-import type { FoundPod, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { describeKernelPlace } from '../nodes/kernel-victim.ts';
 
 export type ResourceExplanation = ReturnType<typeof explainResources>;

@@ -4,7 +4,7 @@ import { count, enumerate, ordinalWord, sentences, size } from '../../../base/fo
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
-import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { evictableOf, findPod, type NodeOrder } from '../nodes/node-order.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
 

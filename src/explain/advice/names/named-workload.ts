@@ -5,7 +5,8 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
 import { readWorkloadName, workloadMatcher } from '../../../rank/cluster/workload-name.ts';
-import type { RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { judgePod } from '../threats/judge-pod.ts';
 import { nearestFirst } from '../threats/threat.ts';
 

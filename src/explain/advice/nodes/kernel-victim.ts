@@ -1,7 +1,7 @@
 /** Whom the kernel kills when a node runs out of memory, in words. */
 import { firstKilled, kernelOrder, otherVictim } from '../../../rank/ranking/kernel-order.ts';
 import { isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
-import type { FoundPod, RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from './node-order.ts';
 
 const estimate = 'an estimate if containers have several processes';

@@ -15,7 +15,7 @@ import {
   type PodCandidate,
   type PodFigures,
 } from '../../../rank/cluster/memory-candidates.ts';
-import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
 
 /** The pods of a node in eviction order, without those whose rank is unknown. */

@@ -2,8 +2,8 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../../../rank/ranking/near-eviction.ts';
+import type { NodeDays } from '../../../rank/ranking/ranked-node.ts';
 import type { SignalRow } from '../../../rank/ranking/signal-row.ts';
-import type { NodeDays } from '../../../rank/ranking/snapshot.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { verbsFor } from '../words/tense.ts';
 

@@ -1,6 +1,7 @@
 /** The state of a node at a past time, worded so that it is not taken for the present. */
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import {
   largestUser,
   nextPodOf,
@@ -8,7 +9,6 @@ import {
   rowOf,
   type SignalRow,
 } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';

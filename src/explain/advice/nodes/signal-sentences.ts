@@ -3,6 +3,7 @@
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
 import { mountOf } from '../../../rank/cluster/disk-and-pids.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import {
   type PodInOrder,
   type RowSignal,
@@ -10,7 +11,6 @@ import {
   type SignalRow,
   unknownPods,
 } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 import {
   isDanger,
   type SignalVerdict,

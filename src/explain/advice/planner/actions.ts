@@ -4,8 +4,9 @@ import { ordinal } from '../../../base/foundation/words.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import { type NamespaceBounds, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
 import { hasInputDoubt } from '../../../rank/cluster/order-doubts.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type RowSignal, rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';
-import type { FoundPod, RankedNode, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import {

@@ -6,7 +6,8 @@ import { hasInputDoubt } from '../../../rank/cluster/order-doubts.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
 import { ownerText } from '../../../rank/cluster/workload.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
-import type { RankedNode, RankedPod, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { type Loss, takeMemory } from './short-node.ts';
 import type { ChosenPod } from './workload-changes.ts';
 

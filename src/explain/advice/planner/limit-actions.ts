@@ -11,7 +11,9 @@ import {
 import { podRequest } from '../../../base/kubelet/request.ts';
 import { type NamespaceBounds, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
-import type { FoundPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { wasKilled } from '../../sizing/gate.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';

@@ -2,7 +2,9 @@
 
 import { sentences } from '../../../base/foundation/words.ts';
 import { ownerText } from '../../../rank/cluster/workload.ts';
-import type { FoundPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { abstentions } from '../../sizing/recommendation.ts';

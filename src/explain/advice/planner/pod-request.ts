@@ -6,7 +6,8 @@
  * one. Otherwise it raises the containers and sidecars that exceed their requests, up to their limits.
  */
 
-import type { FoundPod, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
 import { growthStep } from '../../sizing/growth-text.ts';
 import type { RankOnNode } from '../nodes/node-order.ts';

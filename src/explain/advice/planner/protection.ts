@@ -13,14 +13,11 @@ import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
 import { count, enumerate, requestText, sentences } from '../../../base/foundation/words.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pod.ts';
 import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
-import {
-  arePeaksKnown,
-  type Basis,
-  type RankedPod,
-  type Snapshot,
-  type WorkloadSummary,
-} from '../../../rank/ranking/snapshot.ts';
+import type { Basis, RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { arePeaksKnown } from '../../../rank/ranking/window-coverage.ts';
 import { groupPods } from '../../../rank/ranking/workload-pods.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { fits } from '../remedies/counterfactuals.ts';
 import { coveringRequest, highestUsage } from '../remedies/covering-request.ts';
 import { type FailedCheck, failedCheck, failedChecks } from '../remedies/proposals.ts';

@@ -2,7 +2,8 @@
 
 import { largestLike } from '../../../rank/cluster/node-supply.ts';
 import { ownerText } from '../../../rank/cluster/workload.ts';
-import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 
 /** Whether a node is known to lack room for the new request of the replicas that it runs now. */
 function mustMove({ ranked }: FoundPod, { nodes }: Snapshot, requestBytes: number): boolean {

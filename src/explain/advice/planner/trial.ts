@@ -2,7 +2,7 @@
 
 import { enumerate } from '../../../base/foundation/words.ts';
 import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
-import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { canSimulate, simulateEvictions } from '../simulation/simulate.ts';
 

@@ -13,7 +13,8 @@ import { computeQosClass } from '../../../base/kubelet/qos.ts';
 import type { Node } from '../../../rank/cluster/cluster.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
 import { toleratedLagMs } from '../../../rank/cluster/store-lag.ts';
-import type { FoundPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { RequestChange } from '../../sizing/request-change.ts';
 import {
   memoryList,

@@ -2,7 +2,8 @@
 
 import { ordinal, requestText } from '../../../base/foundation/words.ts';
 import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
-import type { Basis, RankedNode, RankedPod, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';
 import { peakName } from '../words/peak-name.ts';
 import { coveringRequestOfPod, summaryOfPod } from './covering-request.ts';

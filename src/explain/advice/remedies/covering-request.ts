@@ -2,8 +2,10 @@
 
 import type { OwnedPod } from '../../../rank/cluster/pod.ts';
 import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
-import type { RankedPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../../rank/ranking/workload-index.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import type { Margin } from '../../sizing/margin.ts';
 import { withMargin } from '../../sizing/margin.ts';
 

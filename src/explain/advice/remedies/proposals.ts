@@ -1,7 +1,9 @@
 /** The changes of a workload that are worth a trial. */
 
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
-import type { RankedPod, Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { fitsNodes, isPossiblePeak } from '../../sizing/gate.ts';
 import { largeRaiseOf } from '../../sizing/large-raise.ts';
 import { abstentions } from '../../sizing/recommendation.ts';

@@ -2,7 +2,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import type { PodSpec } from '../../../base/kubelet/pod-spec.ts';
 import { memoryLimit } from '../../../base/kubelet/request.ts';
-import type { FoundPod, RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PodChange, Scenario } from './scenario.ts';
 import { type Simulation, simulateScenario } from './simulate.ts';
 

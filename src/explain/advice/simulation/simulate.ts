@@ -27,7 +27,7 @@ import {
 } from '../../../rank/cluster/memory-candidates.ts';
 import type { Platform } from '../../../rank/cluster/platform.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { softText } from '../nodes/node-state.ts';
 import { type PodChange, type Scenario, ScenarioError } from './scenario.ts';
 

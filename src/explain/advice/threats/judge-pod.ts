@@ -2,8 +2,8 @@
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
-import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
 import { urgencyOf } from '../../../rank/ranking/worst-signal.ts';
 import { judgeNode } from './judge-node.ts';
 import { nearestLimitDanger } from './near-limit.ts';

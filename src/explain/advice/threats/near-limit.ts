@@ -5,7 +5,7 @@ import { formatDuration } from '../../../base/foundation/time.ts';
 import { heldOf, type NearMemoryLimit } from '../../../rank/cluster/memory-limits.ts';
 import type { Pod } from '../../../rank/cluster/pod.ts';
 import { isSamePod } from '../../../rank/cluster/pod-identity.ts';
-import type { FoundPod } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import { verbsFor } from '../words/tense.ts';
 
 export interface LimitDanger extends Omit<NearMemoryLimit, 'uid' | 'mostHeldBytes'> {

@@ -1,8 +1,8 @@
 /** Whether a signal in danger calls for action now. */
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import { isNearEviction, isStoppedByKill, trendOf } from '../../../rank/ranking/near-eviction.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { SignalRow } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
 
 export function needsAction(ranked: RankedNode, row: SignalRow): boolean {

@@ -3,7 +3,7 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { hourMs } from '../../../base/foundation/time.ts';
 import { periodText } from '../../../base/foundation/words.ts';
 import { type KillCause, type KillEvidence, killProof } from '../../../base/kubelet/kill-cause.ts';
-import type { RolloutKills, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { RolloutKills, WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 
 export const killCauseNames: Readonly<Record<KillCause, string>> = {
   limit: 'its limit',

@@ -1,5 +1,5 @@
 import { count, windowName } from '../../../base/foundation/words.ts';
-import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 
 /** With data for this share of the window, a peak is named after the window. */
 export const wholeRatio = 0.9;

@@ -1,5 +1,6 @@
 import { enumerate } from '../../../base/foundation/words.ts';
-import type { RankedNode, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { unknownClassesOn } from '../../../rank/ranking/uncertain-order.ts';
 
 /** Returns the sentence that must follow a rank on these nodes, if any. */

@@ -4,7 +4,7 @@ import { readManifests } from '../../../base/kubernetes/manifest-files.ts';
 import { manifestName } from '../../../base/kubernetes/manifests.ts';
 import { admitWorkloads, isPartlyChecked } from '../../../plan/placement/admission.ts';
 import { wantedWorkloads } from '../../../plan/placement/wanted-workloads.ts';
-import { clustersIn } from '../../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { readNamespaceObjects } from '../../../sources/namespaces/namespace-objects.ts';
 import { readingText } from '../../../sources/source.ts';
 import { assumedThresholdText, noteAssumedThreshold } from '../assumed-threshold.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { loseNodes } from '../../../plan/placement/node-loss.ts';
-import { clustersIn } from '../../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { withVolumes } from '../../../sources/review/constraints.ts';
 import { withPastNodes } from '../../../sources/review/scheduling.ts';
 import { clusterField } from '../../answers/schema.ts';

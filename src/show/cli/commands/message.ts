@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { readText } from '../../../base/foundation/files.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load } from '../load-source.ts';
 import {

@@ -10,7 +10,8 @@ import { type LimitUse, nearLimits } from '../../../explain/advice/threats/own-l
 import { shortHistoryHours } from '../../../explain/advice/words/ratio-wording.ts';
 import { type Pod, podFilter } from '../../../rank/cluster/pod.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
-import { arePeaksKnown, type FoundPod, type RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { FoundPod, RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import { arePeaksKnown } from '../../../rank/ranking/window-coverage.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
 import { objectLabels } from '../../../sources/pods/object-labels.ts';
 import type { Loaded, Needs, Source } from '../../../sources/source.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../plan/review/protection-rollout.ts';
 import { type BoundsLookup, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
 import { podFilter } from '../../../rank/cluster/pod.ts';
-import { clustersIn } from '../../../rank/ranking/snapshot.ts';
+import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { readObjectBounds } from '../../../sources/namespaces/namespace-bounds.ts';
 import { objectLabels } from '../../../sources/pods/object-labels.ts';
 import { factsFromObjects } from '../../../sources/review/review.ts';

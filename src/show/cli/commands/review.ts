@@ -9,7 +9,8 @@ import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../..
 import { reviewCapacity } from '../../../plan/review/review.ts';
 import { workloadFindings } from '../../../plan/review/workload-findings.ts';
 import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
-import { clustersIn, type RankedNode, type Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readTemplates } from '../../../sources/review/workload-templates.ts';
 import { isOfNow } from '../../../sources/source.ts';
 import { reviewHtml } from '../../report/html.tsx';

@@ -4,7 +4,7 @@ import type { EndingAdvice } from '../../../explain/advice/remedies/ending-advic
 import { explainPastedText, type Finding, orderFirst } from '../../../explain/messages/findings.ts';
 import { compareOrder } from '../../../explain/messages/kubelet-log.ts';
 import { askForMore } from '../../../explain/messages/next-text.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Answer } from '../terminal/output.ts';
 import { dataFormats } from '../terminal/output.ts';
 import { bullets, wrap } from '../terminal/table.ts';

@@ -15,8 +15,9 @@ import { hitText, subjectName, whenText, workloadName } from '../../../explain/d
 import { fullName } from '../../../rank/cluster/names.ts';
 import { orderWarning } from '../../../rank/cluster/order-doubts.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { NodeHistory } from '../../../sources/node-history.ts';
 import { bar, fills } from '../terminal/charts.ts';
 import { type Block, field, showsDetails, stepLines, verdictLines } from '../terminal/screen.ts';

@@ -10,7 +10,7 @@ import { comparatorNames, limitNames } from '../../../explain/advice/words/wordi
 import type { Danger } from '../../../explain/dangers/danger.ts';
 import { furtherSteps } from '../../../explain/dangers/steps.ts';
 import { exceptionNames, exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
-import type { Basis } from '../../../rank/ranking/snapshot.ts';
+import type { Basis } from '../../../rank/ranking/ranked-node.ts';
 import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
 import { type Block, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { type Column, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';

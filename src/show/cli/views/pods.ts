@@ -4,7 +4,7 @@ import { isLimit } from '../../../explain/advice/threats/threat.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
 import { podFilter } from '../../../rank/cluster/pod.ts';
-import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/memory-order.ts';
 import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
 import type { NodeRow } from '../../answers/nodes.ts';

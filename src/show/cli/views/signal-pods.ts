@@ -6,7 +6,7 @@ import type { LimitUse } from '../../../explain/advice/threats/own-limits.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
 import { podFilter } from '../../../rank/cluster/pod.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PlaceRow } from '../../answers/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signal-simulation.ts';
 import { type Answer, csvText, dataFormats } from '../terminal/output.ts';

@@ -2,7 +2,7 @@
 
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { workloadText } from '../../../rank/cluster/workload.ts';
-import type { RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import {
   highestPod,
   highestRatioFirst,

@@ -16,12 +16,9 @@ import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { peaksOverRequest } from '../../../explain/sizing/time-over.ts';
 import { firstPlaces } from '../../../plan/review/excess.ts';
 import { workloadText } from '../../../rank/cluster/workload.ts';
-import type {
-  RankedPod,
-  ScaledToZeroWorkload,
-  Snapshot,
-  WorkloadSummary,
-} from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { ScaledToZeroWorkload, WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { podSteps } from '../../answers/pod-lead.ts';
 import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
 import { noStepText, smallerPodText, usageText } from '../../answers/workload-lead.ts';

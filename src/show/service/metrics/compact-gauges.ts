@@ -1,4 +1,4 @@
-import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type Gauge, gaugesOf } from './gauge.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';

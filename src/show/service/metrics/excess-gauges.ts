@@ -5,13 +5,9 @@ import type { JudgedWorkload } from '../../../plan/review/excess.ts';
 import { firstPlaces, isNeverEvicted } from '../../../plan/review/excess.ts';
 import { excessNote } from '../../../plan/review/excess-note.ts';
 import { noAnswerYet } from '../../../rank/inputs/refresh/extras.ts';
-import {
-  allWorkloads,
-  arePeaksKnown,
-  isHistoryKnown,
-  isRunOfFamily,
-  type Snapshot,
-} from '../../../rank/ranking/snapshot.ts';
+import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { arePeaksKnown, isHistoryKnown } from '../../../rank/ranking/window-coverage.ts';
+import { isRunOfFamily } from '../../../rank/ranking/workload-size.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 import { peakRequestRatio } from './workload-gauges.ts';
 

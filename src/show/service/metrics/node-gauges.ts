@@ -4,8 +4,8 @@ import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import { isSignalNearEviction } from '../../../rank/ranking/near-eviction.ts';
 import { countQosInversions } from '../../../rank/ranking/qos-classes.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PodInOrder } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 const node = gaugesOf<RankedNode>('node');

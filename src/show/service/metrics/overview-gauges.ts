@@ -16,8 +16,8 @@ import { kindOfSignal } from '../../../explain/dangers/node-dangers.ts';
 import { subjectName, workloadName } from '../../../explain/dangers/wording.ts';
 import { endedFor } from '../../../explain/incidents/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../../../explain/incidents/pod-end.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeState } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode } from '../../../rank/ranking/snapshot.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
 import { gaugesOf } from './gauge.ts';
 

@@ -9,7 +9,8 @@ import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadText } from '../../../rank/cluster/workload.ts';
-import type { Snapshot, WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { gaugesOf } from './gauge.ts';
 import { minUnusedMib } from './workload-gauges.ts';
 

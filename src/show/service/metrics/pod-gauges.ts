@@ -1,4 +1,4 @@
-import type { RankedPod } from '../../../rank/ranking/snapshot.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 const pod = gaugesOf<RankedPod>('namespace', 'pod', 'node');

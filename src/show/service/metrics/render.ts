@@ -13,7 +13,8 @@ import type { NearMemoryLimit } from '../../../rank/cluster/memory-limits.ts';
 import type { WorkloadKey } from '../../../rank/cluster/pod.ts';
 import { kernelOrder } from '../../../rank/ranking/kernel-order.ts';
 import { isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
-import { allWorkloads, clustersIn, type RankedNode, type RankedPod } from '../../../rank/ranking/snapshot.ts';
+import { clustersIn, type RankedNode, type RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import { allWorkloads } from '../../../rank/ranking/snapshot.ts';
 import { workloadStandings } from '../../../rank/ranking/workload-standings.ts';
 import {
   countdownGauges,

@@ -1,5 +1,5 @@
 import { problemKinds, quietKinds } from '../../../rank/cluster/problem.ts';
-import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/snapshot.ts';
+import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/window-coverage.ts';
 import { currentProblems, type RefreshState, type SnapshotFacts } from '../shared/refresh-state.ts';
 import { gaugesOf, type MetricFamily } from './gauge.ts';
 

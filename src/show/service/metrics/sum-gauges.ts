@@ -5,7 +5,8 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { type JudgedWorkload, judgeExcesses, type WorkloadWithPods } from '../../../plan/review/excess.ts';
 import { ownerTextLookup, workloadText } from '../../../rank/cluster/workload.ts';
 import { countQosInversions } from '../../../rank/ranking/qos-classes.ts';
-import type { RankedNode, Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 export function workloadsWithPods({ nodes, workloads }: Snapshot): readonly WorkloadWithPods[] {

@@ -1,6 +1,6 @@
 import { isLimit, type ThreatCause, unitOfCause } from '../../../explain/advice/threats/threat.ts';
+import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
-import type { RankedNode, RankedPod } from '../../../rank/ranking/snapshot.ts';
 import { isDanger, urgencyOf } from '../../../rank/ranking/worst-signal.ts';
 import { type NodeDanger, nodeDanger, type PodInDanger, podsInDanger } from '../../answers/nearest-threat.ts';
 import { gaugesOf, shortened } from './gauge.ts';

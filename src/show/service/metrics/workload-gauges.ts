@@ -1,6 +1,6 @@
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
-import type { WorkloadSummary } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 

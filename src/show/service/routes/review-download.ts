@@ -9,12 +9,12 @@ import { teamOf } from '../../../rank/cluster/teams.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster } from '../../../rank/inputs/queries/scope.ts';
 import { countPriorities } from '../../../rank/ranking/build-snapshot.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import {
   historyProgress,
   isHistoryKnown,
   knownWindowCoverage,
-  type Snapshot,
-} from '../../../rank/ranking/snapshot.ts';
+} from '../../../rank/ranking/window-coverage.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
 import { reviewPatches } from '../../report/patch.ts';

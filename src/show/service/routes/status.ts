@@ -1,5 +1,5 @@
 import { clusterNames } from '../../../rank/cluster/names.ts';
-import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/snapshot.ts';
+import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/window-coverage.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { status } from '../../answers/status.ts';
 import { countsOf, currentProblems, freshnessOf } from '../shared/refresh-state.ts';

@@ -1,4 +1,4 @@
-import { knownWindowCoverage } from '../../../rank/ranking/snapshot.ts';
+import { knownWindowCoverage } from '../../../rank/ranking/window-coverage.ts';
 import type { Status } from '../../answers/status.ts';
 import { durationText } from '../parts/amount.tsx';
 import { Absent, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';

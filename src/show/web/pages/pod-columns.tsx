@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { hoursText } from '../../../explain/advice/words/ratio-wording.ts';
-import type { Basis } from '../../../rank/ranking/snapshot.ts';
+import type { Basis } from '../../../rank/ranking/ranked-node.ts';
 import type { PodHistory } from '../../answers/pod-history.ts';
 import type { PodList } from '../../answers/pods.ts';
 import type { Scope } from '../address.ts';

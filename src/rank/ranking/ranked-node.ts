@@ -1,0 +1,109 @@
+/** A node with its pods in eviction order: the rows of a ranking. */
+
+import type { Headroom } from '../../base/kubelet/headroom.ts';
+import type { ComparatorGroup, Standing } from '../../base/kubelet/rank.ts';
+import type { Node } from '../cluster/cluster.ts';
+import type { Pod } from '../cluster/pod.ts';
+import type { KeptScheduling } from '../cluster/scheduling.ts';
+import type { ThresholdSource } from './node-thresholds.ts';
+import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
+import type { PastTrends } from './trend.ts';
+
+/** `now` = current working set; `peak` = highest of the window. */
+export type Basis = 'now' | 'peak';
+
+/** A pod's rank on one basis, and the values behind it. On an incomplete node it has neither group nor rank. */
+export interface PodOnBasis extends Omit<Standing, 'group'> {
+  readonly group: Standing['group'] | undefined;
+  readonly usageBytes: number | undefined;
+  /** usage − request; may be negative. */
+  readonly overRequestBytes: number | undefined;
+  /** Undefined if the request is 0. */
+  readonly usageRequestRatio: number | undefined;
+}
+
+export interface RankedPod {
+  readonly pod: Pod;
+  readonly now: PodOnBasis;
+  readonly peak: PodOnBasis;
+  /**
+   * How much more memory the pods of the node can use, at least, before the kubelet evicts this one (basis now). Undefined
+   * if only an upper bound is known.
+   */
+  readonly distanceBytes: number | undefined;
+  /** The upper bound of `distanceBytes`. They differ because the page cache of evicted pods may or may not be freed with them. */
+  readonly distanceAtMostBytes: number | undefined;
+  readonly timeOverRequestRatio: number | undefined;
+  /** Hours of the window with memory usage of the pod. */
+  readonly observedHours: number | undefined;
+}
+
+/** Pod counts of a node (basis now), so that listing nodes doesn't scan every pod of the cluster. */
+export interface PodCounts {
+  readonly pods: number;
+  /** Pods by group; empty if the node is not ranked. */
+  readonly groups: Readonly<Partial<Record<ComparatorGroup, number>>>;
+  /** Memory that they use. */
+  readonly groupUsageBytes: Readonly<Partial<Record<ComparatorGroup, number>>>;
+  /** The pod that is evicted first; undefined if there is none, or the node is not ranked. */
+  readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
+}
+
+/** How close a node came to its memory threshold on the last days. */
+export interface NodeDays {
+  /** Calendar days in UTC, including today. */
+  readonly days: number;
+  readonly daysWithData: number;
+  readonly daysAtThreshold: number;
+  readonly lowestHeadroomBytes: number;
+  /** True if one of the memory signals has no history, so the headroom may have been lower. */
+  readonly isUpperBound: boolean;
+}
+
+export interface RankedNode {
+  /** Set only at the service's first refresh after a start or an outage. */
+  readonly pastTrends?: PastTrends | undefined;
+  readonly node: Omit<Node, 'pods'>;
+  /** Thresholds, headroom, order and state by signal. Read these; `withSignalRows` computes them from the other fields. */
+  readonly signals: SignalRows;
+  /** Hard thresholds of disk and process IDs, in the unit of the signal; a missing one is unknown. */
+  readonly diskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
+  readonly softDiskAndPidThresholds?: Readonly<ByDiskOrPidSignal<number>> | undefined;
+  /** The minimum reclaim of each signal, in its unit. Set only if the kubelet's configuration was read and has any. */
+  readonly minimumReclaims?: Readonly<Partial<Record<RowSignal, number | undefined>>> | undefined;
+  readonly diskAndPidSource?: ThresholdSource | undefined;
+  /** Read it with `keptScheduling`. */
+  readonly scheduling?: KeptScheduling | undefined;
+  /** Of the disk signals that are close enough to their threshold for growth to matter. */
+  readonly diskGrowth?: Readonly<ByDiskOrPidSignal<Growth>> | undefined;
+  /**
+   * Set only by snapshot files of earlier releases, and kept so that copying such a file loses nothing. Nothing else reads it.
+   */
+  readonly alerts?: readonly string[] | undefined;
+  // The remaining fields are about memory.
+  /** Undefined without history, or with too much headroom for growth to matter. */
+  readonly growth?: Growth | undefined;
+  readonly days?: NodeDays | undefined;
+  /** True if usage and requests are known, so that the order can be trusted. */
+  readonly complete: boolean;
+  /** Hard threshold of both memory signals. */
+  readonly thresholdBytes: number | undefined;
+  readonly headroom: Headroom;
+  /** Soft threshold of memory.available, if it is met before a hard one. The headroom refers to hard ones. */
+  readonly softThreshold?: { readonly headroomBytes: number; readonly gracePeriod: string } | undefined;
+  readonly thresholdSource?: ThresholdSource | undefined;
+  readonly requestsBytes: number | undefined;
+  readonly peakBytes: number | undefined;
+  readonly podCounts: PodCounts;
+  /** Basis now, in eviction order, ties by namespace and name; then pods of unknown rank, protected pods last. */
+  readonly pods: readonly RankedPod[];
+}
+
+export interface FoundPod {
+  readonly ranked: RankedPod;
+  readonly node: RankedNode;
+}
+
+export function clustersIn(nodes: readonly RankedNode[]): readonly (string | undefined)[] {
+  return [...new Set(nodes.map(({ node }) => node.cluster))];
+}

@@ -1,0 +1,60 @@
+/** How much of the window has been read, and whether that is enough to know a peak. */
+
+import type { Coverage } from '../ledger/pod-history.ts';
+
+export interface WindowCoverage {
+  /** Share of the window's hours that have been read and have no gap in the store. */
+  readonly windowCoverageRatio: number;
+  /** Share of the hours that were read, but in which the store has a gap; undefined = none. */
+  readonly windowGapRatio?: number | undefined;
+  /** Share of the hours for which the peaks of pods have been read, which come first. Undefined = as the window. */
+  readonly peakCoverageRatio?: number | undefined;
+}
+
+export function coverageOf({ coverageRatio, gapRatio }: Coverage): WindowCoverage {
+  return { windowCoverageRatio: coverageRatio, ...(gapRatio ? { windowGapRatio: gapRatio } : {}) };
+}
+
+interface ServedCoverage extends WindowCoverage {
+  readonly extras?:
+    | readonly { readonly name: string; readonly ageSeconds?: number | null | undefined }[]
+    | undefined;
+}
+
+/** The share of the window comes with the sizes of workloads, so it is unknown while that extra has no result. */
+export function knownWindowCoverage({ windowCoverageRatio, extras }: ServedCoverage): number | undefined {
+  const lacksSizes = extras?.some(
+    ({ name, ageSeconds }) => name === 'sizing' && typeof ageSeconds !== 'number',
+  );
+  return lacksSizes ? undefined : windowCoverageRatio;
+}
+
+/** Below 1, so that one hour missing in the backend doesn't hide every peak. */
+export const enoughRatio = 0.9;
+
+/**
+ * The window is read newest first, in the minutes after a start. Until most of it is read, peaks are unknown, because the
+ * highest usage may be in the rest.
+ */
+export function isHistoryKnown({ windowCoverageRatio, windowGapRatio = 0 }: WindowCoverage): boolean {
+  return windowCoverageRatio + windowGapRatio >= enoughRatio;
+}
+
+/** The same for the peaks and ratios of pods, which are known before anything about workloads. */
+export function arePeaksKnown(coverage: WindowCoverage): boolean {
+  return peakCoverageOf(coverage) >= enoughRatio;
+}
+
+export function peakCoverageOf({
+  peakCoverageRatio,
+  windowCoverageRatio,
+  windowGapRatio = 0,
+}: WindowCoverage): number {
+  return peakCoverageRatio ?? windowCoverageRatio + windowGapRatio;
+}
+
+/** `reading history, 30%` */
+export function historyProgress(coverageRatio: number | undefined): string {
+  if (coverageRatio === undefined) return 'reading history';
+  return `reading history, ${Math.floor(100 * coverageRatio)}%`;
+}

@@ -1,0 +1,74 @@
+/** What the week says about one workload. `plan/review/workload-summary.ts` computes it. */
+
+import type { WorkloadException } from '../../base/config/exception-settings.ts';
+import type { KillProof } from '../../base/kubelet/kill-cause.ts';
+import type { WorkloadKey } from '../cluster/pod.ts';
+import type {
+  Abstention,
+  Confidence,
+  Excess,
+  KilledContainer,
+  LeakTrend,
+  OtherDays,
+  SizingFacts,
+} from '../cluster/workload-figures.ts';
+import type { ChangedRequest } from '../ledger/changed-requests.ts';
+
+export interface WorkloadSummary extends WorkloadSize, WeekDetails {}
+
+/** The amounts of a workload, and the facts behind its recommended request. */
+export interface WorkloadSize extends Omit<SizingFacts, 'margin' | 'isLeaking' | 'isHistoryRead'> {
+  readonly workload: WorkloadKey;
+  readonly peakBytes: number | undefined;
+  /** The worst of its pods; undefined = none found. */
+  readonly leak: LeakTrend | undefined;
+  /** Set if it peaked over its request, its usage is not steady, and its largest container has no known limit. */
+  readonly isUnbounded?: true | undefined;
+  /** Only with `isUnbounded`, and two days of history. */
+  readonly otherDays?: OtherDays | undefined;
+  /** The evidence for the cause of its OOM kills. */
+  readonly killProof?: KillProof | undefined;
+  readonly recommendedRequestBytes: number | undefined;
+  readonly confidence: Confidence | undefined;
+  readonly abstention: Abstention | undefined;
+  readonly exception?: WorkloadException | undefined;
+}
+
+/** What only the ledger can say about a workload. */
+interface WeekDetails {
+  /** Its containers with OOM kills that are not fixed yet, the most urgent first. */
+  readonly killedContainers?: readonly KilledContainer[] | undefined;
+  /** Set if its OOM kills began after its last rollout. */
+  readonly rolloutKills?: RolloutKills | undefined;
+  /** Set if the workload's request changed in the window. */
+  readonly changedRequests?: readonly ChangedRequest[] | undefined;
+  /** Only if it has a request, and peaked over it. */
+  readonly excess?: Excess | undefined;
+  /** A run with a generated name has its family here, and so does the family's own summary. */
+  readonly family?: WorkloadKey | undefined;
+}
+
+export interface RolloutKills {
+  /** The hour in which the pods of the last rollout were first measured. */
+  readonly rolloutHour: number;
+  /** False if only a change is known, which may have been a resize in place. */
+  readonly isRollout: boolean;
+  /** The OOM kills since then. */
+  readonly kills: number;
+  readonly firstKillMs: number;
+  /** The peak of the hours without a kill before that rollout. */
+  readonly calmPeakBytes: number;
+}
+
+/** Whether the workload is one run of a family, which is measured and alerts in its place. */
+export function isRunOfFamily({ family, workload }: WorkloadSummary): boolean {
+  return family !== undefined && family.name !== workload.name;
+}
+
+/** A workload that exists without pods: a CronJob between runs, one that is scaled to zero, or a family of runs. */
+export interface ScaledToZeroWorkload extends WorkloadSummary {
+  /** The last hour in which it had usage. */
+  readonly lastHour: number;
+  /** The node of its last pod, if that is known. */
+  readonly lastNode?: string | undefined;
+}

@@ -11,7 +11,6 @@ import {
 } from './kubernetes.ts';
 import { readPodSpecs } from './pod-specs.ts';
 import { type PrometheusReading, readPrometheus } from './prometheus.ts';
-import { UnusableInputsError } from './refresh.ts';
 import { readSnapshotFile } from './snapshot-file/file.ts';
 import {
   type LiveSource,
@@ -22,6 +21,7 @@ import {
   type Source,
   type SourceContext,
 } from './source.ts';
+import { UnusableInputsError } from './unusable-inputs.ts';
 
 const withoutObjects = { kubernetes: undefined, notes: [], hasUnusableFiles: false } as const;
 

@@ -8,9 +8,10 @@ import { problem } from '../rank/cluster/problem.ts';
 import { askSamples, type Backend } from '../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster, series } from '../rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
-import { type RefreshParts, UnusableInputsError } from './refresh.ts';
+import type { RefreshParts } from './refresh.ts';
 import { refreshOnce } from './refresh-once.ts';
 import { createSharedQuestions } from './shared-questions.ts';
+import { UnusableInputsError } from './unusable-inputs.ts';
 
 /** How far back to search for the oldest data. */
 const longestRange = '60d';

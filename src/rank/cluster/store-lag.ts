@@ -1,7 +1,6 @@
 /** How far the store's newest samples lag behind the clock, and what that means for a refresh. */
 import { formatDuration } from '../../base/foundation/time.ts';
 import type { NewestSamples } from '../inputs/ledger/store-time.ts';
-import type { Pod } from './pod.ts';
 import { type InputProblem, problem } from './problem.ts';
 
 /** Lag up to this is normal: a scrape interval of two minutes, plus a minute to deliver the samples. */
@@ -71,15 +70,4 @@ export function lagProblems(lag: StoreLag, ranked: readonly (string | undefined)
         remedy: 'check the queue of remote write (prometheus_remote_storage_samples_pending) and the scrapes',
       });
     });
-}
-
-/** Enough that one of them has a fresh sample, and few enough for a cheap query. */
-const maxWitnesses = 8;
-
-/** Picks a few pods, spread over the list and preferably with usage. The age of their samples is used as the lag of the store. */
-export function witnessPods(pods: readonly Pod[]): string[] {
-  const measured = pods.filter(({ usageBytes }) => usageBytes !== undefined);
-  const chosen = measured.length > 0 ? measured : pods.filter(({ isRunning }) => isRunning);
-  const step = Math.ceil(chosen.length / maxWitnesses);
-  return [...new Set(chosen.filter((_, i) => i % step === 0).map(({ name }) => name))];
 }

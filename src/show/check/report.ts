@@ -21,7 +21,8 @@ import {
 } from '../../rank/inputs/refresh/collect.ts';
 import { evictionProblems } from '../../rank/ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../../rank/ranking/node-thresholds.ts';
-import { measureLag, type RefreshParts } from '../../sources/refresh.ts';
+import type { RefreshParts } from '../../sources/refresh.ts';
+import { measureLag } from '../../sources/store-time.ts';
 import { countIfRead } from './counts.ts';
 import {
   type Finding,

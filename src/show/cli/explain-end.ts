@@ -10,8 +10,8 @@ import { findNamedEnd, type NamedEnd } from '../../sources/incidents/named-end.t
 import type { ExplainedEviction } from '../../sources/incidents/past-eviction.ts';
 import type { EndSearch } from '../../sources/incidents/records.ts';
 import { loadSource } from '../../sources/load.ts';
-import { UnusableInputsError } from '../../sources/refresh.ts';
 import type { Source } from '../../sources/source.ts';
+import { UnusableInputsError } from '../../sources/unusable-inputs.ts';
 import {
   type EvictionList,
   evictionListOf,

@@ -4,8 +4,8 @@ import { EvictrankError } from '../../base/foundation/errors.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { SlowPrometheusError } from '../../sources/discovery/patience.ts';
 import { withoutPrometheusText } from '../../sources/preferred/preferred-prometheus.ts';
-import { UnusableInputsError } from '../../sources/refresh.ts';
 import type { Loaded, PrometheusSource, Source } from '../../sources/source.ts';
+import { UnusableInputsError } from '../../sources/unusable-inputs.ts';
 import type { CommandContext } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';
 

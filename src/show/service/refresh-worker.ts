@@ -19,8 +19,8 @@ import { knownWindowCoverage, peakCoverageOf } from '../../rank/ranking/window-c
 import { knownKillsOf } from '../../sources/incidents/known-kills.ts';
 import { createPastReader } from '../../sources/past.ts';
 import { createPodDetailReader } from '../../sources/pods/pod-detail.ts';
-import { problemsBehind } from '../../sources/refresh.ts';
 import { createStageTimes } from '../../sources/refresh-stages.ts';
+import { problemsBehind } from '../../sources/unusable-inputs.ts';
 import { type ApiAnswer, type ApiRequest, answerApi, prepareNodeList } from './api.ts';
 import { forClient } from './client-deps.ts';
 import type { FullHeap } from './full-heap.ts';

@@ -8,8 +8,8 @@ import { isEviction, isScrapedEviction, type PodEnd } from '../../explain/incide
 import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
 import { withPrometheus } from '../backend.ts';
 import { refreshParts } from '../prometheus.ts';
-import { UnusableInputsError } from '../refresh.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import { UnusableInputsError } from '../unusable-inputs.ts';
 import { type FoundKills, findKills, reportedKills } from './kill-list.ts';
 import type { HistoryContext } from './object-ends.ts';
 import { type ExplainedEviction, explainPastEviction, type SizingReader } from './past-eviction.ts';

@@ -4,7 +4,7 @@ import { inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
 import { askSamples, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';
-import { UnusableInputsError } from '../refresh.ts';
+import { UnusableInputsError } from '../unusable-inputs.ts';
 
 /**
  * Call it before answering that nothing happened: a store without pods would give that answer for any cluster.

@@ -11,8 +11,8 @@ import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { SourceBackend } from '../backend.ts';
 import { type PrometheusReading, readPrometheus } from '../prometheus.ts';
-import { UnusableInputsError } from '../refresh.ts';
 import type { PrometheusSource } from '../source.ts';
+import { UnusableInputsError } from '../unusable-inputs.ts';
 
 export interface TestedSizing extends SizingTrial {
   readonly sizedAtMs: number;

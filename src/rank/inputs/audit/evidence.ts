@@ -12,7 +12,7 @@ import { clusterLabelsQuery, openTelemetryQuery, unlabeledClusterQuery } from '.
 import { type Attempt, collectPodEvidence } from './pod-evidence.ts';
 import { findUnusualClusters } from './unusual-clusters.ts';
 
-interface AuditedInputs extends CollectedInputs {
+export interface AuditedInputs extends CollectedInputs {
   readonly evidence: Evidence;
   /** The scope that the inputs were read with, including corrected label names. */
   readonly scope: QueryScope;

@@ -1,6 +1,6 @@
 import { compareText } from '../../src/base/foundation/text.ts';
-import type { ProblemKind } from '../../src/rank/cluster/problem.ts';
-import type { NodeDetail } from '../../src/show/answers/nodes.ts';
+import type { ProblemKind } from '../../src/rank/cluster/problems/problem.ts';
+import type { NodeDetail } from '../../src/show/answers/nodes/nodes.ts';
 import type { Status } from '../../src/show/answers/status.ts';
 import { makeCluster } from '../cluster.ts';
 import type { ClusterSize } from '../start-wire-server.ts';

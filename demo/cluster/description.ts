@@ -1,5 +1,5 @@
 import type { QosClass } from '../../src/base/kubelet/qos.ts';
-import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pods/pod.ts';
 import type { Curve } from './curves.ts';
 
 export interface Resources {

@@ -1,4 +1,4 @@
-import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pods/pod.ts';
 import type { DemoCluster } from './description.ts';
 
 /** A controller that owns pods, and how long it existed: from its first pod to its last. */

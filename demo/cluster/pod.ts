@@ -1,5 +1,5 @@
 import type { QosClass } from '../../src/base/kubelet/qos.ts';
-import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pods/pod.ts';
 import { type Curve, constant } from './curves.ts';
 import type {
   ContainerRole,

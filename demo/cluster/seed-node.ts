@@ -1,4 +1,4 @@
-import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pods/pod.ts';
 import { settled } from './curves.ts';
 import { caseNodes } from './demo-nodes.ts';
 import type { DemoPod } from './description.ts';

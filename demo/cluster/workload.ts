@@ -1,4 +1,4 @@
-import type { WorkloadRef } from '../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../src/rank/cluster/pods/pod.ts';
 import type { DemoPod } from './description.ts';
 import { buildPod, type ContainerSpec, type PodSpec } from './pod.ts';
 import { suffixOf } from './random.ts';

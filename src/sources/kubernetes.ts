@@ -14,7 +14,7 @@ import { type History, noHistory } from '../explain/sizing/history.ts';
 import { withEligibleRoom } from '../plan/placement/eligible-room.ts';
 import { buildSnapshot } from '../plan/review/sized-snapshot.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
-import { ownerText, workloadText } from '../rank/cluster/workload.ts';
+import { ownerText, workloadText } from '../rank/cluster/workloads/workload.ts';
 import { snapshotSettings } from '../rank/ranking/build-snapshot.ts';
 import {
   type LiveSource,

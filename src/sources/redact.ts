@@ -1,8 +1,8 @@
 import { valueAt } from '../base/foundation/maps.ts';
 import { minorVersion } from '../base/kubelet/kubelet-version.ts';
 import { statePrefix, type Taint } from '../base/kubernetes/scheduling-rules.ts';
-import type { WorkloadRef } from '../rank/cluster/pod.ts';
-import type { KeptAmounts, KeptScheduling } from '../rank/cluster/scheduling.ts';
+import type { KeptAmounts, KeptScheduling } from '../rank/cluster/nodes/scheduling.ts';
+import type { WorkloadRef } from '../rank/cluster/pods/pod.ts';
 import { inputCatalogue, inputIds } from '../rank/inputs/catalogue/catalogue.ts';
 import { countPods } from '../rank/ranking/rank-node.ts';
 import { withSignalRows } from '../rank/ranking/signal-rows.ts';

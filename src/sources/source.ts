@@ -10,7 +10,7 @@ import type { NamespaceObjects } from '../base/kubernetes/namespace-policies.ts'
 import type { PodSpecs } from '../base/kubernetes/pod-specs.ts';
 import type { PodEnd } from '../explain/incidents/pod-end.ts';
 import type { KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
-import type { Pod } from '../rank/cluster/pod.ts';
+import type { Pod } from '../rank/cluster/pods/pod.ts';
 import type { Backend } from '../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import type { SnapshotExtra } from './extras/snapshot-extra.ts';

@@ -1,15 +1,15 @@
 /** The time at which a refresh reads the store, how far the store is behind, and whether an outage has begun. */
 
 import { isUnanswered, type PrometheusError } from '../base/prometheus/failures.ts';
-import type { Pod } from '../rank/cluster/pod.ts';
+import type { Pod } from '../rank/cluster/pods/pod.ts';
+import { witnessPods } from '../rank/cluster/pods/witness-pods.ts';
 import {
   evaluationTime,
   lagProblems,
   lagSeconds,
   type StoreLag,
   storeLagOf,
-} from '../rank/cluster/store-lag.ts';
-import { witnessPods } from '../rank/cluster/witness-pods.ts';
+} from '../rank/cluster/problems/store-lag.ts';
 import { allExtraInputIds } from '../rank/inputs/catalogue/catalogue.ts';
 import {
   askNewestState,

@@ -2,11 +2,11 @@
 
 import { EvictrankError } from '../base/foundation/errors.ts';
 import { PrometheusError } from '../base/prometheus/failures.ts';
-import { clockProblems } from '../rank/cluster/clock-problems.ts';
-import { missingSeries } from '../rank/cluster/missing-series.ts';
-import { hasNoPods } from '../rank/cluster/nodes.ts';
-import { type InputProblem, problem } from '../rank/cluster/problem.ts';
-import { openTelemetryProblems, renamingProblems } from '../rank/cluster/store-problems.ts';
+import { hasNoPods } from '../rank/cluster/join/nodes.ts';
+import { clockProblems } from '../rank/cluster/problems/clock-problems.ts';
+import { missingSeries } from '../rank/cluster/problems/missing-series.ts';
+import { type InputProblem, problem } from '../rank/cluster/problems/problem.ts';
+import { openTelemetryProblems, renamingProblems } from '../rank/cluster/problems/store-problems.ts';
 import { renamedLabels } from '../rank/inputs/queries/renamed-labels.ts';
 import type { CollectedInputs } from '../rank/inputs/refresh/collect.ts';
 

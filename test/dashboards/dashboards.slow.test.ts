@@ -9,7 +9,7 @@ import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { compareText } from '../../src/base/foundation/text.ts';
 import { isDanger } from '../../src/rank/ranking/worst-signal.ts';
-import { nodeDanger } from '../../src/show/answers/nearest-threat.ts';
+import { nodeDanger } from '../../src/show/answers/signals/nearest-threat.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';

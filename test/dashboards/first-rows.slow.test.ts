@@ -5,7 +5,7 @@ import type { DemoPod } from '../../demo/cluster/description.ts';
 import { runsAt } from '../../demo/cluster/pod.ts';
 import { hourMs } from '../../demo/cluster/units.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
-import type { WorkloadRatios } from '../../src/show/answers/workload-ratios.ts';
+import type { WorkloadRatios } from '../../src/show/answers/workloads/workload-ratios.ts';
 import { type OrdinaryCluster, ordinaryWorkloadRows, type WorkloadRow } from '../ordinary/cluster.ts';
 import { type OrdinaryStore, startOrdinaryStore } from '../ordinary/prometheus.ts';
 import { ordinarySeries } from '../ordinary/series.ts';

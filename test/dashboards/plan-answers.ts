@@ -4,7 +4,7 @@ import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { mebibyte } from '../../src/base/foundation/byte-units.ts';
 import { planStatuses } from '../../src/explain/sizing/plan-entry.ts';
-import { joinKey } from '../../src/rank/cluster/keys.ts';
+import { joinKey } from '../../src/rank/cluster/names/keys.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueFlags, type ReviewJson, reviewOutput } from '../support/review.ts';

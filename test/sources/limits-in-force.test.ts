@@ -3,7 +3,7 @@ import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { DangerList } from '../../src/show/answers/dangers.ts';
+import type { DangerList } from '../../src/show/answers/incidents/dangers.ts';
 import { startSession } from '../show/cli/session.ts';
 import { clusterOf } from '../support/cluster.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { gi, hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import type { PoolList } from '../../src/show/answers/pools.ts';
+import type { PoolList } from '../../src/show/answers/pools/pools.ts';
 import { fixedMoment } from '../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 import { commandOutput, type ReviewJson } from '../support/review.ts';

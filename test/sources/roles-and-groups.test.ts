@@ -3,7 +3,7 @@ import { mi } from '../../demo/cluster/units.ts';
 import { loadConfig } from '../../src/base/config/options.ts';
 import type { KubernetesPod } from '../../src/base/kubernetes/objects.ts';
 import { isPatchable } from '../../src/explain/sizing/workload-patch.ts';
-import { objectWorkloadLookup } from '../../src/rank/cluster/owner.ts';
+import { objectWorkloadLookup } from '../../src/rank/cluster/workloads/owner.ts';
 import { findUnexportedLabels } from '../../src/show/check/workload-labels.ts';
 import { clientFor } from '../base/prometheus/settings.ts';
 import { plainScope } from '../support/plain-scope.ts';

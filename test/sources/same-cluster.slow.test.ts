@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mi } from '../../demo/cluster/units.ts';
-import type { NodeDetail, NodeList } from '../../src/show/answers/nodes.ts';
-import type { PodExplanation } from '../../src/show/answers/pod-explanation.ts';
-import type { PodList } from '../../src/show/answers/pods.ts';
+import type { NodeDetail, NodeList } from '../../src/show/answers/nodes/nodes.ts';
+import type { PodExplanation } from '../../src/show/answers/pods/pod-explanation.ts';
+import type { PodList } from '../../src/show/answers/pods/pods.ts';
 import type { Protection } from '../../src/show/answers/protection.ts';
-import type { WorkloadList } from '../../src/show/answers/workloads.ts';
+import type { WorkloadList } from '../../src/show/answers/workloads/workloads.ts';
 import { type Session, startSession } from '../show/cli/session.ts';
 import { missingBuild } from '../support/build.ts';
 import { fixedMoment } from '../support/moment.ts';

@@ -1,5 +1,5 @@
 import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql.ts';
-import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pool-figures.ts';
+import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pools/pool-figures.ts';
 import { type MetricFamily, metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { choice, idOf, layOut } from '../layout.ts';
 import { links } from '../links.ts';

@@ -1,5 +1,5 @@
 import { maxBy } from '../../../src/base/prometheus/promql.ts';
-import { nodeTraitKinds } from '../../../src/rank/cluster/problem.ts';
+import { nodeTraitKinds } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Parameters } from '../../../src/show/alerts/classic/parameters.ts';
 import { ours } from '../../../src/show/alerts/classic/promql.ts';
 import type { AlertDefinition } from '../../../src/show/alerts/classic/rule.ts';

@@ -3,10 +3,10 @@
  */
 
 import { groupBy } from '../../base/foundation/maps.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
-import { longestLookBackMs, toleratedLagMs } from '../../rank/cluster/store-lag.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { longestLookBackMs, toleratedLagMs } from '../../rank/cluster/problems/store-lag.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { UnattributedEvictions } from '../incidents/evictions.ts';

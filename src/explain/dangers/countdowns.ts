@@ -1,8 +1,8 @@
 /** Keeps the countdown of a container while its growth pauses. The hold of a rule can't do that, because it outlasts the kill. */
 import { hourMs, minuteMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { PodEnd } from '../incidents/pod-end.ts';
 import { reportedMinutes } from './end-progress.ts';

@@ -1,5 +1,5 @@
 /** An entry of the list that commands, API, page, alerts and dashboards all show. */
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { RowSignal } from '../../rank/ranking/signal-row.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

@@ -3,10 +3,10 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { count, enumerate } from '../../base/foundation/words.ts';
 import { killCause } from '../../base/kubelet/kill-cause.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
 import { endedFor } from '../incidents/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';

@@ -1,9 +1,9 @@
 /** Counts the OOM kills of the last hour, and those of this process so that `increase()` finds each one once. */
 
 import { type KillCause, killCause } from '../../base/kubelet/kill-cause.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { PodEnd } from '../incidents/pod-end.ts';
 import { recentMs } from './danger.ts';
 import { workloadOf } from './end-dangers.ts';

@@ -1,7 +1,7 @@
 /** Tracks how long nodes have been in danger, which no single snapshot shows. */
 
 import { configurableDiskSignals } from '../../base/config/disk-settings.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { trendOf } from '../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { RowSignal } from '../../rank/ranking/signal-row.ts';

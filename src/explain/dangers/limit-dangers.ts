@@ -2,9 +2,9 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { heldOf } from '../../rank/cluster/memory-limits.ts';
-import { ownerText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { heldOf } from '../../rank/cluster/pods/memory-limits.ts';
+import { ownerText } from '../../rank/cluster/workloads/workload.ts';
 import type { FoundPod, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { judgePods } from '../advice/threats/judge-pod.ts';
 import {

@@ -4,8 +4,8 @@
 
 import { compareValues } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { trendOf } from '../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

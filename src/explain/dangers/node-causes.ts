@@ -7,7 +7,7 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
-import type { LastShortage } from '../../rank/cluster/cluster.ts';
+import type { LastShortage } from '../../rank/cluster/nodes/cluster.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { SignalRow } from '../../rank/ranking/signal-row.ts';
 import { diskCulpritOf } from '../advice/causes/disk-culprit.ts';

@@ -3,8 +3,8 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { limitsSubject } from '../../rank/cluster/problem.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { limitsSubject } from '../../rank/cluster/problems/problem.ts';
 import { hasResult } from '../../rank/inputs/refresh/extras.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
 import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';

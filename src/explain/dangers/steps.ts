@@ -1,8 +1,8 @@
 /** What to do about a danger: stop its cause, safest first. */
 
-import { hasInputDoubt } from '../../rank/cluster/order-doubts.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { hasInputDoubt } from '../../rank/cluster/problems/order-doubts.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import { isRunningOut, trendOf } from '../../rank/ranking/near-eviction.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';

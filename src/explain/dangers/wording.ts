@@ -1,9 +1,9 @@
 /** The subject, the time and the pods of a danger, in the words of every output. */
 
 import { count, enumerate } from '../../base/foundation/words.ts';
-import { fullName } from '../../rank/cluster/names.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Danger, DangerTime, HitPod } from './danger.ts';
 import { lastEndMs } from './end-dangers.ts';

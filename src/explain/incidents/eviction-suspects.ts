@@ -2,7 +2,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { subtract } from '../../base/kubelet/headroom.ts';
 import type { Sample, Series } from '../../base/prometheus/client.ts';
-import { clusterOf, generationKey, joinKey } from '../../rank/cluster/keys.ts';
+import { clusterOf, generationKey, joinKey } from '../../rank/cluster/names/keys.ts';
 import type { EvictionInputs } from '../../rank/inputs/incidents/eviction-inputs.ts';
 import {
   createdLabel,

@@ -1,7 +1,7 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { type EvictionEvidence, isMemorySignal } from '../../base/kubelet/eviction-evidence.ts';
-import { clusterOf } from '../../rank/cluster/keys.ts';
-import { workloadLookup } from '../../rank/cluster/workload.ts';
+import { clusterOf } from '../../rank/cluster/names/keys.ts';
+import { workloadLookup } from '../../rank/cluster/workloads/workload.ts';
 import type { EvictionInputs } from '../../rank/inputs/incidents/eviction-inputs.ts';
 import type { HistoryGap } from '../../rank/inputs/incidents/eviction-series.ts';
 import type { Counter } from '../../rank/inputs/incidents/kubelet-restarts.ts';

@@ -1,4 +1,4 @@
-import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../rank/ranking/workload-index.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';

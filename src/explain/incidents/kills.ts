@@ -6,7 +6,7 @@ import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
 import { listContainers } from '../../base/kubelet/pod-spec.ts';
 import type { KubernetesEvent } from '../../base/kubernetes/events.ts';
 import type { KubernetesPod } from '../../base/kubernetes/objects.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import {
   killKey,

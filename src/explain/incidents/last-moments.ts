@@ -2,8 +2,8 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
-import type { PodIdentity } from '../../rank/cluster/pod-identity.ts';
-import { ownerText } from '../../rank/cluster/workload.ts';
+import type { PodIdentity } from '../../rank/cluster/pods/pod-identity.ts';
+import { ownerText } from '../../rank/cluster/workloads/workload.ts';
 import type { CloseSamples, UsageSample } from '../../rank/inputs/incidents/close-samples.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';

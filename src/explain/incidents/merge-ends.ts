@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/foundation/maps.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { EvictionHistory, UnattributedEvictions } from './evictions.ts';
 import {
   isEviction,

@@ -7,9 +7,9 @@ import { systemOomReason } from '../../base/kubelet/kill-cause.ts';
 import type { ClusterObjects } from '../../base/kubernetes/cluster-objects.ts';
 import type { KubernetesEvent } from '../../base/kubernetes/events.ts';
 import type { KubernetesPod } from '../../base/kubernetes/objects.ts';
-import { controllerNameOf } from '../../rank/cluster/generated-name.ts';
-import { objectWorkloadLookup } from '../../rank/cluster/owner.ts';
-import type { WorkloadRef } from '../../rank/cluster/pod.ts';
+import { controllerNameOf } from '../../rank/cluster/names/generated-name.ts';
+import type { WorkloadRef } from '../../rank/cluster/pods/pod.ts';
+import { objectWorkloadLookup } from '../../rank/cluster/workloads/owner.ts';
 import { type Kill, killsOfPod } from './kills.ts';
 import { type EndReport, newestFirst, type PodEnd } from './pod-end.ts';
 

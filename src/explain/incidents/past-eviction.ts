@@ -5,7 +5,7 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sentences } from '../../base/foundation/words.ts';
-import type { PodIdentity } from '../../rank/cluster/pod-identity.ts';
+import type { PodIdentity } from '../../rank/cluster/pods/pod-identity.ts';
 import type { CloseSamples } from '../../rank/inputs/incidents/close-samples.ts';
 import type { NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';

@@ -4,7 +4,7 @@ import { requestText, sentences } from '../../base/foundation/words.ts';
 import { isOwnLimitSignal } from '../../base/kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../../base/kubelet/threshold.ts';
 import type { Series } from '../../base/prometheus/client.ts';
-import { mountOf } from '../../rank/cluster/disk-and-pids.ts';
+import { mountOf } from '../../rank/cluster/pods/disk-and-pids.ts';
 import { availableField } from '../../rank/inputs/catalogue/disk-inputs.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { settingOf } from '../../rank/ranking/signal-readings.ts';

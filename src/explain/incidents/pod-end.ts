@@ -2,9 +2,9 @@ import type { EndingCause } from '../../base/kubelet/ending-cause.ts';
 import type { EvictionEvidence } from '../../base/kubelet/eviction-evidence.ts';
 import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
 import type { KubernetesPod } from '../../base/kubernetes/objects.ts';
-import type { ShortageCause } from '../../rank/cluster/cluster.ts';
-import type { WorkloadRef } from '../../rank/cluster/pod.ts';
-import { isSamePod, type PodIdentity } from '../../rank/cluster/pod-identity.ts';
+import type { ShortageCause } from '../../rank/cluster/nodes/cluster.ts';
+import type { WorkloadRef } from '../../rank/cluster/pods/pod.ts';
+import { isSamePod, type PodIdentity } from '../../rank/cluster/pods/pod-identity.ts';
 
 /** What the pod's object and its events say about an end. */
 export interface EndReport {

@@ -1,5 +1,5 @@
 /** A pod that Prometheus has not sampled is not a pod without stats: the kubelet measures more often. */
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 

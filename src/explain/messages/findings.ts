@@ -1,7 +1,7 @@
 /** Finds and explains everything about ended pods in a pasted text. */
 
 import { sentences } from '../../base/foundation/words.ts';
-import { controllerNameOf } from '../../rank/cluster/generated-name.ts';
+import { controllerNameOf } from '../../rank/cluster/names/generated-name.ts';
 import { amountOf } from './amounts.ts';
 import { noLimit, type PodFacts } from './containers.ts';
 import {

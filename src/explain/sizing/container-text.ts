@@ -1,7 +1,7 @@
 /** A pod's request is the sum over its containers, but a manifest has the amount of each. These texts name both. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import type { ContainerRequest } from '../../rank/cluster/workload-figures.ts';
+import type { ContainerRequest } from '../../rank/cluster/workloads/workload-figures.ts';
 
 const isChanged = ({ fromBytes, toBytes }: ContainerRequest): boolean => fromBytes !== toBytes;
 

@@ -3,9 +3,9 @@
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
-import { readWorkloadName, workloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import { readWorkloadName, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
 import { roundUp } from './memory-amount.ts';
 import type { Recommendation } from './recommendation.ts';

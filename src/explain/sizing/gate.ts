@@ -4,7 +4,7 @@
  */
 
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
-import type { ByHand, GateFacts, MissingEvidence } from '../../rank/cluster/workload-figures.ts';
+import type { ByHand, GateFacts, MissingEvidence } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { ByHand, GateFacts, MissingEvidence };
 

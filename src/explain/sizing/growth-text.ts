@@ -1,7 +1,7 @@
 /** What every view says about usage that keeps growing. That is a measurement, and only the owner knows whether it is a leak. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import type { LeakTrend } from '../../rank/cluster/workload-figures.ts';
+import type { LeakTrend } from '../../rank/cluster/workloads/workload-figures.ts';
 import { noteSentence } from './plan-entry.ts';
 
 export const growthStep = 'ask its owner whether it is a leak, or a cache that needs a bound or more room';

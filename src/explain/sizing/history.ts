@@ -1,8 +1,8 @@
 /** The view of the ledger at one point in time, from which recommended requests are computed. */
 
 import type { KillProof } from '../../base/kubelet/kill-cause.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
-import type { KilledContainer } from '../../rank/cluster/workload-figures.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { KilledContainer } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';

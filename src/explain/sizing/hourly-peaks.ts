@@ -1,5 +1,5 @@
 import { extend } from '../../base/foundation/objects.ts';
-import type { HourlyPeaks } from '../../rank/cluster/workload-figures.ts';
+import type { HourlyPeaks } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { HourlyPeaks };
 

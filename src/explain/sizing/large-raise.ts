@@ -6,7 +6,7 @@
  */
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import type { KilledContainer } from '../../rank/cluster/workload-figures.ts';
+import type { KilledContainer } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 

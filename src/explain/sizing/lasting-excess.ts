@@ -1,6 +1,6 @@
 /** Whether an excess over a request has lasted, and still continues. Like alerts on burn rates, it takes a long and a short window. */
 
-import type { LastingShare } from '../../rank/cluster/workload-figures.ts';
+import type { LastingShare } from '../../rank/cluster/workloads/workload-figures.ts';
 
 /** With fewer hours of data, one start of a pod would be a large share. */
 export const minHours = 5;

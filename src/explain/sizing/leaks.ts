@@ -3,7 +3,7 @@
  * grows by 60% within a week. Growth that levels off, or only returns to an earlier level, is no leak. If held memory is
  * known, it must grow too. Usage alone can't tell a leak from data that grows as fast.
  */
-import type { LeakTrend } from '../../rank/cluster/workload-figures.ts';
+import type { LeakTrend } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { LeakTrend };
 

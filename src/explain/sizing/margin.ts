@@ -6,7 +6,7 @@
  */
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import type { Margin } from '../../rank/cluster/workload-figures.ts';
+import type { Margin } from '../../rank/cluster/workloads/workload-figures.ts';
 import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
 import { roundUp } from './memory-amount.ts';
 

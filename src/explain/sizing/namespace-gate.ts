@@ -8,9 +8,9 @@ import { quantityOfBytes, quantityToNumber } from '../../base/foundation/quantit
 import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import { cgroupLimit } from '../../base/kubelet/request.ts';
 import { invalidResources } from '../../base/kubernetes/manifest-resources.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { brokenBounds, withRangeDefaults } from '../../rank/cluster/limit-ranges.ts';
-import type { InNamespace, MemoryQuota, NamespaceBounds } from '../../rank/cluster/namespace-bounds.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { brokenBounds, withRangeDefaults } from '../../rank/cluster/pods/limit-ranges.ts';
+import type { InNamespace, MemoryQuota, NamespaceBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
 
 /** A new request for the pods of a workload, or for one pod. */
 export interface Raise extends InNamespace {

@@ -5,11 +5,11 @@
 
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { statePrefix, type Taint } from '../../base/kubernetes/scheduling-rules.ts';
-import type { Node } from '../../rank/cluster/cluster.ts';
-import { largestNodeForPodBytes } from '../../rank/cluster/node-supply.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
-import { isMadeForPod } from '../../rank/cluster/pools.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
+import type { Node } from '../../rank/cluster/nodes/cluster.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { largestNodeForPodBytes } from '../../rank/cluster/pools/node-supply.ts';
+import { isMadeForPod } from '../../rank/cluster/pools/pools.ts';
+import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { GateFacts } from './gate.ts';
 
 export type NodeBounds = Pick<GateFacts, 'largestNodeBytes' | 'nodeRoomBytes'>;

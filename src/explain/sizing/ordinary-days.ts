@@ -1,6 +1,6 @@
 /** Separates the highest peak, and the OOM kills that ended it, from a workload's other days. */
 
-import type { OtherDays, RarePeak } from '../../rank/cluster/workload-figures.ts';
+import type { OtherDays, RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { higherHours, highest } from '../../rank/ledger/hour-rows.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { PastFacts, WorkloadHistory } from './history.ts';

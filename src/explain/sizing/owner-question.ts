@@ -6,7 +6,7 @@
 
 import { formatAmount, formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { sentences } from '../../base/foundation/words.ts';
-import type { RarePeak } from '../../rank/cluster/workload-figures.ts';
+import type { RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import { type LargeRaise, largeRaiseOf, type RaiseFacts } from './large-raise.ts';
 import type { Margin } from './margin.ts';

@@ -6,7 +6,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Ledger, Template, TemplateContainer } from '../../rank/ledger/ledger.ts';
 import { peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';

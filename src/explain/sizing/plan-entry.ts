@@ -1,7 +1,7 @@
 /** What the plan says about one workload. `plan/review/plan.ts` decides it, and every view shows it. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import type { PlanEntry, PlanStatus } from '../../rank/cluster/workload-figures.ts';
+import type { PlanEntry, PlanStatus } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { PlanEntry, PlanStatus };
 

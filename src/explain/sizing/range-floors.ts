@@ -3,7 +3,7 @@
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import { podTotals } from '../../base/kubelet/request.ts';
-import type { LimitRange } from '../../rank/cluster/limit-ranges.ts';
+import type { LimitRange } from '../../rank/cluster/pods/limit-ranges.ts';
 import { applySizing, type ContainerSizing } from './container-sizing.ts';
 import { memoryOf, roundUp } from './memory-amount.ts';
 

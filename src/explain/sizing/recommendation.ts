@@ -1,5 +1,5 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import type { Abstention, Confidence, SizingFacts } from '../../rank/cluster/workload-figures.ts';
+import type { Abstention, Confidence, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import {
   fitsNodes,
   isPossiblePeak,

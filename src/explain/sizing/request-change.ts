@@ -8,7 +8,7 @@ import {
   type Resources,
 } from '../../base/kubelet/pod-spec.ts';
 import { containersRequest, podRequest } from '../../base/kubelet/request.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { splitAmongContainers } from './container-split.ts';
 import { injectorOf } from './injected-containers.ts';
 import { memoryOf, roundDown, roundUp } from './memory-amount.ts';

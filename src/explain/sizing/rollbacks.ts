@@ -2,7 +2,7 @@
 
 import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { higherHours, listHours, placesWithData } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
 import type { WorkloadTemplates } from '../../rank/ledger/workloads.ts';

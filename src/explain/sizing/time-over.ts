@@ -9,8 +9,8 @@
 
 import { percentText } from '../../base/foundation/percent-text.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import type { Excess, LastingShare } from '../../rank/cluster/workload-figures.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { Excess, LastingShare } from '../../rank/cluster/workloads/workload-figures.ts';
 import { usageStepMs } from '../../rank/inputs/workloads/usage-steps.ts';
 import type { WorkloadHistory } from './history.ts';
 import type { HourlyPeaks } from './hourly-peaks.ts';

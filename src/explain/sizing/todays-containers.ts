@@ -1,9 +1,9 @@
 /** What the usage of an earlier template means for the containers that a workload has today. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import { type ContainerSizes, findSuccessors } from '../../rank/cluster/successors.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
+import { type ContainerSizes, findSuccessors } from './successors.ts';
 
 /** How the containers of one template compare with today's. */
 interface ContainerChanges {

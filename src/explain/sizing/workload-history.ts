@@ -6,8 +6,8 @@
  */
 
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
-import type { ExistenceLookup } from '../../rank/cluster/lasting-owners.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { changedRequests } from '../../rank/ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';

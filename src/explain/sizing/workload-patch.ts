@@ -1,6 +1,6 @@
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { hasRole } from '../../rank/cluster/role.ts';
+import { hasRole } from '../../rank/cluster/names/role.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 
 interface MemoryList {
   readonly memory: string;

@@ -2,8 +2,8 @@
 
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { manifestName } from '../../base/kubernetes/manifests.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
-import type { PodScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { PodScheduling, SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type HostOutcome, leastHeadroomFirst, simulateArrivals } from './host-outcome.ts';

@@ -3,8 +3,8 @@
 import { valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { LabelMap, LabelSelector, PodTerm } from '../../base/kubernetes/scheduling-rules.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { PodScheduling } from '../../rank/cluster/scheduling.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { PodScheduling } from '../../rank/cluster/nodes/scheduling.ts';
 import { labelValue, matchesSelector } from './selectors.ts';
 
 export const hostLabel = 'kubernetes.io/hostname';

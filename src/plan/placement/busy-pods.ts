@@ -1,7 +1,7 @@
 /** The week has only sums for each node. This turns what the busiest time had beyond today's pods into pods that can be placed. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import {
   type Amounts,

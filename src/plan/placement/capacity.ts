@@ -4,13 +4,13 @@ import { valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type {
   Capacity,
   ClusterCapacity,
   PoolCapacity,
   PoolVerdict,
-} from '../../rank/cluster/pool-figures.ts';
+} from '../../rank/cluster/pools/pool-figures.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { clusterPools, machinesByCluster, type Pool } from './cluster-pools.ts';
 import { failureRemedies, withPlannedRequests } from './failure-remedy.ts';

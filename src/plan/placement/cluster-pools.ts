@@ -2,9 +2,9 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { isAddedOnDemand } from '../../rank/cluster/node-supply.ts';
-import { taintText } from '../../rank/cluster/pools.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { isAddedOnDemand } from '../../rank/cluster/pools/node-supply.ts';
+import { taintText } from '../../rank/cluster/pools/pools.ts';
 import type { PastPool } from '../../rank/ledger/pool-week.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

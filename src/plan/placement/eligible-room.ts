@@ -1,7 +1,7 @@
 import { extend } from '../../base/foundation/objects.ts';
 import type { LabelMap, SchedulingRules } from '../../base/kubernetes/scheduling-rules.ts';
 import { lastingTaints, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';

@@ -3,9 +3,9 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { compareText } from '../../base/foundation/text.ts';
-import type { FailureRemedy, UnscheduledPod } from '../../rank/cluster/pool-figures.ts';
-import { ownerTextLookup } from '../../rank/cluster/workload.ts';
-import type { PlanEntry } from '../../rank/cluster/workload-figures.ts';
+import type { FailureRemedy, UnscheduledPod } from '../../rank/cluster/pools/pool-figures.ts';
+import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
+import type { PlanEntry } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Pool } from './cluster-pools.ts';
 import { isCordoned } from './node-pools.ts';

@@ -2,7 +2,7 @@
 
 import { add } from '../../base/kubelet/headroom.ts';
 import { simulateEvictions } from '../../explain/advice/simulation/simulate.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Arrivals } from './place-pods.ts';
 

@@ -2,8 +2,8 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
-import type { LargestChanges, PoolChange } from '../../rank/cluster/pool-figures.ts';
-import { ownerTextLookup } from '../../rank/cluster/workload.ts';
+import type { LargestChanges, PoolChange } from '../../rank/cluster/pools/pool-figures.ts';
+import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 

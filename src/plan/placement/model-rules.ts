@@ -2,10 +2,10 @@
 
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { arePortsInConflict } from '../../base/kubernetes/host-ports.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { poolTaints } from '../../rank/cluster/pools.ts';
-import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import { ownerTextLookup } from '../../rank/cluster/workload.ts';
+import type { SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { poolTaints } from '../../rank/cluster/pools/pools.ts';
+import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { ModelWorkload, NodeAffinity } from '../rehearsal/model.ts';
 import { hostLabel, type Member, termsAgainst } from './anti-affinity.ts';

@@ -2,9 +2,13 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { statePrefix } from '../../base/kubernetes/scheduling-rules.ts';
-import { isAddedOnDemand, largestLike, largestNodeForPodBytes } from '../../rank/cluster/node-supply.ts';
-import { isMadeForPod, karpenterLabel } from '../../rank/cluster/pools.ts';
-import type { NodeScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { NodeScheduling, SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
+import {
+  isAddedOnDemand,
+  largestLike,
+  largestNodeForPodBytes,
+} from '../../rank/cluster/pools/node-supply.ts';
+import { isMadeForPod, karpenterLabel } from '../../rank/cluster/pools/pools.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode } from './node-pools.ts';
 import { canHost, type NewPod, placePods, requestedBytes, seemsReserved } from './place-pods.ts';

@@ -7,8 +7,8 @@ import {
   type Taint,
   type Toleration,
 } from '../../base/kubernetes/scheduling-rules.ts';
-import { zoneLabel } from '../../rank/cluster/pools.ts';
-import type { NodeScheduling, PodScheduling } from '../../rank/cluster/scheduling.ts';
+import type { NodeScheduling, PodScheduling } from '../../rank/cluster/nodes/scheduling.ts';
+import { zoneLabel } from '../../rank/cluster/pools/pools.ts';
 import { matchesNodeTerm, matchesSelector } from './selectors.ts';
 
 const cordon: Taint = { key: `${statePrefix}unschedulable`, effect: 'NoSchedule' };

@@ -1,9 +1,9 @@
 /** Where the pods of lost nodes start again, and which pods are evicted there. */
 
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { isMadeForPod, taintText } from '../../rank/cluster/pools.ts';
-import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { isMadeForPod, taintText } from '../../rank/cluster/pools/pools.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {

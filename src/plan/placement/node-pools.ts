@@ -3,9 +3,9 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import type { Taint } from '../../base/kubernetes/scheduling-rules.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { isMadeForPod, type NodeTraits, poolNameOf, poolTaints } from '../../rank/cluster/pools.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { isMadeForPod, type NodeTraits, poolNameOf, poolTaints } from '../../rank/cluster/pools/pools.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { nodeObstacle, withTolerations } from './node-filters.ts';
 

@@ -2,9 +2,9 @@ import { valueAt } from '../../base/foundation/maps.ts';
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import { cgroupRequest } from '../../base/kubelet/request.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { ownerText } from '../../rank/cluster/workload.ts';
-import type { WorkloadFacts } from '../../rank/cluster/workload-facts.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { ownerText } from '../../rank/cluster/workloads/workload.ts';
+import type { WorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode, isReserved, taintGroups } from './node-pools.ts';
 

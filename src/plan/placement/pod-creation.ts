@@ -13,9 +13,9 @@ import {
   joinPolicies,
   type NamespaceObjects,
 } from '../../base/kubernetes/namespace-policies.ts';
-import { brokenBounds, withRangeDefaults } from '../../rank/cluster/limit-ranges.ts';
-import { objectWorkloadLookup } from '../../rank/cluster/owner.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import { brokenBounds, withRangeDefaults } from '../../rank/cluster/pods/limit-ranges.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { objectWorkloadLookup } from '../../rank/cluster/workloads/owner.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type Charge, type CountedPod, quotaDemands } from './quotas.ts';
 

@@ -2,7 +2,7 @@
 
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import type { BusiestTime, Capacity, CapacityWeek } from '../../rank/cluster/pool-figures.ts';
+import type { BusiestTime, Capacity, CapacityWeek } from '../../rank/cluster/pools/pool-figures.ts';
 import { emptyMoment, type PastPool, type PoolMoment, type PoolWeek } from '../../rank/ledger/pool-week.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';

@@ -16,7 +16,7 @@
  */
 
 import type { Steps } from '../../base/foundation/steps.ts';
-import type { SpareLimit } from '../../rank/cluster/pool-figures.ts';
+import type { SpareLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Pool } from './cluster-pools.ts';
 import { movingPods } from './node-loss.ts';

@@ -1,5 +1,5 @@
 /** Sums over today's nodes, and how many of them the sums of the window leave spare. */
-import { type Capacity, maxSpareNodes, type SpareLimit } from '../../rank/cluster/pool-figures.ts';
+import { type Capacity, maxSpareNodes, type SpareLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { isCordoned, isOfNode } from './node-pools.ts';
 import { lastingMoments, type Moment, podsUsage } from './pool-moments.ts';

@@ -2,9 +2,14 @@
 
 import type { Steps } from '../../base/foundation/steps.ts';
 import { advisedChange } from '../../explain/sizing/plan-entry.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { ClusterCapacity, NodeNeed, Removal, RemovalLimit } from '../../rank/cluster/pool-figures.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type {
+  ClusterCapacity,
+  NodeNeed,
+  Removal,
+  RemovalLimit,
+} from '../../rank/cluster/pools/pool-figures.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { type Change, type Changes, changesIn, memoryIn } from '../rehearsal/model.ts';
 import { rehearseRemoval } from '../rehearsal/removal.ts';
 import type { Pool } from './cluster-pools.ts';

@@ -1,8 +1,8 @@
 /** Decides whether a pool's data shows its busiest time well enough to remove nodes. */
 
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
-import type { RemovalLimit } from '../../rank/cluster/pool-figures.ts';
-import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
+import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
+import { ownerTextLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
 import type { Pool } from './cluster-pools.ts';

@@ -10,10 +10,10 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
 import { findSystemUse } from '../../explain/advice/causes/system-use.ts';
-import { largestLike } from '../../rank/cluster/node-supply.ts';
-import type { FullNode, UnscheduledPod } from '../../rank/cluster/pool-figures.ts';
-import { ownerTextLookup } from '../../rank/cluster/workload.ts';
-import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
+import { largestLike } from '../../rank/cluster/pools/node-supply.ts';
+import type { FullNode, UnscheduledPod } from '../../rank/cluster/pools/pool-figures.ts';
+import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
+import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

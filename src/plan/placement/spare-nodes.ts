@@ -3,8 +3,8 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { excessiveSystemUse } from '../../explain/advice/causes/system-use.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { maxSpareNodes, type SpareLimit } from '../../rank/cluster/pool-figures.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { maxSpareNodes, type SpareLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import { schedulingInputs } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';

@@ -1,7 +1,7 @@
 /** Names what a placement could not consider. */
 
 import { enumerate, sentences } from '../../base/foundation/words.ts';
-import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { selectsNodes } from './node-filters.ts';
 import { canHost } from './place-pods.ts';

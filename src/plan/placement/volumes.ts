@@ -8,12 +8,12 @@ import type {
   VolumeObject,
 } from '../../base/kubernetes/constraint-objects.ts';
 import type { KubernetesNode } from '../../base/kubernetes/objects.ts';
-import { type ClaimedVolume, type Constraints, dataNodesOf } from '../../rank/cluster/constraints.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { zoneLabel } from '../../rank/cluster/pools.ts';
-import type { SchedulingFacts, Volume } from '../../rank/cluster/scheduling.ts';
-import { kindOfDriver } from '../../rank/cluster/volume-drivers.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { SchedulingFacts, Volume } from '../../rank/cluster/nodes/scheduling.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { type ClaimedVolume, type Constraints, dataNodesOf } from '../../rank/cluster/pools/constraints.ts';
+import { zoneLabel } from '../../rank/cluster/pools/pools.ts';
+import { kindOfDriver } from '../../rank/cluster/pools/volume-drivers.ts';
 import type { KnownTraits } from './node-pools.ts';
 import { matchesNodeTerm } from './selectors.ts';
 

@@ -9,7 +9,7 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
-import type { RemovalLimit } from '../../rank/cluster/pool-figures.ts';
+import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import {
   type Changes,
   cpuIn,

@@ -10,7 +10,7 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
-import type { RemovalLimit } from '../../rank/cluster/pool-figures.ts';
+import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import { type DrainJudge, drainJudge, type Failure, memoryLoad } from './drain.ts';
 import { type Changes, changedPod, type ModelNode, memoryIn, type PoolModel, podsOf } from './model.ts';
 import { hostOf } from './scheduler.ts';

@@ -1,12 +1,12 @@
 /** Gives workloads their new amounts in a copy of the repository: find the place, change a candidate, render, compare. */
 
 import type { StatedRelease } from '../../base/config/release-settings.ts';
-import type { DownloadedChart } from './charts.ts';
-import { byId } from './compare.ts';
-import { renderRepository, type State } from './environments.ts';
-import { findPlaces } from './find.ts';
-import { isOfBareSidecar } from './matching-values.ts';
-import type { Reached } from './overridden.ts';
+import type { Reached } from './edits/overridden.ts';
+import { type Failure, runTrial } from './edits/trials.ts';
+import type { Programs } from './files/programs.ts';
+import type { OpenedTree, WorkingTree } from './files/working-tree.ts';
+import { findPlaces } from './finding/find.ts';
+import { isOfBareSidecar } from './finding/matching-values.ts';
 import {
   isReached,
   type Match,
@@ -15,14 +15,14 @@ import {
   type Target,
   titleOf,
   type Unplaced,
-} from './place.ts';
-import { type Pointer, pointerSearch } from './pointers.ts';
-import type { Programs } from './programs.ts';
-import { Renderer } from './render.ts';
-import { type Chain, chainsOf } from './source.ts';
-import { type Failure, runTrial } from './trials.ts';
-import type { OpenedTree, WorkingTree } from './working-tree.ts';
-import type { AmountChange, RunningWorkload } from './workload.ts';
+} from './finding/place.ts';
+import { type Pointer, pointerSearch } from './finding/pointers.ts';
+import type { AmountChange, RunningWorkload } from './finding/workload.ts';
+import type { DownloadedChart } from './rendering/charts.ts';
+import { byId } from './rendering/compare.ts';
+import { renderRepository, type State } from './rendering/environments.ts';
+import { Renderer } from './rendering/render.ts';
+import { type Chain, chainsOf } from './rendering/source.ts';
 
 export interface Outcome {
   readonly wanted: RunningWorkload;

@@ -1,12 +1,12 @@
 /** A limit that the review holds waits for a decision. A heap that the repository declares settles it. */
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import type { Tools } from './edit.ts';
-import { renderRepository } from './environments.ts';
-import { findPlaces } from './find.ts';
-import { Renderer } from './render.ts';
-import type { OpenedTree } from './working-tree.ts';
-import type { AmountChange, RunningWorkload } from './workload.ts';
+import type { OpenedTree } from './files/working-tree.ts';
+import { findPlaces } from './finding/find.ts';
+import type { AmountChange, RunningWorkload } from './finding/workload.ts';
+import { renderRepository } from './rendering/environments.ts';
+import { Renderer } from './rendering/render.ts';
 
 function heldChanges({ containers }: WorkloadReview): AmountChange[] {
   return containers.flatMap(({ name: container, limitBytes: fromBytes, doubtedLimitBytes: toBytes }) =>

@@ -15,9 +15,9 @@ import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describeFileFailure } from '../../base/foundation/files.ts';
 import { withCleanup } from '../../base/foundation/scratch-folder.ts';
-import { RepositoryError } from './limits.ts';
-import { type Programs, withCopies } from './programs.ts';
-import type { WorkingTree } from './working-tree.ts';
+import { RepositoryError } from './files/limits.ts';
+import { type Programs, withCopies } from './files/programs.ts';
+import type { WorkingTree } from './files/working-tree.ts';
 
 interface Replacement {
   readonly path: string;

@@ -2,9 +2,9 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { sentences } from '../../base/foundation/words.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
-import { kindMatcher, workloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { kindMatcher, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import { clusterFindings, type Finding, findAll } from './findings.ts';
 import { dangerOf, nameOf, type Review, unmappedClassesGap, type WorkloadReview } from './review.ts';
 

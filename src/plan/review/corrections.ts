@@ -6,8 +6,8 @@ import type { WorkloadHistory } from '../../explain/sizing/history.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import { withPodFloor, withRangeFloors } from '../../explain/sizing/range-floors.ts';
 import { type HighWaterMark, type StartEvidence, withSafeLimits } from '../../explain/sizing/start-check.ts';
-import type { BoundsLookup } from '../../rank/cluster/namespace-bounds.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { TemplateLookup } from './patch-reach.ts';
 
 /** An absent lookup = unknown. */

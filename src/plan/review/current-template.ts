@@ -3,7 +3,7 @@
 import { listContainers, type PodSpec } from '../../base/kubelet/pod-spec.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
 import { explainsRequest } from '../../explain/sizing/request-change.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 
 interface PodOfTemplate {
   readonly pod: Pod;

@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/foundation/maps.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { findCrowding } from './new-requests.ts';
 import type { ReviewPatch } from './patch-plan.ts';

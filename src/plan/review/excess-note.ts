@@ -13,7 +13,7 @@ import {
   type PlanEntry,
 } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
-import type { LastingShare } from '../../rank/cluster/workload-figures.ts';
+import type { LastingShare } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {

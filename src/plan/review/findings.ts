@@ -1,5 +1,5 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
+import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 

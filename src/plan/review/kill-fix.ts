@@ -1,7 +1,7 @@
 /** The change that ends a workload's OOM kills, if it takes `--raise-limits`. */
 
 import { fitsNodes } from '../../explain/sizing/gate.ts';
-import type { KillFix } from '../../rank/cluster/workload-figures.ts';
+import type { KillFix } from '../../rank/cluster/workloads/workload-figures.ts';
 import { containerNeedText, keptLimitText } from './kill-findings.ts';
 import { containerRequestsOf, highestBytes, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
 import { findRefused } from './raises.ts';

@@ -12,7 +12,7 @@ import {
   workloadPatch,
 } from '../../explain/sizing/workload-patch.ts';
 import { isWorthRestart } from '../../explain/sizing/worth-restart.ts';
-import type { ContainerRequest } from '../../rank/cluster/workload-figures.ts';
+import type { ContainerRequest } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { NewRequest } from './new-requests.ts';
 import type { WorkloadReview } from './review.ts';
 

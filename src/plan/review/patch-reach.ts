@@ -4,9 +4,9 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import type { WorkloadTemplate } from '../../base/kubernetes/workload-templates.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
-import type { AmountSetter, SetterLookup } from '../../rank/cluster/amount-setters.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { AmountSetter, SetterLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 
 export type TemplateLookup = (workload: WorkloadKey) => WorkloadTemplate | undefined;
 

@@ -6,7 +6,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { mayLowerLimits } from '../../explain/sizing/gate.ts';
 import type { Abstention } from '../../explain/sizing/recommendation.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Offer } from './offers.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from './patch-plan.ts';

@@ -11,7 +11,7 @@ import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/step
 import { fitsNodes } from '../../explain/sizing/gate.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { leastAdmittedBytes } from '../../explain/sizing/range-floors.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { findDependentCuts } from './dependent-cuts.ts';
 import { killFixOf, planKillFix } from './kill-fix.ts';
 import { findCrowding, isFutile } from './new-requests.ts';

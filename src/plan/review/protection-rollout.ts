@@ -10,9 +10,9 @@ import {
   raiseRequestTo,
 } from '../../explain/sizing/request-change.ts';
 import { type WorkloadPatch, workloadPatch } from '../../explain/sizing/workload-patch.ts';
-import type { BoundsLookup } from '../../rank/cluster/namespace-bounds.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';

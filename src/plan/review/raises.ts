@@ -3,7 +3,7 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { applyPodLevel, applySizing, type ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { createAdmissionGate, exceededBounds, type Raise } from '../../explain/sizing/namespace-gate.ts';
-import { noBounds } from '../../rank/cluster/namespace-bounds.ts';
+import { noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { ScopedReview } from './choice.ts';
 import type { ReviewPatch } from './patch-plan.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';

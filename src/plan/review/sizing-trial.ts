@@ -2,7 +2,7 @@
 
 import { type HourlyPeaks, summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Confidence } from '../../explain/sizing/recommendation.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 type Outcome = 'within' | 'exceeded' | 'unknown';

@@ -1,5 +1,5 @@
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { hasRole } from '../../rank/cluster/role.ts';
+import { hasRole } from '../../rank/cluster/names/role.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { idleWorkloads } from '../../rank/ranking/idle-workloads.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 

@@ -10,7 +10,7 @@ import { withMargin } from '../../explain/sizing/margin.ts';
 import { otherDaysText, rareEventText } from '../../explain/sizing/owner-question.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { timeOverText } from '../../explain/sizing/time-over.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
 import type { clusterFindings, Finding, FindingRule, nodeFindings } from './findings.ts';

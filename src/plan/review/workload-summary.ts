@@ -21,9 +21,9 @@ import {
   excessOfHours,
   peaksOverRequest,
 } from '../../explain/sizing/time-over.ts';
-import type { Cluster } from '../../rank/cluster/cluster.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pod.ts';
-import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
+import type { Cluster } from '../../rank/cluster/nodes/cluster.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { ownerTextLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
 import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

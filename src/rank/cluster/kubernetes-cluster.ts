@@ -10,15 +10,15 @@ import { podRequest } from '../../base/kubelet/request.ts';
 import type { ClusterObjects } from '../../base/kubernetes/cluster-objects.ts';
 import type { KubernetesNode, KubernetesPod } from '../../base/kubernetes/objects.ts';
 import type { NodeStats, PodStats, StatsSummary } from '../../base/kubernetes/stats-summary.ts';
-import type { Cluster, Node } from './cluster.ts';
-import { memoryVolumeBytesOf, nearLimitsInStats } from './container-memory.ts';
-import { highestOomScore } from './container-scores.ts';
-import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './disk-and-pids.ts';
-import { objectWorkloadLookup } from './owner.ts';
-import { distributionOf, platformOf } from './platform.ts';
-import { comparePods, type Pod, type WorkloadRef } from './pod.ts';
-import { classPriorities } from './priority.ts';
-import { nodeRestrictions } from './scheduling.ts';
+import type { Cluster, Node } from './nodes/cluster.ts';
+import { distributionOf, platformOf } from './nodes/platform.ts';
+import { nodeRestrictions } from './nodes/scheduling.ts';
+import { memoryVolumeBytesOf, nearLimitsInStats } from './pods/container-memory.ts';
+import { highestOomScore } from './pods/container-scores.ts';
+import { nodeDiskAndPids, notReadyStatus, podDiskAndPids, pressureConditions } from './pods/disk-and-pids.ts';
+import { comparePods, type Pod, type WorkloadRef } from './pods/pod.ts';
+import { classPriorities } from './pods/priority.ts';
+import { objectWorkloadLookup } from './workloads/owner.ts';
 
 /** A pod with its exact data from Kubernetes. */
 export interface PodResources {

@@ -3,9 +3,9 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { workloadText } from '../cluster/workload.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
+import { workloadText } from '../cluster/workloads/workload.ts';
 import type { MergedTemplate } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { isService, type Template } from './ledger.ts';

@@ -10,11 +10,11 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
-import { looksGenerated } from '../cluster/generated-name.ts';
-import type { WorkloadKey } from '../cluster/pod.ts';
-import { withRole } from '../cluster/role.ts';
-import { possibleFamilyOf } from '../cluster/run-family.ts';
-import { workloadText } from '../cluster/workload.ts';
+import { looksGenerated } from '../cluster/names/generated-name.ts';
+import { withRole } from '../cluster/names/role.ts';
+import type { WorkloadKey } from '../cluster/pods/pod.ts';
+import { possibleFamilyOf } from '../cluster/workloads/run-family.ts';
+import { workloadText } from '../cluster/workloads/workload.ts';
 import { createRowPool, type HourRow, highest, listHours, peakAt, type RowPool, raise } from './hour-rows.ts';
 import type { Template } from './ledger.ts';
 import { noteLastNode } from './ledger.ts';

@@ -1,7 +1,7 @@
 /** What the ledger drops, so that its memory is bounded. */
 
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { workloadText } from '../cluster/workload.ts';
+import { workloadText } from '../cluster/workloads/workload.ts';
 import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';

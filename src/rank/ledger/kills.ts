@@ -3,7 +3,7 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
+import { joinKey } from '../cluster/names/keys.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type Template, templateAt } from './ledger.ts';
 

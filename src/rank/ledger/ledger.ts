@@ -6,7 +6,7 @@
 import { valueAt } from '../../base/foundation/maps.ts';
 import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
-import type { WorkloadRef } from '../cluster/pod.ts';
+import type { WorkloadRef } from '../cluster/pods/pod.ts';
 import type { TotalName } from '../inputs/incidents/hour-totals.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';

@@ -2,8 +2,8 @@
 
 import { valueAt } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { NodeLife } from '../cluster/node-supply.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import type { NodeLife } from '../cluster/pools/node-supply.ts';
 
 /**
  * Each part is read only if it is needed, and fails alone.

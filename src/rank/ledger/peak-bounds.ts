@@ -4,9 +4,9 @@
  */
 
 import { type HourRange, hourAt } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { Pod } from '../cluster/pod.ts';
-import { namePrefixOf } from '../cluster/run-family.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
+import { namePrefixOf } from '../cluster/workloads/run-family.ts';
 import { higherHours, highest, listHours } from './hour-rows.ts';
 import { keyOfPod } from './pod-peaks.ts';
 

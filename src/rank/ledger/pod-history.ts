@@ -1,5 +1,5 @@
-import type { PastNodesLookup } from '../cluster/node-supply.ts';
-import type { InputProblem } from '../cluster/problem.ts';
+import type { PastNodesLookup } from '../cluster/pools/node-supply.ts';
+import type { InputProblem } from '../cluster/problems/problem.ts';
 import type { PodPeak, RunningPod } from './pod-peaks.ts';
 
 export interface Coverage {

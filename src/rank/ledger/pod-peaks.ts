@@ -1,9 +1,9 @@
 /** The peaks of one running pod. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { Pod } from '../cluster/pod.ts';
-import { requestFromSeries } from '../cluster/series-request.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
+import { requestFromSeries } from '../cluster/pods/series-request.ts';
 import { countHours, type HourRow, listHours, peakAt, placesWithData } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type NamedPods, type TemplateSpec, templateAt } from './ledger.ts';
 import { hoursAroundCreation } from './record-peaks.ts';

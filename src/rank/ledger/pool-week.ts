@@ -7,9 +7,9 @@
 import { valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../cluster/keys.ts';
-import { pastNodesLookup, poolsOfLives } from '../cluster/node-supply.ts';
-import { type NodeTraits, taintText } from '../cluster/pools.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import { pastNodesLookup, poolsOfLives } from '../cluster/pools/node-supply.ts';
+import { type NodeTraits, taintText } from '../cluster/pools/pools.ts';
 import { livesOf, type NodeHour, type NodeWeek } from './node-week.ts';
 
 /** The columns of the part `moments`. That of requests is followed by the resource. */

@@ -3,7 +3,7 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { clusterOf, podKey } from '../cluster/keys.ts';
+import { clusterOf, podKey } from '../cluster/names/keys.ts';
 import type { ColumnName } from '../inputs/ledger/ledger-columns.ts';
 import type { PeaksOfSlice, Slice } from '../inputs/ledger/peak-inputs.ts';
 import type { HourlySeries } from '../inputs/queries/hours.ts';

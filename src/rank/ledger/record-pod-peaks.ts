@@ -2,7 +2,7 @@
 
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { clusterOf, podKey } from '../cluster/keys.ts';
+import { clusterOf, podKey } from '../cluster/names/keys.ts';
 import type { HourlySeries } from '../inputs/queries/hours.ts';
 import type { LabelKeys } from '../inputs/queries/scope.ts';
 import { raise } from './hour-rows.ts';

@@ -1,5 +1,5 @@
-import { NameMap } from '../cluster/name-map.ts';
-import type { Pod } from '../cluster/pod.ts';
+import { NameMap } from '../cluster/names/name-map.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 
 /** The pods that run now, by `keyOfPod`. */
 export type RunningKeys = Pick<ReadonlySet<string>, 'has' | 'size'>;

@@ -6,10 +6,10 @@
  */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import { possibleOwnersOf } from '../cluster/generated-name.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { WorkloadKey } from '../cluster/pod.ts';
-import { ownerNameOf } from '../cluster/role.ts';
+import { possibleOwnersOf } from '../cluster/names/generated-name.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import { ownerNameOf } from '../cluster/names/role.ts';
+import type { WorkloadKey } from '../cluster/pods/pod.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { highest, listHours } from './hour-rows.ts';
 import type { Ledger, Template } from './ledger.ts';

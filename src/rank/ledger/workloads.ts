@@ -2,9 +2,9 @@
 
 import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { rolesOfSiblings } from '../cluster/role.ts';
-import { workloadText } from '../cluster/workload.ts';
+import { rolesOfSiblings } from '../cluster/names/role.ts';
+import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
+import { workloadText } from '../cluster/workloads/workload.ts';
 import { type Families, findFamilies } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';

@@ -3,7 +3,7 @@ import type { Config } from '../../base/config/options.ts';
 import { extend } from '../../base/foundation/objects.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { KubeletThresholds } from '../../base/kubernetes/kubelet-thresholds.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/nodes/cluster.ts';
 import { inputIds } from '../inputs/catalogue/catalogue.ts';
 import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';

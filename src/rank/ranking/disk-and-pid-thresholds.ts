@@ -3,9 +3,9 @@
 import { thresholdAmount } from '../../base/kubelet/headroom.ts';
 import { DEFAULT_EVICTION_HARD, switchedOff, type ThresholdValue } from '../../base/kubelet/threshold.ts';
 import { hardDiskAndPidThresholds, type KubeletLimits } from '../../base/kubernetes/kubelet-thresholds.ts';
-import type { Node } from '../cluster/cluster.ts';
-import type { NodeDiskAndPids } from '../cluster/disk-and-pids.ts';
-import type { Distribution } from '../cluster/platform.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
+import type { Distribution } from '../cluster/nodes/platform.ts';
+import type { NodeDiskAndPids } from '../cluster/pods/disk-and-pids.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 
 export interface DiskAndPidLimits extends Pick<KubeletLimits, 'diskAndPids'> {

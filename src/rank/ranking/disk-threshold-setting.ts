@@ -1,6 +1,6 @@
 import type { DiskThreshold } from '../../base/config/disk-settings.ts';
 import { DISK_AND_PID_SIGNALS, switchedOff } from '../../base/kubelet/threshold.ts';
-import type { Node } from '../cluster/cluster.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
 import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { memoryThreshold } from '../../base/kubelet/headroom.ts';
-import type { Node } from '../cluster/cluster.ts';
-import { platforms } from '../cluster/platform.ts';
-import { firstFew, type InputProblem, problem } from '../cluster/problem.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
+import { platforms } from '../cluster/nodes/platform.ts';
+import { firstFew, type InputProblem, problem } from '../cluster/problems/problem.ts';
 import { exceptionReasons } from './memory-eviction.ts';
 import type { ThresholdOf } from './node-thresholds.ts';
 

@@ -1,4 +1,4 @@
-import { workloadText } from '../cluster/workload.ts';
+import { workloadText } from '../cluster/workloads/workload.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { ScaledToZeroWorkload } from './workload-size.ts';
 

@@ -9,7 +9,7 @@ import {
   type PodScheduling,
   restrictionScheduling,
   type SchedulingFacts,
-} from '../cluster/scheduling.ts';
+} from '../cluster/nodes/scheduling.ts';
 import type { RankedNode } from './ranked-node.ts';
 import type { Snapshot } from './snapshot.ts';
 

@@ -12,7 +12,7 @@ import { soleOomScoreAdj } from '../../base/kubelet/kernel-memory.ts';
 import { type KubeletRules, rulesOfKubelet } from '../../base/kubelet/kubelet-version.ts';
 import { scoredSharedMemory } from '../../base/kubelet/memory-kinds.ts';
 import { oomScoreBytes, scoredTotalBytes } from '../../base/kubelet/oom-score.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 import type { RankedNode } from './ranked-node.ts';
 
 export interface KernelPlace {

@@ -1,5 +1,5 @@
 /** Whether a container is growing into its memory limit. The alert and its replay share this rule. */
-import { nearLimitRatio } from '../cluster/memory-limits.ts';
+import { nearLimitRatio } from '../cluster/pods/memory-limits.ts';
 
 /** Below this share of the limit, growth is not judged. */
 export const watchedRatio = 0.6;

@@ -1,5 +1,5 @@
 /** Nodes on which memory does not lead to evictions as it does on a usual Linux node. */
-import { type Platform, platforms } from '../cluster/platform.ts';
+import { type Platform, platforms } from '../cluster/nodes/platform.ts';
 
 export const memoryExceptions = ['threshold_off', ...platforms] as const;
 type MemoryException = (typeof memoryExceptions)[number];

@@ -1,8 +1,8 @@
 import type { MemoryThreshold } from '../../base/config/schemas.ts';
 import { switchedOff } from '../../base/kubelet/threshold.ts';
 import type { KubeletLimits, KubeletThresholds } from '../../base/kubernetes/kubelet-thresholds.ts';
-import type { Node } from '../cluster/cluster.ts';
-import { firstFew, type InputProblem, problem } from '../cluster/problem.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
+import { firstFew, type InputProblem, problem } from '../cluster/problems/problem.ts';
 
 /** Where a threshold comes from: the kubelet of the node, --kubelet.memory-threshold, the default of all kubelets, or the node's status. */
 export const thresholdSources = ['kubelet', 'setting', 'default', 'allocatable'] as const;

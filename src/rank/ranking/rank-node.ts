@@ -13,9 +13,9 @@ import {
   type Standing,
 } from '../../base/kubelet/rank.ts';
 import type { KubeletLimits } from '../../base/kubernetes/kubelet-thresholds.ts';
-import type { Node } from '../cluster/cluster.ts';
-import { memoryCandidates } from '../cluster/memory-candidates.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
+import { memoryCandidates } from '../cluster/pods/memory-candidates.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 import type { PodPeak } from '../ledger/pod-peaks.ts';
 import type { DiskAndPidLimits } from './disk-and-pid-thresholds.ts';
 import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './ranked-node.ts';

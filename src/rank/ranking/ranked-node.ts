@@ -2,9 +2,9 @@
 
 import type { Headroom } from '../../base/kubelet/headroom.ts';
 import type { ComparatorGroup, Standing } from '../../base/kubelet/rank.ts';
-import type { Node } from '../cluster/cluster.ts';
-import type { Pod } from '../cluster/pod.ts';
-import type { KeptScheduling } from '../cluster/scheduling.ts';
+import type { Node } from '../cluster/nodes/cluster.ts';
+import type { KeptScheduling } from '../cluster/nodes/scheduling.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
 import type { PastTrends } from './trend.ts';

@@ -7,8 +7,8 @@ import { leastFreed, type MemoryCandidate } from '../../base/kubelet/headroom.ts
 import { heldMemory } from '../../base/kubelet/memory-kinds.ts';
 import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../../base/kubelet/rank.ts';
 import { type DiskOrPidSignal, SIGNALS } from '../../base/kubelet/threshold.ts';
-import type { NodeDiskAndPids, PodDiskAndPids } from '../cluster/disk-and-pids.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { NodeDiskAndPids, PodDiskAndPids } from '../cluster/pods/disk-and-pids.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 import type { RankedPod } from './ranked-node.ts';
 import type { PodInOrder, SignalRow } from './signal-row.ts';
 

@@ -8,8 +8,8 @@ import {
   type DiskOrPidSignal,
   type ThresholdValue,
 } from '../../base/kubelet/threshold.ts';
-import type { NodeDiskAndPids } from '../cluster/disk-and-pids.ts';
-import { hasInputDoubt } from '../cluster/order-doubts.ts';
+import type { NodeDiskAndPids } from '../cluster/pods/disk-and-pids.ts';
+import { hasInputDoubt } from '../cluster/problems/order-doubts.ts';
 import type { RankedNode } from './ranked-node.ts';
 import { memoryOrder, type OrderOf, orderFor } from './signal-order.ts';
 import type { ByDiskOrPidSignal, SignalAmounts } from './signal-row.ts';

@@ -2,7 +2,7 @@
 
 import type { Standing } from '../../base/kubelet/rank.ts';
 import type { DiskOrPidSignal } from '../../base/kubelet/threshold.ts';
-import type { Pod } from '../cluster/pod.ts';
+import type { Pod } from '../cluster/pods/pod.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
 
 /** `memory.available` stands for both memory signals, which share one order. */

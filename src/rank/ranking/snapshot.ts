@@ -1,11 +1,11 @@
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
-import type { ConstraintsByCluster } from '../cluster/constraints.ts';
-import type { ClusterCapacity } from '../cluster/pool-figures.ts';
-import type { NodeTraits } from '../cluster/pools.ts';
-import type { InputProblem } from '../cluster/problem.ts';
-import type { OwnerLabels } from '../cluster/teams.ts';
-import type { WaitingPod } from '../cluster/workload-facts.ts';
-import type { Margin, PlanEntry } from '../cluster/workload-figures.ts';
+import type { ConstraintsByCluster } from '../cluster/pools/constraints.ts';
+import type { ClusterCapacity } from '../cluster/pools/pool-figures.ts';
+import type { NodeTraits } from '../cluster/pools/pools.ts';
+import type { InputProblem } from '../cluster/problems/problem.ts';
+import type { OwnerLabels } from '../cluster/workloads/teams.ts';
+import type { WaitingPod } from '../cluster/workloads/workload-facts.ts';
+import type { Margin, PlanEntry } from '../cluster/workloads/workload-figures.ts';
 import type { ExtraState } from '../inputs/refresh/extras.ts';
 import type { PoolWeek } from '../ledger/pool-week.ts';
 import type { RankedNode } from './ranked-node.ts';

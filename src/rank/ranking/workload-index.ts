@@ -1,5 +1,5 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
-import { ownerNameOf } from '../cluster/role.ts';
+import { ownerNameOf } from '../cluster/names/role.ts';
 import type { Snapshot } from './snapshot.ts';
 
 type Workloads = Snapshot['workloads'];

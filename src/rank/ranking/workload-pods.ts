@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/foundation/maps.ts';
-import { ownerText } from '../cluster/workload.ts';
+import { ownerText } from '../cluster/workloads/workload.ts';
 import type { RankedNode, RankedPod } from './ranked-node.ts';
 
 /** By `workloadText`. */

@@ -2,7 +2,7 @@
 
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
 import type { KillProof } from '../../base/kubelet/kill-cause.ts';
-import type { WorkloadKey } from '../cluster/pod.ts';
+import type { WorkloadKey } from '../cluster/pods/pod.ts';
 import type {
   Abstention,
   Confidence,
@@ -11,7 +11,7 @@ import type {
   LeakTrend,
   OtherDays,
   SizingFacts,
-} from '../cluster/workload-figures.ts';
+} from '../cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../ledger/changed-requests.ts';
 
 export interface WorkloadSummary extends WorkloadSize, WeekDetails {}

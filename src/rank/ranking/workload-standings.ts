@@ -6,9 +6,9 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { ComparatorGroup } from '../../base/kubelet/rank.ts';
-import { joinKey } from '../cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../cluster/pod.ts';
-import { ownerTextLookup, workloadText } from '../cluster/workload.ts';
+import { joinKey } from '../cluster/names/keys.ts';
+import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
+import { ownerTextLookup, workloadText } from '../cluster/workloads/workload.ts';
 import type { RankedPod } from './ranked-node.ts';
 import { allWorkloads, type Ranking, type Sizes } from './snapshot.ts';
 import type { WorkloadSummary } from './workload-size.ts';

@@ -5,12 +5,17 @@ import { hasSignal, isForMemory } from '../../explain/incidents/evictions.ts';
 import { assumedSignalCaveat } from '../../explain/incidents/history-wording.ts';
 import { rankBefore } from '../../explain/incidents/past-eviction.ts';
 import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { nodeBefore } from '../../sources/incidents/past-eviction.ts';
 import { findEndHistory } from '../../sources/incidents/series-ends.ts';
 import type { RefreshParts } from '../../sources/refresh.ts';
 import { refreshOnce } from '../../sources/refresh-once.ts';
-import { type EvictionList, type EvictionRow, evictionListOf, evictionRow } from '../answers/past.ts';
+import {
+  type EvictionList,
+  type EvictionRow,
+  evictionListOf,
+  evictionRow,
+} from '../answers/incidents/past.ts';
 import { written } from '../answers/schema.ts';
 import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
 

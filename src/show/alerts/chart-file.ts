@@ -2,7 +2,7 @@
 import { UsageError } from '../../base/foundation/errors.ts';
 import { FileError } from '../../base/foundation/file-limits.ts';
 import { parseCopiedYaml } from '../../base/foundation/yaml-documents.ts';
-import { at, isMapping, listAt, textAt } from '../../plan/repository/data.ts';
+import { at, isMapping, listAt, textAt } from '../../plan/repository/files/data.ts';
 import { type ChartValues, valuesSchema } from './chart-schema.ts';
 
 interface ChartFile {

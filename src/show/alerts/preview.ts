@@ -4,7 +4,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourMs, parseDurationMs } from '../../base/foundation/time.ts';
-import { teamOf } from '../../rank/cluster/teams.ts';
+import { teamOf } from '../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { clusterField } from '../answers/schema.ts';
 import { metrics } from '../service/metrics/catalogue.ts';

@@ -1,6 +1,6 @@
 import type { RangeQuery, Series } from '../../base/prometheus/client.ts';
 import { groupBy, labelMatcher } from '../../base/prometheus/promql.ts';
-import { podKey } from '../../rank/cluster/keys.ts';
+import { podKey } from '../../rank/cluster/names/keys.ts';
 import { containerLimitQuery, containerUsageQuery } from '../../rank/inputs/containers/container-limits.ts';
 import { askByName, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster, series } from '../../rank/inputs/queries/scope.ts';

@@ -4,8 +4,8 @@ import { dayMs, minuteMs } from '../../base/foundation/time.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { oneOf } from '../../base/prometheus/promql.ts';
 import { countdownMinutes } from '../../explain/dangers/countdowns.ts';
-import { clusterOf } from '../../rank/cluster/keys.ts';
-import { workloadLookup } from '../../rank/cluster/workload.ts';
+import { clusterOf } from '../../rank/cluster/names/keys.ts';
+import { workloadLookup } from '../../rank/cluster/workloads/workload.ts';
 import { limitsQuery } from '../../rank/inputs/containers/limit-queries.ts';
 import {
   askByName,

@@ -1,5 +1,5 @@
 import { maxBy, select } from '../../base/prometheus/promql.ts';
-import { quietKinds } from '../../rank/cluster/problem.ts';
+import { quietKinds } from '../../rank/cluster/problems/problem.ts';
 import { alertsWithoutExtras } from '../service/full-heap.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
 import type { Alert } from './alert.ts';

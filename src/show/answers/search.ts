@@ -1,6 +1,6 @@
 /** Nodes, workloads and pods by a part of their name. */
 import { z } from 'zod';
-import { searchMatcher } from '../../rank/cluster/workload-name.ts';
+import { searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { answerSchemas, cluster, clusterField, type Unwritten } from './schema.ts';
 

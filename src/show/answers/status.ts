@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { problemKinds } from '../../rank/cluster/problem.ts';
+import { problemKinds } from '../../rank/cluster/problems/problem.ts';
 import { answerSchemas, time } from './schema.ts';
 
 export const status = z

@@ -1,11 +1,11 @@
+import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
 import {
   type AllowList,
   allowListEntries,
   allowListFlag,
   allowListOf,
   withKeys,
-} from '../../rank/cluster/allow-list.ts';
-import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
+} from '../../sources/workloads/allow-list.ts';
 
 /** A common way to collect metrics, with settings that add what evictrank reads. */
 export interface Collector {

@@ -2,15 +2,15 @@
 
 import { compareText } from '../../base/foundation/text.ts';
 import { labelList } from '../../base/prometheus/promql.ts';
+import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { series } from '../../rank/inputs/queries/scope.ts';
+import { exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
 import {
   type AllowList,
   type LabeledResource,
   labeledResources,
   withKeys,
-} from '../../rank/cluster/allow-list.ts';
-import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { series } from '../../rank/inputs/queries/scope.ts';
-import { exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
+} from '../../sources/workloads/allow-list.ts';
 import { grafanaNodeLabels } from './collectors.ts';
 
 /** As Prometheus has them, such as `label_app_kubernetes_io_name`. */

@@ -1,6 +1,6 @@
 import type { Sample } from '../../base/prometheus/client.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
-import { hasNoPods } from '../../rank/cluster/nodes.ts';
+import { hasNoPods } from '../../rank/cluster/join/nodes.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../rank/inputs/catalogue/catalogue.ts';
 import { askSamples, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';

@@ -1,6 +1,6 @@
 import { minorVersion, NEWEST_MINOR } from '../../base/kubelet/kubelet-version.ts';
-import type { Node } from '../../rank/cluster/cluster.ts';
-import { firstFew } from '../../rank/cluster/problem.ts';
+import type { Node } from '../../rank/cluster/nodes/cluster.ts';
+import { firstFew } from '../../rank/cluster/problems/problem.ts';
 import type { Finding } from './findings.ts';
 
 /** Names the kubelets whose rules evictrank doesn't know yet. */

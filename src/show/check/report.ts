@@ -1,15 +1,14 @@
 import type { MemoryThreshold } from '../../base/config/schemas.ts';
-import { allowListFlag, type LabelSettings } from '../../rank/cluster/allow-list.ts';
 import { buildCluster, type JoinSettings } from '../../rank/cluster/build.ts';
-import { clockProblems } from '../../rank/cluster/clock-problems.ts';
-import type { Node } from '../../rank/cluster/cluster.ts';
-import { clusterNames } from '../../rank/cluster/names.ts';
-import { hasNoPods } from '../../rank/cluster/nodes.ts';
-import { podSpecsRemedy } from '../../rank/cluster/order-doubts.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import type { InputProblem, ProblemKind } from '../../rank/cluster/problem.ts';
-import { evaluationTime, lagProblems, lagSeconds } from '../../rank/cluster/store-lag.ts';
-import { renamingProblems } from '../../rank/cluster/store-problems.ts';
+import { hasNoPods } from '../../rank/cluster/join/nodes.ts';
+import { clusterNames } from '../../rank/cluster/names/names.ts';
+import type { Node } from '../../rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { clockProblems } from '../../rank/cluster/problems/clock-problems.ts';
+import { podSpecsRemedy } from '../../rank/cluster/problems/order-doubts.ts';
+import type { InputProblem, ProblemKind } from '../../rank/cluster/problems/problem.ts';
+import { evaluationTime, lagProblems, lagSeconds } from '../../rank/cluster/problems/store-lag.ts';
+import { renamingProblems } from '../../rank/cluster/problems/store-problems.ts';
 import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../rank/inputs/catalogue/catalogue.ts';
 import { askNewestState } from '../../rank/inputs/ledger/store-time.ts';
@@ -23,6 +22,7 @@ import { evictionProblems } from '../../rank/ranking/eviction-problems.ts';
 import { thresholdLookup, thresholdProblems } from '../../rank/ranking/node-thresholds.ts';
 import type { RefreshParts } from '../../sources/refresh.ts';
 import { measureLag } from '../../sources/store-time.ts';
+import { allowListFlag, type LabelSettings } from '../../sources/workloads/allow-list.ts';
 import { countIfRead } from './counts.ts';
 import {
   type Finding,

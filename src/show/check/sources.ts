@@ -1,7 +1,7 @@
 import type { Sample } from '../../base/prometheus/client.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
-import { joinKey, podKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { type InputId, inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
 import { askInParts, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { type LabelKeys, narrow } from '../../rank/inputs/queries/scope.ts';

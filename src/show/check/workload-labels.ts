@@ -1,7 +1,7 @@
 import type { WorkloadLabels } from '../../base/config/workload-labels.ts';
 import { enumerate } from '../../base/foundation/words.ts';
-import { type AllowList, allowListOf } from '../../rank/cluster/allow-list.ts';
 import { collectLabeledPods, exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
+import { type AllowList, allowListOf } from '../../sources/workloads/allow-list.ts';
 import { keepingExported, readExportedLabels } from './exported-labels.ts';
 import type { Finding, Probing } from './findings.ts';
 import { notChecked } from './not-checked.ts';

@@ -1,5 +1,5 @@
 import { enumerate, size } from '../../base/foundation/words.ts';
-import { fullName } from '../../rank/cluster/names.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { CommandContext } from './command-context.ts';
 

@@ -3,7 +3,7 @@ import { EvictrankError, UsageError } from '../../base/foundation/errors.ts';
 import type { Clock } from '../../base/foundation/time.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { closestName } from '../../explain/advice/names/nearest-name.ts';
-import { fullName } from '../../rank/cluster/names.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
 import { clustersIn, type FoundPod, type RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Terminal } from './terminal/terminal.ts';

@@ -4,7 +4,7 @@ import { PrometheusError } from '../../base/prometheus/failures.ts';
 import type { KillSizing } from '../../explain/advice/remedies/kill-fix.ts';
 import { sizingOfKill } from '../../explain/incidents/kill-sizing.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import { podOrWorkloadMatcher, readWorkloadName } from '../../rank/cluster/workload-name.ts';
+import { podOrWorkloadMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { type FoundEvictions, listEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findNamedEnd, type NamedEnd } from '../../sources/incidents/named-end.ts';
 import type { ExplainedEviction } from '../../sources/incidents/past-eviction.ts';
@@ -18,7 +18,7 @@ import {
   type PastEviction,
   pastEvictionOf,
   sinceOf,
-} from '../answers/past.ts';
+} from '../answers/incidents/past.ts';
 import { clusterField, written } from '../answers/schema.ts';
 import type { CommandContext } from './command-context.ts';
 import { historyContext, sourceContext } from './load-source.ts';

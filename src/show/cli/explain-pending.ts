@@ -3,8 +3,8 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { ifValid, kubectl } from '../../explain/advice/remedies/commands.ts';
-import type { WaitingPod } from '../../rank/cluster/workload-facts.ts';
-import { asPodName } from '../../rank/cluster/workload-name.ts';
+import { asPodName } from '../../rank/cluster/names/workload-name.ts';
+import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { ifPrometheusIsFound } from '../../sources/incidents/records.ts';
 import { readPendingPods } from '../../sources/pods/pending-pods.ts';

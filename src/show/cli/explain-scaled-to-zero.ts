@@ -1,8 +1,8 @@
 /** `evictrank NAMESPACE/NAME` for a workload without pods, such as a CronJob between runs. Ratio alerts name this command. */
 
-import { longestPrefix } from '../../rank/cluster/generated-name.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
-import { readWorkloadName, workloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import { readWorkloadName, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import { pageCache } from '../../sources/extras/page-cache.ts';
 import { scaledToZeroPlan } from '../../sources/extras/plan.ts';
 import { timeOver } from '../../sources/extras/time-over.ts';

@@ -1,5 +1,5 @@
 import { canHost } from '../../plan/placement/place-pods.ts';
-import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { readScheduling } from '../../sources/review/scheduling.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';

@@ -1,11 +1,11 @@
 import { type NodePool, nodePools } from '../../plan/placement/node-pools.ts';
-import { extraProblems } from '../../rank/cluster/extra-problems.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { poolNames } from '../../sources/extras/pool-facts.ts';
 import { applyExtrasOnce } from '../../sources/extras/snapshot-extra.ts';
 import type { Source, SourceOfNow } from '../../sources/source.ts';
-import type { PoolNames } from '../answers/pool-rows.ts';
+import type { PoolNames } from '../answers/pools/pool-rows.ts';
 import type { CommandContext } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';
 

@@ -1,8 +1,8 @@
 /** Reads what `alerts --preview` needs: with `--namespace` only those namespaces, unless the others can change the answer. */
 
 import { mayCutsCompete } from '../../plan/review/new-requests.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { readNeededNodes } from '../../sources/load.ts';

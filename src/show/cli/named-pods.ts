@@ -1,7 +1,7 @@
 /** Whether a running pod or workload is explained from Prometheus, which has its week, or from the kubelets, which are fresher. */
 
 import { namesWorkload } from '../../explain/advice/names/named-workload.ts';
-import { podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Loaded, PrometheusSource } from '../../sources/source.ts';

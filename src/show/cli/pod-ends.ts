@@ -1,8 +1,8 @@
 import { describeError } from '../../base/foundation/errors.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { listWorkloadEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findKills } from '../../sources/incidents/kill-list.ts';
 import type { CommandContext } from './command-context.ts';

@@ -1,7 +1,7 @@
 import type { LabelRequirement } from '../../base/kubernetes/label-selector.ts';
 import { matchesSelector } from '../../plan/placement/selectors.ts';
-import { joinKey, podKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { collectLabeledPods } from '../../rank/inputs/workloads/pod-labels.ts';
 import type { PodLabels } from '../../sources/pods/object-labels.ts';
 import type { Source } from '../../sources/source.ts';

@@ -6,9 +6,9 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { judgePod, urgencyLookup } from '../../explain/advice/threats/judge-pod.ts';
 import { comparableDistance } from '../../explain/advice/threats/threat.ts';
 import type { Basis, FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
-import type { PlaceRow } from '../answers/disk-and-pids.ts';
-import { podDanger } from '../answers/nearest-threat.ts';
-import { podOrders } from '../answers/pods.ts';
+import { podOrders } from '../answers/pods/pods.ts';
+import type { PlaceRow } from '../answers/signals/disk-and-pids.ts';
+import { podDanger } from '../answers/signals/nearest-threat.ts';
 import type { AddedColumn } from './views/ratio-table.ts';
 
 export interface PodOrder {

@@ -3,7 +3,7 @@ import packageFile from '../../../package.json' with { type: 'json' };
 import { describeError, UsageError } from '../../base/foundation/errors.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../../base/foundation/time.ts';
-import { readWorkloadName } from '../../rank/cluster/workload-name.ts';
+import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { openShiftLoginCommands, openShiftLoginText } from '../../sources/discovery/openshift.ts';
 import type { CommandContext } from './command-context.ts';
 import { checkNameLengths } from './name-length.ts';

@@ -1,7 +1,7 @@
 /** `--signal`. */
 import { Option } from 'commander';
 import { isDiskOrPidSignal } from '../../base/kubelet/threshold.ts';
-import { type SignalName, signalNamed, signalNames } from '../answers/signal-choice.ts';
+import { type SignalName, signalNamed, signalNames } from '../answers/signals/signal-choice.ts';
 
 export interface SignalOptions {
   readonly signal?: SignalName;

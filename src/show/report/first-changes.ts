@@ -7,7 +7,7 @@ import type { Finding } from '../../plan/review/findings.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { dangerOf, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
-import { fullName } from '../../rank/cluster/names.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
 import type { Report } from './report.ts';
 import { findingsOf } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';

@@ -7,9 +7,15 @@ import type { PlanTotals } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
-import { fullName } from '../../rank/cluster/names.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { boundSign, mostFreedFirst, type TeamRow, teamColumns, teamTitle } from '../answers/team-table.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import {
+  boundSign,
+  mostFreedFirst,
+  type TeamRow,
+  teamColumns,
+  teamTitle,
+} from '../answers/pools/team-table.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { freedByPlan, savedBytes } from './savings.ts';

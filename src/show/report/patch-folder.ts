@@ -5,7 +5,7 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import type { WorkloadPatch } from '../../explain/sizing/workload-patch.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { PatchSections } from './patch.ts';
 import { patchFile } from './patch-file.ts';
 import { yamlText } from './yaml-text.ts';

@@ -20,7 +20,7 @@ import {
 import { downtimeText, type RolloutNeeds, withRaisesNote } from '../../plan/review/plan-room.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { nameOf } from '../../plan/review/review.ts';
-import { isGroup } from '../../rank/cluster/role.ts';
+import { isGroup } from '../../rank/cluster/names/role.ts';
 import { type PatchSection, patchFile } from './patch-file.ts';
 import { patchReason } from './patch-reason.ts';
 import { exceptionNotes, sumsOf } from './text.ts';

@@ -2,9 +2,9 @@
 
 import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
-import type { ClusterCapacity } from '../../rank/cluster/pool-figures.ts';
-import { capacityRows } from '../answers/pool-rows.ts';
-import type { Clusters } from '../answers/pools.ts';
+import type { ClusterCapacity } from '../../rank/cluster/pools/pool-figures.ts';
+import { capacityRows } from '../answers/pools/pool-rows.ts';
+import type { Clusters } from '../answers/pools/pools.ts';
 import { monthlyText, type Price } from './price.ts';
 import type { TradeOff } from './trade-off.ts';
 import type { Trend } from './trend.ts';

@@ -1,7 +1,7 @@
 /** Freed memory saves money only while memory, and not CPU, decides the number of nodes. */
 
 import { percent } from '../../plan/review/findings.ts';
-import { knownRemoval } from '../../rank/cluster/pool-figures.ts';
+import { knownRemoval } from '../../rank/cluster/pools/pool-figures.ts';
 import { monthlyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { plannedTotals } from './scope.ts';

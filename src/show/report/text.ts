@@ -24,7 +24,7 @@ import type { NodeReview, WorkloadReview } from '../../plan/review/review.ts';
 import { nameOf } from '../../plan/review/review.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
 import { urgencyOf } from '../../plan/review/workload-findings.ts';
-import { fullName } from '../../rank/cluster/names.ts';
+import { fullName } from '../../rank/cluster/names/names.ts';
 
 export interface Column<Row> {
   readonly title: string;

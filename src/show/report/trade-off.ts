@@ -10,7 +10,7 @@ import { noRoomText } from '../../explain/advice/planner/trial.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { tryNewRequests } from '../../plan/review/new-requests.ts';
 import { planPatchSet } from '../../plan/review/patch-set.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workload.ts';
+import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 

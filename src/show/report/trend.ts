@@ -7,9 +7,9 @@ import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isOfNamespaces, type ScopedReview } from '../../plan/review/choice.ts';
 import { planReviewPatch } from '../../plan/review/patch-plan.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
-import { clusterNames } from '../../rank/cluster/names.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { clusterNames } from '../../rank/cluster/names/names.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { costAside, type Price } from './price.ts';
 
 /** Amounts are of one pod. */

@@ -5,7 +5,7 @@ import type { Logger } from '../../base/foundation/logger.ts';
 import { valueAt } from '../../base/foundation/maps.ts';
 import { finishInTurns } from '../../base/foundation/steps.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { nodeListSteps } from '../answers/nodes.ts';
+import { nodeListSteps } from '../answers/nodes/nodes.ts';
 import { encodeList } from './json-list.ts';
 import { operations } from './operations.ts';
 import { listNodes } from './routes/nodes.ts';

@@ -2,7 +2,7 @@
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { formatMoment } from '../../base/foundation/time.ts';
-import { problem } from '../../rank/cluster/problem.ts';
+import { problem } from '../../rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { countsOf } from './shared/refresh-state.ts';
 

@@ -1,7 +1,7 @@
 import type { Logger } from '../../base/foundation/logger.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
-import { withoutRepeatedClasses } from '../../rank/cluster/priority.ts';
-import type { InputProblem } from '../../rank/cluster/problem.ts';
+import { withoutRepeatedClasses } from '../../rank/cluster/pods/priority.ts';
+import type { InputProblem } from '../../rank/cluster/problems/problem.ts';
 import { noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
 import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
 

@@ -11,7 +11,7 @@ import { systemClock } from '../../base/foundation/time.ts';
 import type { QueryObserver } from '../../base/prometheus/client.ts';
 import { clientFactory } from '../../base/prometheus/http-client.ts';
 import { afterFailure } from '../../explain/dangers/alert-state.ts';
-import { clusterNames } from '../../rank/cluster/names.ts';
+import { clusterNames } from '../../rank/cluster/names/names.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
 import { queryScope } from '../../rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

@@ -3,13 +3,13 @@
 import { finishInBackground } from '../../base/foundation/background.ts';
 import { valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
+import { nodesWithCpu, schedulingWithCpu } from '../../rank/cluster/join/scheduling-series.ts';
 import {
   type PodScheduling,
   restrictionScheduling,
   type SchedulingFacts,
-} from '../../rank/cluster/scheduling.ts';
-import { nodesWithCpu, schedulingWithCpu } from '../../rank/cluster/scheduling-series.ts';
-import { ownerText, ownerTextLookup } from '../../rank/cluster/workload.ts';
+} from '../../rank/cluster/nodes/scheduling.ts';
+import { ownerText, ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
 import { collectCpu, collectNodeCpu } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';

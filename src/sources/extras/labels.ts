@@ -1,6 +1,6 @@
 /** The labels of workloads and namespaces that decide who gets an alert. */
 
-import { type LabelValues, optOutLabel } from '../../rank/cluster/teams.ts';
+import { type LabelValues, optOutLabel } from '../../rank/cluster/workloads/teams.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { createLabelReader, type LabelReader, labelMinutes } from '../workloads/owner-labels.ts';
 import { sizing } from './sizing.ts';

@@ -6,9 +6,9 @@
 import { extend } from '../../base/foundation/objects.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourAt } from '../../base/foundation/time.ts';
-import { joinKey, podKey } from '../../rank/cluster/keys.ts';
-import { isPodOf, type PodPrefixes, prefixLookup } from '../../rank/cluster/pod-prefixes.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
+import { isPodOf, type PodPrefixes, prefixLookup } from '../../rank/cluster/workloads/pod-prefixes.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../rank/inputs/workloads/page-cache.ts';

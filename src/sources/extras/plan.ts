@@ -11,7 +11,7 @@ import { type Plan, planEntries, planInSteps } from '../../plan/review/plan.ts';
 import { injectedRaiseNotes, reachNotes } from '../../plan/review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-pods.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';

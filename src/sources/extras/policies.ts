@@ -3,8 +3,8 @@
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
 import { withWitness } from '../../base/prometheus/witness.ts';
 import type { ReviewFacts } from '../../plan/review/workload-sizing.ts';
-import { settersFromSeries } from '../../rank/cluster/amount-setters.ts';
-import { boundsFromSeries } from '../../rank/cluster/namespace-bounds.ts';
+import { boundsFromSeries } from '../../rank/cluster/pods/namespace-bounds.ts';
+import { settersFromSeries } from '../../rank/cluster/workloads/amount-setters.ts';
 import { planInputIds } from '../../rank/inputs/catalogue/catalogue.ts';
 import { collectInputs } from '../../rank/inputs/refresh/collect.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';

@@ -1,7 +1,7 @@
 /** The extras that read the facts about pools. */
 
 import type { KnownTraits } from '../../plan/placement/node-pools.ts';
-import { type ConstraintsByCluster, constraintsInSeries } from '../../rank/cluster/constraints.ts';
+import { type ConstraintsByCluster, constraintsInSeries } from '../../rank/cluster/pools/constraints.ts';
 import { constraintsQuery } from '../../rank/inputs/pools/volume-queries.ts';
 import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';

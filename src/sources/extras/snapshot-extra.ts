@@ -2,10 +2,10 @@
 
 import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
 import type { Witness } from '../../base/prometheus/witness.ts';
-import type { Cluster } from '../../rank/cluster/cluster.ts';
-import { extraProblems } from '../../rank/cluster/extra-problems.ts';
-import type { FindNode } from '../../rank/cluster/nodes.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { FindNode } from '../../rank/cluster/join/nodes.ts';
+import type { Cluster } from '../../rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { createExtraRunner, type ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
 import type { Extra } from '../../rank/inputs/refresh/extras.ts';

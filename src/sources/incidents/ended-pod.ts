@@ -3,7 +3,7 @@ import { kubectl } from '../../explain/advice/remedies/commands.ts';
 import { endingTitle } from '../../explain/incidents/ending-wording.ts';
 import { lastEndOfPod } from '../../explain/incidents/last-end.ts';
 import { isScrapedEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import type { PodName } from '../../rank/cluster/pod-identity.ts';
+import type { PodName } from '../../rank/cluster/pods/pod-identity.ts';
 import type { WantedPod } from '../../rank/inputs/incidents/last-samples.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';

@@ -5,7 +5,7 @@ import { labelMatcher } from '../../base/prometheus/promql.ts';
 import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
 import { type Kill, mergeKills } from '../../explain/incidents/kills.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { withPrometheus } from '../backend.ts';
 import { partsByPrefix, prefixOfPod } from '../ledger/selection.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';

@@ -2,7 +2,7 @@
 
 import { sentences } from '../../base/foundation/words.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
-import { podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import { createShortageReader } from '../outlook/shortages.ts';

@@ -5,7 +5,7 @@ import { enumerate } from '../../base/foundation/words.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { lastEvictionOrEnd, noEvictionError } from '../../explain/incidents/last-end.ts';
 import { isEviction, isScrapedEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/workload-name.ts';
+import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import { withPrometheus } from '../backend.ts';
 import { refreshParts } from '../prometheus.ts';
 import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';

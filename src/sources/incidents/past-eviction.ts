@@ -13,8 +13,8 @@ import {
   type PastShortage,
 } from '../../explain/incidents/past-shortage.ts';
 import type { PodEnd, ScrapedEviction } from '../../explain/incidents/pod-end.ts';
-import { filesystemOf } from '../../rank/cluster/disk-and-pids.ts';
-import { podSpecsRemedy } from '../../rank/cluster/order-doubts.ts';
+import { filesystemOf } from '../../rank/cluster/pods/disk-and-pids.ts';
+import { podSpecsRemedy } from '../../rank/cluster/problems/order-doubts.ts';
 import { collectCloseSamples } from '../../rank/inputs/incidents/close-samples.ts';
 import { collectDiskHour, collectNodeHour, type NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';

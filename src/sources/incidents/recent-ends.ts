@@ -4,7 +4,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { recentMs, type WatchedSnapshot } from '../../explain/dangers/danger.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import { createShortageReader } from '../outlook/shortages.ts';

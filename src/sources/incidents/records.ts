@@ -8,7 +8,7 @@ import { count, sentences } from '../../base/foundation/words.ts';
 import { KubernetesApiError } from '../../base/kubernetes/api.ts';
 import type { EndingScope } from '../../base/kubernetes/live-endings.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
-import { asPodName } from '../../rank/cluster/workload-name.ts';
+import { asPodName } from '../../rank/cluster/names/workload-name.ts';
 import { DiscoveryError } from '../discovery/discover.ts';
 import { type PrometheusSource, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
 import { type HistoryContext, type ObjectEnds, readObjectEnds } from './object-ends.ts';

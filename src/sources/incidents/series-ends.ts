@@ -6,7 +6,7 @@ import { joinEvictions } from '../../explain/incidents/evictions.ts';
 import { endInLastSamples } from '../../explain/incidents/last-samples.ts';
 import { type EndHistory, mergeEnds } from '../../explain/incidents/merge-ends.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
-import { clusterOf } from '../../rank/cluster/keys.ts';
+import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import { collectEvictions, type EvictionQuestion } from '../../rank/inputs/incidents/eviction-inputs.ts';
 import {
   collectLastSamples,

@@ -3,8 +3,8 @@
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { labelMatcher, overRange, quoteRegex } from '../../base/prometheus/promql.ts';
-import { longestPrefix } from '../../rank/cluster/generated-name.ts';
-import { readWorkloadName } from '../../rank/cluster/workload-name.ts';
+import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
+import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';
 import { withPrometheus } from '../backend.ts';

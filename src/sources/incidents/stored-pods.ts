@@ -1,4 +1,4 @@
-import { unsupportedNames } from '../../rank/cluster/store-problems.ts';
+import { unsupportedNames } from '../../rank/cluster/problems/store-problems.ts';
 import { openTelemetryQuery } from '../../rank/inputs/audit/audit-queries.ts';
 import { inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';

@@ -1,7 +1,7 @@
 /** Notes the pods whose new peak would change the size of their workload, for read-changed-pods.ts. */
 
 import type { Steps } from '../../base/foundation/steps.ts';
-import { podKey } from '../../rank/cluster/keys.ts';
+import { podKey } from '../../rank/cluster/names/keys.ts';
 import type { HourlySeries } from '../../rank/inputs/queries/hours.ts';
 import { countHours, peakAt } from '../../rank/ledger/hour-rows.ts';
 import { windowAt } from '../../rank/ledger/ledger.ts';

@@ -1,7 +1,7 @@
 /** Reads what sizing needs in addition to the hours of the window. */
 
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
-import { existenceLookup } from '../../rank/cluster/lasting-owners.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import { existenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { forget } from '../../rank/ledger/forget.ts';

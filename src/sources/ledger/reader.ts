@@ -24,7 +24,7 @@ import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { describeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import type { History } from '../../explain/sizing/history.ts';
-import { sampledUntilMs, toleratedLagMs } from '../../rank/cluster/store-lag.ts';
+import { sampledUntilMs, toleratedLagMs } from '../../rank/cluster/problems/store-lag.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { ExtraState } from '../../rank/inputs/refresh/extras.ts';
 import { schedule } from '../../rank/inputs/refresh/schedule.ts';

@@ -2,10 +2,10 @@
 
 import type { HourRange } from '../../base/foundation/time.ts';
 import type { LeakTrend } from '../../explain/sizing/leaks.ts';
-import type { ExistenceLookup } from '../../rank/cluster/lasting-owners.ts';
-import type { PastNodesLookup } from '../../rank/cluster/node-supply.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import type { StoreLag } from '../../rank/cluster/store-lag.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import type { PastNodesLookup } from '../../rank/cluster/pools/node-supply.ts';
+import type { StoreLag } from '../../rank/cluster/problems/store-lag.ts';
+import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { podUsageSources, type UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { hoursIn } from '../../rank/ledger/hour-states.ts';

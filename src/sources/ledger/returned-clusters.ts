@@ -1,5 +1,5 @@
 /** The cursors move on while one of several clusters has no samples. If those arrive later, its past is unread. */
-import { isLagging } from '../../rank/cluster/store-lag.ts';
+import { isLagging } from '../../rank/cluster/problems/store-lag.ts';
 import type { LedgerReading, LedgerRefresh } from './reading.ts';
 
 /** Call it at each refresh. */

@@ -4,7 +4,7 @@ import { tenantOf } from '../../base/config/tenant.ts';
 import { describeError } from '../../base/foundation/errors.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { type InputProblem, problem } from '../../rank/cluster/problem.ts';
+import { type InputProblem, problem } from '../../rank/cluster/problems/problem.ts';
 import { queryScope } from '../../rank/inputs/queries/scope.ts';
 import type { Ledger } from '../../rank/ledger/ledger.ts';
 import { readWindowFile, setWindowFileAside, writeWindowFile } from './window-file.ts';

@@ -2,10 +2,10 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { namePrefixOf } from '../../rank/cluster/run-family.ts';
-import { ownerText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { namePrefixOf } from '../../rank/cluster/workloads/run-family.ts';
+import { ownerText } from '../../rank/cluster/workloads/workload.ts';
 import { chunksOf, fewNamesBytes, partsOfAll } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { type Exporter, narrow, type QueryScope } from '../../rank/inputs/queries/scope.ts';
 

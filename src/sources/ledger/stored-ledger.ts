@@ -1,7 +1,7 @@
 /** The facts of a ledger in a window file of format 2 or 3. Rows are stored next to them, in the order in which they are named here. */
 import { z } from 'zod';
 import { hourMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { HourRow } from '../../rank/ledger/hour-rows.ts';
 import { killStepsOf, recordKills } from '../../rank/ledger/kills.ts';
 import {

@@ -1,7 +1,7 @@
 import { oneOf } from '../../base/prometheus/promql.ts';
 import type { Witness } from '../../base/prometheus/witness.ts';
-import { sampledUntilMs } from '../../rank/cluster/store-lag.ts';
-import { witnessPods } from '../../rank/cluster/witness-pods.ts';
+import { witnessPods } from '../../rank/cluster/pods/witness-pods.ts';
+import { sampledUntilMs } from '../../rank/cluster/problems/store-lag.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';
 import type { LedgerReading, LedgerRefresh } from './reading.ts';
 

@@ -8,7 +8,7 @@ import type { KubernetesApi } from '../../base/kubernetes/api.ts';
 import { joinPolicies, type Policies, policyKinds } from '../../base/kubernetes/namespace-policies.ts';
 import type { ObjectKind } from '../../base/kubernetes/objects.ts';
 import { memoryOf } from '../../explain/sizing/memory-amount.ts';
-import { type BoundsLookup, noBounds } from '../../rank/cluster/namespace-bounds.ts';
+import { type BoundsLookup, noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
 import { withLiveApi } from '../kubernetes.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';
 import { listInNamespace } from './namespace-objects.ts';

@@ -2,12 +2,16 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
-import { type NodeLife, type PastNodesLookup, pastNodesLookup } from '../../rank/cluster/node-supply.ts';
-import { poolLabelsOf, traitsOf } from '../../rank/cluster/node-traits.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import {
+  type NodeLife,
+  type PastNodesLookup,
+  pastNodesLookup,
+} from '../../rank/cluster/pools/node-supply.ts';
 import { allocatableQuery, traitsQuery } from '../../rank/inputs/pools/pool-queries.ts';
 import { askHours, type HourlyQuery, type HourlySeries } from '../../rank/inputs/queries/hours.ts';
 import { livesOf, type NodeSeries, recordLife } from '../../rank/ledger/node-week.ts';
+import { poolLabelsOf, traitsOf } from './node-traits.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
 
 /** @param nodes about how many the cluster has. @throws PrometheusError */

@@ -10,10 +10,10 @@ import { finishInBackground } from '../../base/foundation/background.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs, minuteMs } from '../../base/foundation/time.ts';
 import type { Labels, Series } from '../../base/prometheus/client.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
-import { nodeFinder } from '../../rank/cluster/nodes.ts';
-import type { NodeTraits } from '../../rank/cluster/pools.ts';
-import { amountOf } from '../../rank/cluster/scheduling.ts';
+import { nodeFinder } from '../../rank/cluster/join/nodes.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import { amountOf } from '../../rank/cluster/nodes/scheduling.ts';
+import type { NodeTraits } from '../../rank/cluster/pools/pools.ts';
 import {
   allocatableQuery,
   hostsQuery,

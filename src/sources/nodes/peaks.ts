@@ -2,8 +2,8 @@
 
 import { finishInBackground } from '../../base/foundation/background.ts';
 import { type HourRange, hourMs, parseDurationMs } from '../../base/foundation/time.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { FindNode } from '../../rank/cluster/nodes.ts';
+import type { FindNode } from '../../rank/cluster/join/nodes.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { nodeUsageQueries, onFewNodes } from '../../rank/inputs/catalogue/node-peaks.ts';
 import { askHours, type HourlyQuery } from '../../rank/inputs/queries/hours.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';

@@ -2,12 +2,12 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import type { KnownTraits } from '../../plan/placement/node-pools.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
-import { poolLabelsOf, traitsOf, zoneOf } from '../../rank/cluster/node-traits.ts';
-import { zoneLabel } from '../../rank/cluster/pools.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import { zoneLabel } from '../../rank/cluster/pools/pools.ts';
 import { traitsQuery } from '../../rank/inputs/pools/pool-queries.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
+import { poolLabelsOf, traitsOf, zoneOf } from './node-traits.ts';
 
 /** Long enough that a restart of kube-state-metrics renames no pool. */
 const range = '15m';

@@ -2,7 +2,7 @@
 
 import { hourAt } from '../../base/foundation/time.ts';
 import { maxBy } from '../../base/prometheus/promql.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
 import { leastAvailableQuery } from '../../rank/inputs/catalogue/disk-inputs.ts';
 import { askHours, type HourlySeries } from '../../rank/inputs/queries/hours.ts';
 import { type QueryScope, series } from '../../rank/inputs/queries/scope.ts';

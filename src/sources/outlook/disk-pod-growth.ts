@@ -2,8 +2,8 @@
 
 import { subtract } from '../../base/kubelet/headroom.ts';
 import { oneOf } from '../../base/prometheus/promql.ts';
-import type { FastestPod } from '../../rank/cluster/disk-and-pids.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import type { FastestPod } from '../../rank/cluster/pods/disk-and-pids.ts';
 import { podDiskUsageQuery } from '../../rank/inputs/catalogue/disk-inputs.ts';
 import { askByName, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { notableDiskGrowthBytes, projectGrowth } from '../../rank/ranking/near-eviction.ts';

@@ -9,8 +9,8 @@
 import { valueAt } from '../../base/foundation/maps.ts';
 import { add, nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
-import { joinKey, podKey } from '../../rank/cluster/keys.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { containerLimitQuery, containerUsageQuery } from '../../rank/inputs/containers/container-limits.ts';
 import {
   askByName,

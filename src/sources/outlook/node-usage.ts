@@ -1,6 +1,6 @@
 import { valueAt } from '../../base/foundation/maps.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import type { FindNode } from '../../rank/cluster/nodes.ts';
+import type { FindNode } from '../../rank/cluster/join/nodes.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { nodeUsageQueries, onFewNodes } from '../../rank/inputs/catalogue/node-peaks.ts';
 import { askHistoryInParts, askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';

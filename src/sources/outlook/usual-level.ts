@@ -2,8 +2,8 @@
 
 import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
-import type { OwnedPod } from '../../rank/cluster/pod.ts';
-import { ownerNameOf } from '../../rank/cluster/role.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { OwnedPod } from '../../rank/cluster/pods/pod.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { heldQuery } from '../../rank/inputs/queries/memory-kinds.ts';
 import { inCluster, type LabelKeys, series } from '../../rank/inputs/queries/scope.ts';

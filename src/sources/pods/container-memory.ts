@@ -1,8 +1,8 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { maxBy, minBy, overRange, withLabel } from '../../base/prometheus/promql.ts';
-import type { MemoryByContainer } from '../../rank/cluster/container-memory.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { MemoryByContainer } from '../../rank/cluster/pods/container-memory.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { scopeOfName } from '../../rank/inputs/queries/lifetimes.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Loaded } from '../source.ts';

@@ -1,7 +1,7 @@
 /** The requests and limits of containers other than memory, which a new `resources` block must repeat. */
 
 import { oneOf } from '../../base/prometheus/promql.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { highest, ofContainer } from '../../rank/inputs/queries/source.ts';
 

@@ -1,5 +1,5 @@
 /** Adds the pods that have waited for a node for some time. */
-import { type WaitingPod, waitingPodsOf } from '../../rank/cluster/workload-facts.ts';
+import { type WaitingPod, waitingPodsOf } from '../../rank/cluster/workloads/workload-facts.ts';
 import { waitingQuery } from '../../rank/inputs/pools/pool-queries.ts';
 import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';

@@ -2,7 +2,7 @@
 
 import { findDangers } from '../../explain/dangers/list.ts';
 import { mayBeSamePod, type PodEnd } from '../../explain/incidents/pod-end.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { nextPodOf, rowOf } from '../../rank/ranking/signal-row.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

@@ -3,7 +3,7 @@
 import { describeError, EvictrankError } from '../../base/foundation/errors.ts';
 import { formatDuration } from '../../base/foundation/time.ts';
 import { specsOfPods } from '../../base/kubernetes/pod-specs.ts';
-import { toleratedLagMs } from '../../rank/cluster/store-lag.ts';
+import { toleratedLagMs } from '../../rank/cluster/problems/store-lag.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';
 import { DiscoveryError } from '../discovery/discover.ts';

@@ -1,6 +1,6 @@
 import { describeError } from '../../base/foundation/errors.ts';
 import { noSizes, withSizes } from '../../plan/review/sized-snapshot.ts';
-import { problem } from '../../rank/cluster/problem.ts';
+import { problem } from '../../rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
 /** What is left to publish if putting the results of the extras together fails, which no single extra can catch. */

@@ -5,9 +5,9 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { serviceAccountConnection } from '../../base/kubernetes/api.ts';
 import { createPodSpecWatch } from '../../base/kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
-import { extraProblems } from '../../rank/cluster/extra-problems.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import {

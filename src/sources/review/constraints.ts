@@ -2,8 +2,8 @@
 
 import { listConstraintObjects, listVolumes, podRulesOf } from '../../base/kubernetes/constraint-objects.ts';
 import { withConstraintObjects, withConstraints } from '../../plan/placement/volumes.ts';
-import { unknownConstraints } from '../../rank/cluster/constraints.ts';
-import type { SchedulingFacts } from '../../rank/cluster/scheduling.ts';
+import type { SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
+import { unknownConstraints } from '../../rank/cluster/pools/constraints.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../backend.ts';

@@ -2,7 +2,7 @@
 
 import { maxBy } from '../../base/prometheus/promql.ts';
 import type { CorrectionFacts } from '../../plan/review/corrections.ts';
-import { clusterOf, joinKey } from '../../rank/cluster/keys.ts';
+import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { containerSeries, podCgroupSeries, usageKeys } from '../../rank/inputs/queries/usage-sources.ts';
 

@@ -1,13 +1,13 @@
 import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
-import { allowListRemedy } from '../../rank/cluster/allow-list.ts';
-import { extraProblems } from '../../rank/cluster/extra-problems.ts';
-import type { ClusterCapacity } from '../../rank/cluster/pool-figures.ts';
+import type { ClusterCapacity } from '../../rank/cluster/pools/pool-figures.ts';
+import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { poolNames } from '../extras/pool-facts.ts';
 import { applyExtras } from '../extras/snapshot-extra.ts';
 import { type KnownEvictions, pools, removableNodes } from '../pools/capacity-extras.ts';
 import { nodeEvictions } from '../pools/pool-evictions.ts';
+import { allowListRemedy } from '../workloads/allow-list.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
 
 interface ReportFacts {

@@ -4,10 +4,10 @@ import { type History, noWorkloadHistory, type WorkloadHistory } from '../../exp
 import { buildFacts } from '../../plan/review/facts.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-pods.ts';
 import { noFacts, type ReviewFacts } from '../../plan/review/workload-sizing.ts';
-import { extraProblems } from '../../rank/cluster/extra-problems.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
-import { joinWorkloadFacts } from '../../rank/cluster/workload-facts.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { joinWorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { collectReviewInputs } from '../../rank/inputs/refresh/collect.ts';

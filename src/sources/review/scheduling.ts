@@ -1,5 +1,5 @@
-import { objectScheduling, type SchedulingFacts } from '../../rank/cluster/scheduling.ts';
-import { schedulingWithCpu } from '../../rank/cluster/scheduling-series.ts';
+import { schedulingWithCpu } from '../../rank/cluster/join/scheduling-series.ts';
+import { objectScheduling, type SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import { collectCpu } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
 import { createNodeWeek } from '../../rank/ledger/node-week.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';

@@ -1,7 +1,7 @@
 import { EvictrankError } from '../../base/foundation/errors.ts';
 import { listTemplates, templatePaths } from '../../base/kubernetes/workload-templates.ts';
 import type { TemplateLookup } from '../../plan/review/patch-reach.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { withLiveApi } from '../kubernetes.ts';
 import type { Source, SourceContext } from '../source.ts';
 

@@ -5,9 +5,9 @@
 import { z } from 'zod';
 import { quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
-import type { Node } from '../../rank/cluster/cluster.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
-import { problemKinds } from '../../rank/cluster/problem.ts';
+import type { Node } from '../../rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { problemKinds } from '../../rank/cluster/problems/problem.ts';
 import type { PodPeak } from '../../rank/ledger/pod-peaks.ts';
 import { countPods, rankNode } from '../../rank/ranking/rank-node.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';

@@ -2,7 +2,7 @@
 
 import { extend } from '../../base/foundation/objects.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';

@@ -2,7 +2,7 @@
 
 import { nullForUnknown } from '../../base/foundation/json.ts';
 import { extend } from '../../base/foundation/objects.ts';
-import type { Pod } from '../../rank/cluster/pod.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { SavedNode, SavedSnapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSize } from '../../rank/ranking/workload-size.ts';

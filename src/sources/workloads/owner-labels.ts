@@ -1,10 +1,9 @@
 import { NotFoundError } from '../../base/foundation/errors.ts';
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { allowListRemedy } from '../../rank/cluster/allow-list.ts';
-import { clusterOf, joinKey, podKey } from '../../rank/cluster/keys.ts';
-import type { LabelValues } from '../../rank/cluster/teams.ts';
-import { commonestValue } from '../../rank/cluster/teams.ts';
-import { ownerTextLookup, workloadText } from '../../rank/cluster/workload.ts';
+import { clusterOf, joinKey, podKey } from '../../rank/cluster/names/keys.ts';
+import type { LabelValues } from '../../rank/cluster/workloads/teams.ts';
+import { commonestValue } from '../../rank/cluster/workloads/teams.ts';
+import { ownerTextLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Backend, Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { maxObjectsByName } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { LabelQuestion } from '../../rank/inputs/workloads/pod-labels.ts';
@@ -13,6 +12,7 @@ import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
+import { allowListRemedy } from './allow-list.ts';
 import { createPastLabelReader, type PastWorkload } from './past-labels.ts';
 
 /** @throws PrometheusError */

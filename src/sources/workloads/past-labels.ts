@@ -3,12 +3,12 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { clusterOf, podKey } from '../../rank/cluster/keys.ts';
-import type { WorkloadKey } from '../../rank/cluster/pod.ts';
-import { prefixOf, prefixOfFamily } from '../../rank/cluster/pod-prefixes.ts';
-import { possibleFamilyOf } from '../../rank/cluster/run-family.ts';
-import { commonestValue } from '../../rank/cluster/teams.ts';
-import { workloadLookup, workloadText } from '../../rank/cluster/workload.ts';
+import { clusterOf, podKey } from '../../rank/cluster/names/keys.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { prefixOf, prefixOfFamily } from '../../rank/cluster/workloads/pod-prefixes.ts';
+import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
+import { commonestValue } from '../../rank/cluster/workloads/teams.ts';
+import { workloadLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { collectOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { askPastLabels, exportedName } from '../../rank/inputs/workloads/pod-labels.ts';

@@ -3,8 +3,8 @@
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import type { Series } from '../../base/prometheus/client.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { isPodOf, type PodPrefixes } from '../../rank/cluster/pod-prefixes.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { isPodOf, type PodPrefixes } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { StepsQuestion } from '../../rank/inputs/workloads/usage-steps.ts';

@@ -13,9 +13,9 @@ import {
   type TimeOver,
   timeOverOf,
 } from '../../explain/sizing/time-over.ts';
-import { joinKey } from '../../rank/cluster/keys.ts';
-import { prefixLookup } from '../../rank/cluster/pod-prefixes.ts';
-import { workloadText } from '../../rank/cluster/workload.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { prefixLookup } from '../../rank/cluster/workloads/pod-prefixes.ts';
+import { workloadText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import type { Node } from '../../../src/rank/cluster/cluster.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 

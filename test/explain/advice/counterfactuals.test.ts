@@ -4,8 +4,8 @@ import { parseQuantity, quantityToNumber } from '../../../src/base/foundation/qu
 import { requestText } from '../../../src/base/foundation/words.ts';
 import { findCounterfactuals } from '../../../src/explain/advice/remedies/counterfactuals.ts';
 import { buildSnapshot } from '../../../src/plan/review/sized-snapshot.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
-import { problem } from '../../../src/rank/cluster/problem.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
+import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, settings, snapshotOf, windowOf } from '../../rank/ranking/sample-snapshot.ts';

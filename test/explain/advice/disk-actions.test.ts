@@ -3,11 +3,11 @@ import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { describeWorstSignal } from '../../../src/explain/advice/nodes/signal-sentences.ts';
 import { nodeActions, podActions } from '../../../src/explain/advice/planner/actions.ts';
 import { podWarnings } from '../../../src/explain/advice/threats/pod-warnings.ts';
-import type { NodeDiskAndPids, Store } from '../../../src/rank/cluster/disk-and-pids.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { NodeDiskAndPids, Store } from '../../../src/rank/cluster/pods/disk-and-pids.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
 import { withSignalRows } from '../../../src/rank/ranking/signal-rows.ts';
-import { nodeDetailOf } from '../../../src/show/answers/nodes.ts';
+import { nodeDetailOf } from '../../../src/show/answers/nodes/nodes.ts';
 import { mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 

@@ -3,11 +3,11 @@ import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { closestPodOf } from '../../../src/explain/advice/names/named-workload.ts';
 import { limitActions } from '../../../src/explain/advice/planner/limit-actions.ts';
 import { nearestLimitDanger } from '../../../src/explain/advice/threats/near-limit.ts';
-import type { NearMemoryLimit } from '../../../src/rank/cluster/memory-limits.ts';
+import type { NearMemoryLimit } from '../../../src/rank/cluster/pods/memory-limits.ts';
 import type { FoundPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
-import { podListOf, podListParameters } from '../../../src/show/answers/pods.ts';
+import { podListOf, podListParameters } from '../../../src/show/answers/pods/pods.ts';
 import { mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
-import { nodeDanger, podDanger, podsInDanger } from '../../../src/show/answers/nearest-threat.ts';
+import { nodeDanger, podDanger, podsInDanger } from '../../../src/show/answers/signals/nearest-threat.ts';
 import { fromStored } from '../../../src/sources/snapshot-file/from-stored.ts';
 import { storedJson } from '../../../src/sources/snapshot-file/to-stored.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';

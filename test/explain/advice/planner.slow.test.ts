@@ -12,7 +12,7 @@ import type { ScrapedEviction } from '../../../src/explain/incidents/pod-end.ts'
 import type { Margin } from '../../../src/explain/sizing/margin.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import type { FoundPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';

@@ -4,7 +4,7 @@ import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { nearestThreshold } from '../../../src/base/kubelet/headroom.ts';
 import { type Protection, planProtection } from '../../../src/explain/advice/planner/protection.ts';
 import { simulateScenario } from '../../../src/explain/advice/simulation/simulate.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';

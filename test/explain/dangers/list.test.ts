@@ -5,11 +5,11 @@ import type { WatchedSnapshot } from '../../../src/explain/dangers/danger.ts';
 import { findDangers } from '../../../src/explain/dangers/list.ts';
 import { furtherSteps, stepFor } from '../../../src/explain/dangers/steps.ts';
 import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
-import { joinKey } from '../../../src/rank/cluster/keys.ts';
+import { joinKey } from '../../../src/rank/cluster/names/keys.ts';
 import { withSignalRows } from '../../../src/rank/ranking/signal-rows.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { isDanger, worstSignal } from '../../../src/rank/ranking/worst-signal.ts';
-import { dangerListOf } from '../../../src/show/answers/dangers.ts';
+import { dangerListOf } from '../../../src/show/answers/incidents/dangers.ts';
 import { podOf } from '../../rank/ranking/sample-snapshot.ts';
 import { arbitraryCluster, calmNodes, clusterWith, Mi, type NodeFacts } from './sample-clusters.ts';
 

@@ -8,7 +8,7 @@ import { silentLogger } from '../../../src/base/foundation/logger.ts';
 import { compareText } from '../../../src/base/foundation/text.ts';
 import { createPrometheusClient } from '../../../src/base/prometheus/http-client.ts';
 import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
-import type { EvictionRow, PastEviction } from '../../../src/show/answers/past.ts';
+import type { EvictionRow, PastEviction } from '../../../src/show/answers/incidents/past.ts';
 import { answerApi } from '../../../src/show/service/api.ts';
 import { createLedgerReader } from '../../../src/sources/ledger/reader.ts';
 import { createPastReader } from '../../../src/sources/past.ts';

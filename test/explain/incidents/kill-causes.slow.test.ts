@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { KillList } from '../../../src/show/answers/kills.ts';
+import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';

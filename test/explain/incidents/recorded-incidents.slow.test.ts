@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Backtest } from '../../../src/show/alerts/backtest.ts';
 import { alertsOf, defaultRuleSettings } from '../../../src/show/alerts/rules.ts';
-import type { EvictionList, PastEviction } from '../../../src/show/answers/past.ts';
+import type { EvictionList, PastEviction } from '../../../src/show/answers/incidents/past.ts';
 import { serveAt, storeServed } from '../../show/alerts/served.ts';
 import { startSession } from '../../show/cli/session.ts';
 import type { TestPrometheus } from '../../support/prometheus.ts';

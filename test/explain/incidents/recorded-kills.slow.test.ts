@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { alertsOf, defaultRuleSettings } from '../../../src/show/alerts/rules.ts';
-import type { KillList } from '../../../src/show/answers/kills.ts';
+import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
 import { serveAt, storeServed } from '../../show/alerts/served.ts';
 import { startSession } from '../../show/cli/session.ts';
 import type { TestPrometheus } from '../../support/prometheus.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { compareText } from '../../../src/base/foundation/text.ts';
 import { counterStepMs } from '../../../src/rank/inputs/incidents/eviction-inputs.ts';
-import type { EvictionRow } from '../../../src/show/answers/past.ts';
+import type { EvictionRow } from '../../../src/show/answers/incidents/past.ts';
 import { readRun, stepMs } from '../../long/real-cluster/recording.ts';
 import { worldAt } from '../../long/real-cluster/replay.ts';
 import { priorityClasses, scenarios, thresholdMib } from '../../long/real-cluster/scenarios.ts';

@@ -5,7 +5,7 @@ import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { dayMs, minuteMs } from '../../../demo/cluster/units.ts';
 import { rangeUntil, timesUntil } from '../../../src/base/prometheus/range-until.ts';
 import { collectDiskHour } from '../../../src/rank/inputs/incidents/node-hour.ts';
-import type { EvictionRow, PastEviction } from '../../../src/show/answers/past.ts';
+import type { EvictionRow, PastEviction } from '../../../src/show/answers/incidents/past.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { fixedMoment } from '../../support/moment.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { weekMs } from '../../../demo/cluster/units.ts';
-import type { KillList } from '../../../src/show/answers/kills.ts';
+import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { periodText } from '../../../src/base/foundation/words.ts';
-import { type EvictionList, evictionList, evictionListOf } from '../../../src/show/answers/past.ts';
+import { type EvictionList, evictionList, evictionListOf } from '../../../src/show/answers/incidents/past.ts';
 import { written } from '../../../src/show/answers/schema.ts';
 import { evictionListFormats } from '../../../src/show/cli/views/eviction-list.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
-import type { EvictionRow } from '../../../src/show/answers/past.ts';
+import type { EvictionRow } from '../../../src/show/answers/incidents/past.ts';
 import { collectorShapes } from '../../support/collector-shapes.ts';
 import type { TestPrometheus } from '../../support/prometheus.ts';
 import { readFullRecording } from './full-recording.ts';

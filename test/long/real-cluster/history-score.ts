@@ -1,5 +1,5 @@
 import type { Series } from '../../../src/base/prometheus/client.ts';
-import type { EvictionList, EvictionRow } from '../../../src/show/answers/past.ts';
+import type { EvictionList, EvictionRow } from '../../../src/show/answers/incidents/past.ts';
 import type { NodeRecord } from './judge.ts';
 import { type LoggedEviction, repeatsInLog } from './kubelet-log.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { findTool } from '../../../demo/tools.ts';
-import type { EvictionList, EvictionRow, PastEviction } from '../../../src/show/answers/past.ts';
+import type { EvictionList, EvictionRow, PastEviction } from '../../../src/show/answers/incidents/past.ts';
 import { stores } from '../../base/kubernetes/chart-services.ts';
 import { sendJson } from '../../base/prometheus/wire-server.ts';
 import { servedEvictions } from '../../show/alerts/served.ts';

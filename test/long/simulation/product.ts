@@ -14,10 +14,10 @@ import {
 import type { ServedSnapshot } from '../../../src/explain/dangers/alert-state.ts';
 import { podVerdict } from '../../../src/explain/dangers/pod-verdict.ts';
 import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
-import { type InputProblem, quietKinds } from '../../../src/rank/cluster/problem.ts';
-import { type DangerRow, dangerListOf } from '../../../src/show/answers/dangers.ts';
-import type { NodeRow } from '../../../src/show/answers/nodes.ts';
-import { workloadListOf } from '../../../src/show/answers/workloads.ts';
+import { type InputProblem, quietKinds } from '../../../src/rank/cluster/problems/problem.ts';
+import { type DangerRow, dangerListOf } from '../../../src/show/answers/incidents/dangers.ts';
+import type { NodeRow } from '../../../src/show/answers/nodes/nodes.ts';
+import { workloadListOf } from '../../../src/show/answers/workloads/workloads.ts';
 import { answerApi } from '../../../src/show/service/api.ts';
 import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { createRefreshLoop } from '../../../src/show/service/refresh-loop.ts';

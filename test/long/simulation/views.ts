@@ -1,5 +1,5 @@
 /** What the command, the API and the gauges say about the same subjects, in words that can be compared. */
-import type { DangerRow } from '../../../src/show/answers/dangers.ts';
+import type { DangerRow } from '../../../src/show/answers/incidents/dangers.ts';
 import type { Topic } from './excuses.ts';
 
 /** Such as `verdict of pod api-0` → `safe`. A view has only the statements that it can make. */

@@ -4,7 +4,7 @@ import {
   admitWorkloads,
   type WantedWorkload,
 } from '../../../src/plan/placement/admission.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 
 const admitWorkload = (all: Parameters<typeof admitWorkloads>[0], one: WantedWorkload) =>

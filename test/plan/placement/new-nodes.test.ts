@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { newNodeCheck } from '../../../src/plan/placement/new-nodes.ts';
-import { restrictionScheduling } from '../../../src/rank/cluster/scheduling.ts';
+import { restrictionScheduling } from '../../../src/rank/cluster/nodes/scheduling.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 
 const gi = 2 ** 30;

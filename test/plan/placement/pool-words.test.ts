@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { gibibyte } from '../../../src/base/foundation/byte-units.ts';
-import type { PoolCapacity } from '../../../src/rank/cluster/pool-figures.ts';
-import { capacityRows } from '../../../src/show/answers/pool-rows.ts';
-import { poolTable, tableNotes } from '../../../src/show/answers/pool-table.ts';
-import { type Clusters, poolList } from '../../../src/show/answers/pools.ts';
+import type { PoolCapacity } from '../../../src/rank/cluster/pools/pool-figures.ts';
+import { capacityRows } from '../../../src/show/answers/pools/pool-rows.ts';
+import { poolTable, tableNotes } from '../../../src/show/answers/pools/pool-table.ts';
+import { type Clusters, poolList } from '../../../src/show/answers/pools/pools.ts';
 import { written } from '../../../src/show/answers/schema.ts';
 
 const atMs = Date.parse('2026-12-15T14:10:00Z');

@@ -4,12 +4,12 @@ import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
 import { capacityInSteps } from '../../../src/plan/placement/capacity.ts';
 import { loseNodes } from '../../../src/plan/placement/node-loss.ts';
 import { weekFigures } from '../../../src/plan/placement/pool-moments.ts';
-import { joinKey } from '../../../src/rank/cluster/keys.ts';
-import { type NodeTraits, poolNameOf } from '../../../src/rank/cluster/pools.ts';
-import { workloadText } from '../../../src/rank/cluster/workload.ts';
+import { joinKey } from '../../../src/rank/cluster/names/keys.ts';
+import { type NodeTraits, poolNameOf } from '../../../src/rank/cluster/pools/pools.ts';
+import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
-import { capacityRows } from '../../../src/show/answers/pool-rows.ts';
-import { widePoolTable } from '../../../src/show/answers/pool-table.ts';
+import { capacityRows } from '../../../src/show/answers/pools/pool-rows.ts';
+import { widePoolTable } from '../../../src/show/answers/pools/pool-table.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { countSpareNodes } from '../../support/spare-nodes.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { changedRequests } from '../../../src/rank/ledger/changed-requests.ts';
 import { createRowPool, raise } from '../../../src/rank/ledger/hour-rows.ts';
 import type { Life, Template } from '../../../src/rank/ledger/ledger.ts';

@@ -4,12 +4,12 @@ import { KubernetesApiError } from '../../../src/base/kubernetes/api.ts';
 import { listConstraintObjects } from '../../../src/base/kubernetes/constraint-objects.ts';
 import { loseNodes } from '../../../src/plan/placement/node-loss.ts';
 import { withConstraintObjects, withConstraints } from '../../../src/plan/placement/volumes.ts';
+import { restrictionScheduling } from '../../../src/rank/cluster/nodes/scheduling.ts';
 import {
   type Constraints,
   constraintsInSeries,
   unknownConstraints,
-} from '../../../src/rank/cluster/constraints.ts';
-import { restrictionScheduling } from '../../../src/rank/cluster/scheduling.ts';
+} from '../../../src/rank/cluster/pools/constraints.ts';
 import { plainScope } from '../../support/plain-scope.ts';
 import { nodesOf, type SampleNode, sample } from './sample-pools.ts';
 

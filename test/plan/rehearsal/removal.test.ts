@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
 import { spareCounter } from '../../../src/plan/placement/spare-nodes.ts';
-import { zoneOf } from '../../../src/rank/cluster/node-traits.ts';
+import { zoneOf } from '../../../src/sources/nodes/node-traits.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };

@@ -9,13 +9,13 @@ import { removalsInSteps, withRemovals } from '../../../src/plan/placement/remov
 import { planEntries, planOf } from '../../../src/plan/review/plan.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import { unknownConstraints } from '../../../src/rank/cluster/constraints.ts';
-import { joinKey } from '../../../src/rank/cluster/keys.ts';
-import type { NodeTraits } from '../../../src/rank/cluster/pools.ts';
+import { joinKey } from '../../../src/rank/cluster/names/keys.ts';
+import { unknownConstraints } from '../../../src/rank/cluster/pools/constraints.ts';
+import type { NodeTraits } from '../../../src/rank/cluster/pools/pools.ts';
 import type { PoolMoment } from '../../../src/rank/ledger/pool-week.ts';
 import { withScheduling } from '../../../src/rank/ranking/kept-scheduling.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
-import { capacityRows } from '../../../src/show/answers/pool-rows.ts';
+import { capacityRows } from '../../../src/show/answers/pools/pool-rows.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { app } from '../review/sample-review.ts';
 

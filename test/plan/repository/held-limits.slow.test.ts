@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { Programs } from '../../../src/plan/repository/files/programs.ts';
+import { openWorkingTree } from '../../../src/plan/repository/files/working-tree.ts';
 import { findHeapsAboveHeldLimits } from '../../../src/plan/repository/held-limits.ts';
-import { Programs } from '../../../src/plan/repository/programs.ts';
-import { openWorkingTree } from '../../../src/plan/repository/working-tree.ts';
 import type { WorkloadReview } from '../../../src/plan/review/review.ts';
 import { deployment, repositoryWith, running } from './sample-repository.ts';
 

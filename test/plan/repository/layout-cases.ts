@@ -1,7 +1,7 @@
 /** Repositories as text, with the changes that an edit must make. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { RunningWorkload } from '../../../src/plan/repository/workload.ts';
+import type { RunningWorkload } from '../../../src/plan/repository/finding/workload.ts';
 import {
   deployment,
   filesIn,

@@ -13,10 +13,10 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { containersPatch, workloadPatch } from '../../../src/explain/sizing/workload-patch.ts';
 import { editRepository } from '../../../src/plan/repository/edit.ts';
-import { closureOf } from '../../../src/plan/repository/kustomization.ts';
-import { Programs } from '../../../src/plan/repository/programs.ts';
+import { Programs } from '../../../src/plan/repository/files/programs.ts';
+import { openWorkingTree } from '../../../src/plan/repository/files/working-tree.ts';
+import { closureOf } from '../../../src/plan/repository/rendering/kustomization.ts';
 import { diffOf, saveEdits } from '../../../src/plan/repository/save.ts';
-import { openWorkingTree } from '../../../src/plan/repository/working-tree.ts';
 import { patchFolder } from '../../../src/show/report/patch-folder.ts';
 import { obtainProgram } from '../../support/test-programs.ts';
 import {

@@ -13,12 +13,12 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { StatedRelease } from '../../../src/base/config/release-settings.ts';
-import { listDownloadedCharts } from '../../../src/plan/repository/charts.ts';
 import { editRepository } from '../../../src/plan/repository/edit.ts';
-import { Programs } from '../../../src/plan/repository/programs.ts';
+import { Programs } from '../../../src/plan/repository/files/programs.ts';
+import { openWorkingTree } from '../../../src/plan/repository/files/working-tree.ts';
+import type { RunningWorkload } from '../../../src/plan/repository/finding/workload.ts';
+import { listDownloadedCharts } from '../../../src/plan/repository/rendering/charts.ts';
 import { saveEdits } from '../../../src/plan/repository/save.ts';
-import { openWorkingTree } from '../../../src/plan/repository/working-tree.ts';
-import type { RunningWorkload } from '../../../src/plan/repository/workload.ts';
 import { missingProgram, obtainProgram } from '../../support/test-programs.ts';
 
 export const missing = missingProgram('helm') || missingProgram('kustomize');

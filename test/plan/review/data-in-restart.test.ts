@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { planOf } from '../../../src/plan/review/plan.ts';
 import { reachNotes } from '../../../src/plan/review/plan-notes.ts';
-import { unknownConstraints } from '../../../src/rank/cluster/constraints.ts';
+import { unknownConstraints } from '../../../src/rank/cluster/pools/constraints.ts';
 import { sample } from '../rehearsal/sample-pools.ts';
 
 test.each([

@@ -5,7 +5,7 @@ import { planProtection } from '../../../src/explain/advice/planner/protection.t
 import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { choiceOf } from '../../../src/show/cli/review/choice.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewMarkdown, reviewText } from '../../../src/show/cli/review/text.ts';

@@ -3,7 +3,7 @@ import { loadConfig } from '../../../src/base/config/options.ts';
 import { exceptionLookup } from '../../../src/explain/sizing/exceptions.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import { workloadListOf } from '../../../src/show/answers/workloads.ts';
+import { workloadListOf } from '../../../src/show/answers/workloads/workloads.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewMarkdown } from '../../../src/show/cli/review/text.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';

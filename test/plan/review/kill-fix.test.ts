@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
-import { workloadListOf } from '../../../src/show/answers/workloads.ts';
+import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
+import { workloadListOf } from '../../../src/show/answers/workloads/workloads.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { killed, leaking, samplePlan } from './sample-plan.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { gi, hourMs, mi } from '../../../demo/cluster/units.ts';
 import { exceededBounds, type Raise } from '../../../src/explain/sizing/namespace-gate.ts';
-import { noBounds } from '../../../src/rank/cluster/namespace-bounds.ts';
+import { noBounds } from '../../../src/rank/cluster/pods/namespace-bounds.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { clusterOf } from '../../support/cluster.ts';
 import { fixedMoment } from '../../support/moment.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { entryOf, planEntries, planOf } from '../../../src/plan/review/plan.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
-import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
+import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
 import { snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { app, mi, reviewOf } from './sample-review.ts';
 

@@ -3,7 +3,7 @@ import { listTemplates } from '../../../src/base/kubernetes/workload-templates.t
 import type { TemplateLookup } from '../../../src/plan/review/patch-reach.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { memory, mi, settings } from './sample-review.ts';

@@ -3,8 +3,8 @@ import { parseQuantity, quantityOfBytes } from '../../../src/base/foundation/qua
 import type { PodSpec } from '../../../src/base/kubelet/pod-spec.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts, type ReviewFacts } from '../../../src/plan/review/workload-sizing.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
-import { problem } from '../../../src/rank/cluster/problem.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
+import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { mi, settings } from './sample-review.ts';
 

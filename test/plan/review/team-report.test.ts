@@ -4,7 +4,7 @@ import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { type Review, reviewCapacity } from '../../../src/plan/review/review.ts';
 import { totalsOf } from '../../../src/plan/review/totals.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import { workloadListOf } from '../../../src/show/answers/workloads.ts';
+import { workloadListOf } from '../../../src/show/answers/workloads/workloads.ts';
 import { choiceOf } from '../../../src/show/cli/review/choice.ts';
 import { reviewCsv, reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewMarkdown } from '../../../src/show/cli/review/text.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../../demo/cluster/units.ts';
-import { workloadText } from '../../../src/rank/cluster/workload.ts';
+import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { prometheusSource } from '../../../src/show/cli/source-options.ts';
 import { previewPlan } from '../../../src/sources/extras/plan.ts';
 import { policies } from '../../../src/sources/extras/policies.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { joinWorkloadFacts } from '../../../src/rank/cluster/workload-facts.ts';
+import { joinWorkloadFacts } from '../../../src/rank/cluster/workloads/workload-facts.ts';
 import { type ReviewInputId, reviewInputIds } from '../../../src/rank/inputs/catalogue/catalogue.ts';
 import type { CollectedReview } from '../../../src/rank/inputs/refresh/collect.ts';
 import { podOf } from '../../rank/ranking/sample-snapshot.ts';

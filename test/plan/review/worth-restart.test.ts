@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { scoreMonth } from '../../../scripts/sizing/follow-month.ts';
 import { dueRaiseBytes } from '../../../src/explain/sizing/worth-restart.ts';
-import { requestAdviceOf } from '../../../src/show/answers/request-advice.ts';
+import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';
 import { type SampleWorkload, samplePlan } from './sample-plan.ts';

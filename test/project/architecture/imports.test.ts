@@ -143,11 +143,11 @@ describe('the structure', () => {
       { file: 'src/base/kubelet/rank.ts', target: '../config/options.ts' },
       { file: 'src/rank/ranking/snapshot.ts', target: '../../explain/sizing/gate.ts' },
       { file: 'src/sources/refresh.ts', target: '../show/cli/program.ts' },
-      { file: 'src/rank/cluster/pod.ts', target: '../../main.ts' },
+      { file: 'src/rank/cluster/pods/pod.ts', target: '../../main.ts' },
     ];
     expect(brokenImports(wrong)).toHaveLength(wrong.length);
     expect(
-      brokenImports([{ file: 'src/rank/cluster/pod.ts', target: '../../base/kubelet/rank.ts' }]),
+      brokenImports([{ file: 'src/rank/cluster/pods/pod.ts', target: '../../../base/kubelet/rank.ts' }]),
     ).toEqual([]);
     expect(strayUsers([{ file: 'src/rank/inputs/refresh/collect.ts', target: 'axios' }])).toHaveLength(1);
   });

@@ -1,7 +1,7 @@
 import type { Labels } from '../../../src/base/prometheus/client.ts';
 import { buildCluster } from '../../../src/rank/cluster/build.ts';
-import type { Cluster } from '../../../src/rank/cluster/cluster.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Cluster } from '../../../src/rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../../src/rank/inputs/catalogue/catalogue.ts';
 import type { CollectedInput, CollectedInputs } from '../../../src/rank/inputs/refresh/collect.ts';
 import { plainScope } from '../../support/plain-scope.ts';

@@ -3,7 +3,7 @@ import {
   controllerNameOf,
   looksGenerated,
   withoutUniqueEnd,
-} from '../../../src/rank/cluster/generated-name.ts';
+} from '../../../src/rank/cluster/names/generated-name.ts';
 
 it.each([
   ['api-7d9c6b5f4-x2k9z', 'api-7d9c6b5f4'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type NodeLife, pastNodesLookup } from '../../../src/rank/cluster/node-supply.ts';
+import { type NodeLife, pastNodesLookup } from '../../../src/rank/cluster/pools/node-supply.ts';
 
 type Hours = readonly [first: number, last: number];
 

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { readLiveCluster } from '../../../src/base/kubernetes/live-cluster.ts';
-import { objectWorkloadLookup } from '../../../src/rank/cluster/owner.ts';
+import { objectWorkloadLookup } from '../../../src/rank/cluster/workloads/owner.ts';
 import { startApi } from '../../base/kubernetes/kubernetes-api.ts';
 import { sendJson } from '../../base/prometheus/wire-server.ts';
 import { nodeList, statsSummary, using } from '../../show/cli/kubectl-output.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isSamePod } from '../../../src/rank/cluster/pod-identity.ts';
+import { isSamePod } from '../../../src/rank/cluster/pods/pod-identity.ts';
 
 const db = { namespace: 'shop', name: 'db-0' };
 

@@ -1,8 +1,8 @@
 // cspell:ignore flink taskmanager
 import { expect, test } from 'vitest';
 import { workloadPatch } from '../../../src/explain/sizing/workload-patch.ts';
-import { topController } from '../../../src/rank/cluster/owner.ts';
-import { workloadMatcher } from '../../../src/rank/cluster/workload-name.ts';
+import { workloadMatcher } from '../../../src/rank/cluster/names/workload-name.ts';
+import { topController } from '../../../src/rank/cluster/workloads/owner.ts';
 
 test.each([
   ['clicks-taskmanager-1-12', 'Deployment/clicks', 'clicks:taskmanager'],

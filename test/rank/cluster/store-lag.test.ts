@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lagProblems } from '../../../src/rank/cluster/store-lag.ts';
+import { lagProblems } from '../../../src/rank/cluster/problems/store-lag.ts';
 
 test('reports a cluster that still has pods, but no current samples of its nodes', () => {
   const lag = { nowMs: 600_000, newestMs: new Map([['west', 590_000]]) };

@@ -3,7 +3,7 @@ import {
   podOrWorkloadMatcher,
   searchMatcher,
   workloadMatcher,
-} from '../../../src/rank/cluster/workload-name.ts';
+} from '../../../src/rank/cluster/names/workload-name.ts';
 
 const pod = (kind: string, namespace = 'shop') => ({
   namespace,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { allowListEntries, allowListOf } from '../../../src/rank/cluster/allow-list.ts';
 import { collectors } from '../../../src/show/check/collectors.ts';
 import { keepingExported } from '../../../src/show/check/exported-labels.ts';
+import { allowListEntries, allowListOf } from '../../../src/sources/workloads/allow-list.ts';
 
 it.each(Object.values(collectors))(
   'the recipe for $name exports pools, teams and opt-outs',

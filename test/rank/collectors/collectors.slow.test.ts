@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { MemoryOrder } from '../../../src/show/answers/memory-order.ts';
+import type { MemoryOrder } from '../../../src/show/answers/signals/memory-order.ts';
 import { collectors } from '../../../src/show/check/collectors.ts';
 import type { CheckReport } from '../../../src/show/check/report.ts';
 import { type Backend, PROMETHEUS, startBackend } from '../../base/prometheus/start-prometheus.ts';

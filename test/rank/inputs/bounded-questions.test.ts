@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../../demo/cluster/pod.ts';
 import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
-import { joinWorkloadFacts } from '../../../src/rank/cluster/workload-facts.ts';
+import { joinWorkloadFacts } from '../../../src/rank/cluster/workloads/workload-facts.ts';
 import { askContainerPeaks } from '../../../src/rank/inputs/ledger/peak-inputs.ts';
 import { collectReviewInputs } from '../../../src/rank/inputs/refresh/collect.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { History } from '../../../src/explain/sizing/history.ts';
-import type { WorkloadRef } from '../../../src/rank/cluster/pod.ts';
+import type { WorkloadRef } from '../../../src/rank/cluster/pods/pod.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
 import { type AskedQuery, type Refusal, startStandIn } from './stand-in-prometheus.ts';
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { mi, minuteMs } from '../../../demo/cluster/units.ts';
-import { killListOf } from '../../../src/show/answers/kills.ts';
+import { killListOf } from '../../../src/show/answers/incidents/kills.ts';
 import { findKills } from '../../../src/sources/incidents/kill-list.ts';
 import { type KnownKills, knownKillsOf } from '../../../src/sources/incidents/known-kills.ts';
 import { ago, deployed, nowMs, service, world } from './world.ts';

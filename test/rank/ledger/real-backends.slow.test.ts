@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { History } from '../../../src/explain/sizing/history.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { podUsageSources } from '../../../src/rank/inputs/queries/usage-sources.ts';
 import type { ReaderSettings } from '../../../src/sources/ledger/reader.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';

@@ -1,5 +1,5 @@
 import type { History } from '../../../src/explain/sizing/history.ts';
-import type { OwnedPod, Pod } from '../../../src/rank/cluster/pod.ts';
+import type { OwnedPod, Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import { createLedgerReader, type ReaderSettings } from '../../../src/sources/ledger/reader.ts';
 import type { LedgerRefresh } from '../../../src/sources/ledger/reading.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';

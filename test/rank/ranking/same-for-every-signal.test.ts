@@ -8,7 +8,7 @@ import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
 import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import { type RowSignal, rowOf, unknownPods } from '../../../src/rank/ranking/signal-row.ts';
 import { withSignalRows } from '../../../src/rank/ranking/signal-rows.ts';
-import { simulateSignal } from '../../../src/show/answers/signal-simulation.ts';
+import { simulateSignal } from '../../../src/show/answers/signals/signal-simulation.ts';
 import { nodeOf, podOf, snapshotOf } from './sample-snapshot.ts';
 
 const capacity = 4000;

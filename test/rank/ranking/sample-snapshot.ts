@@ -2,8 +2,8 @@ import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { availableMemory } from '../../../src/base/kubelet/headroom.ts';
 import { type History, noHistory } from '../../../src/explain/sizing/history.ts';
 import { buildSnapshot } from '../../../src/plan/review/sized-snapshot.ts';
-import type { Node } from '../../../src/rank/cluster/cluster.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
+import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import type { SnapshotSettings } from '../../../src/rank/ranking/build-snapshot.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 

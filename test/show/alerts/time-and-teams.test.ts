@@ -4,7 +4,7 @@ import { silentLogger } from '../../../src/base/foundation/logger.ts';
 import { hourMs } from '../../../src/base/foundation/time.ts';
 import type { PrometheusClient, RangeQuery } from '../../../src/base/prometheus/client.ts';
 import { incompleteAnswer } from '../../../src/base/prometheus/witness.ts';
-import { teamOf } from '../../../src/rank/cluster/teams.ts';
+import { teamOf } from '../../../src/rank/cluster/workloads/teams.ts';
 import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { createStageTimes } from '../../../src/sources/refresh-stages.ts';

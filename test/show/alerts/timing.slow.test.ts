@@ -8,9 +8,9 @@ import {
 } from '../../../src/explain/dangers/alert-state.ts';
 import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
 import type { PlanEntry } from '../../../src/explain/sizing/plan-entry.ts';
-import type { Node } from '../../../src/rank/cluster/cluster.ts';
-import type { Pod } from '../../../src/rank/cluster/pod.ts';
-import { workloadText } from '../../../src/rank/cluster/workload.ts';
+import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
+import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
+import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
-import { workloadRatiosOf } from '../../../src/show/answers/workload-ratios.ts';
+import { workloadRatiosOf } from '../../../src/show/answers/workloads/workload-ratios.ts';
 import { ago, nowMs, service } from '../../rank/ledger/world.ts';
 import { clusterOf } from '../../support/cluster.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import type { SignalOrder } from '../../../src/show/answers/signal-order.ts';
+import type { SignalOrder } from '../../../src/show/answers/signals/signal-order.ts';
 import { startSession } from './session.ts';
 
 /** How pods, nodes, priority classes and stats of files are joined, tested through `rank`. */

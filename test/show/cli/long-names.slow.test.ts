@@ -1,6 +1,6 @@
 /** Every table of the terminal, on the ordinary cluster with each style of names. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { PodList } from '../../../src/show/answers/pods.ts';
+import type { PodList } from '../../../src/show/answers/pods/pods.ts';
 import { nameStyles } from '../../ordinary/node-names.ts';
 import { type OrdinaryStore, startOrdinaryStore } from '../../ordinary/prometheus.ts';
 import { type SessionResult, startSession } from './session.ts';

@@ -2,8 +2,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { CgroupMemory } from '../../../src/base/kubelet/kernel-memory.ts';
 import type { EvictionMeaning } from '../../../src/explain/messages/eviction-message.ts';
-import type { MemoryOrder } from '../../../src/show/answers/memory-order.ts';
-import type { PodExplanation } from '../../../src/show/answers/pod-explanation.ts';
+import type { PodExplanation } from '../../../src/show/answers/pods/pod-explanation.ts';
+import type { MemoryOrder } from '../../../src/show/answers/signals/memory-order.ts';
 import {
   caseHead,
   caseName,

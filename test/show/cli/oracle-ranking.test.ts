@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../src/base/kubelet/critical.ts';
-import type { MemoryOrder } from '../../../src/show/answers/memory-order.ts';
+import type { MemoryOrder } from '../../../src/show/answers/signals/memory-order.ts';
 import {
   caseHead,
   caseName,

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareText } from '../../../src/base/foundation/text.ts';
 import { abstentions } from '../../../src/explain/sizing/recommendation.ts';
-import { problem } from '../../../src/rank/cluster/problem.ts';
+import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { written } from '../../../src/show/answers/schema.ts';
 import { redactSnapshot } from '../../../src/sources/redact.ts';

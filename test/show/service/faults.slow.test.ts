@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
 import { findFreePort } from '../../../demo/loopback.ts';
-import type { MemoryOrder } from '../../../src/show/answers/memory-order.ts';
+import type { MemoryOrder } from '../../../src/show/answers/signals/memory-order.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import type { ServiceClient } from '../../support/service.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../../src/base/foundation/logger.ts';
-import { type InputProblem, problem } from '../../../src/rank/cluster/problem.ts';
+import { type InputProblem, problem } from '../../../src/rank/cluster/problems/problem.ts';
 import { noAnswerYet } from '../../../src/rank/inputs/refresh/extras.ts';
 import { createProblemLog } from '../../../src/show/service/problem-log.ts';
 

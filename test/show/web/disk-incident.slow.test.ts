@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { diskNode, withDiskIncident } from '../../../demo/cluster/disk-incident.ts';
-import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes.ts';
-import type { PastEviction } from '../../../src/show/answers/past.ts';
-import type { PodList } from '../../../src/show/answers/pods.ts';
+import type { PastEviction } from '../../../src/show/answers/incidents/past.ts';
+import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes/nodes.ts';
+import type { PodList } from '../../../src/show/answers/pods/pods.ts';
 import type { Simulation } from '../../../src/show/answers/simulation.ts';
 import { scrapedSeries } from '../../dashboards/exported-history.ts';
 import { fixedMoment } from '../../support/moment.ts';

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { problem } from '../../../src/rank/cluster/problem.ts';
+import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { openPage, startBrowser } from './browser.ts';

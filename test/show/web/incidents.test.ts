@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { KillRow } from '../../../src/show/answers/kills.ts';
-import type { EvictionRow } from '../../../src/show/answers/past.ts';
+import type { KillRow } from '../../../src/show/answers/incidents/kills.ts';
+import type { EvictionRow } from '../../../src/show/answers/incidents/past.ts';
 import { type Ends, incidentsOf } from '../../../src/show/web/parts/incidents.ts';
 
 const at = (minute: number): string => new Date(minute * 60_000).toISOString();

@@ -7,7 +7,7 @@ import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { hourMs } from '../../../demo/cluster/units.ts';
 import { formatMebibytes } from '../../../src/base/foundation/byte-text.ts';
-import type { WorkloadRow } from '../../../src/show/answers/workloads.ts';
+import type { WorkloadRow } from '../../../src/show/answers/workloads/workloads.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';

@@ -5,14 +5,14 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../../demo/rule-files.ts';
 import { count } from '../../../src/base/foundation/words.ts';
-import type { DangerList } from '../../../src/show/answers/dangers.ts';
-import type { KillList } from '../../../src/show/answers/kills.ts';
-import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes.ts';
-import type { EvictionList } from '../../../src/show/answers/past.ts';
-import type { PodList } from '../../../src/show/answers/pods.ts';
+import type { DangerList } from '../../../src/show/answers/incidents/dangers.ts';
+import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
+import type { EvictionList } from '../../../src/show/answers/incidents/past.ts';
+import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes/nodes.ts';
+import type { PodList } from '../../../src/show/answers/pods/pods.ts';
 import type { Protection } from '../../../src/show/answers/protection.ts';
 import type { Simulation } from '../../../src/show/answers/simulation.ts';
-import type { WorkloadList } from '../../../src/show/answers/workloads.ts';
+import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
 import { tabTo } from './browser.ts';
 import { startDemoPage } from './demo-page.ts';
 

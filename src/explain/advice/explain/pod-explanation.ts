@@ -1,7 +1,7 @@
 import { requestText, sentences } from '../../../base/foundation/words.ts';
 import { explainQosClass } from '../../../base/kubelet/qos.ts';
-import { orderWarning } from '../../../rank/cluster/order-doubts.ts';
-import type { PodDetail } from '../../../rank/cluster/pod-detail.ts';
+import type { PodDetail } from '../../../rank/cluster/pods/pod-detail.ts';
+import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { arePeaksKnown, historyProgress } from '../../../rank/ranking/window-coverage.ts';

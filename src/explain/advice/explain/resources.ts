@@ -18,7 +18,7 @@ import { type KubeletRules, rulesOfKubelet } from '../../../base/kubelet/kubelet
 import { listContainers, type PodSpec, type Resources } from '../../../base/kubelet/pod-spec.ts';
 import { explainQosClass, explainReportedClass, type QosClass } from '../../../base/kubelet/qos.ts';
 import { cgroupRequest, podRequest } from '../../../base/kubelet/request.ts';
-import type { PodDetail } from '../../../rank/cluster/pod-detail.ts';
+import type { PodDetail } from '../../../rank/cluster/pods/pod-detail.ts';
 import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { describeKernelPlace } from '../nodes/kernel-victim.ts';
 

@@ -2,10 +2,10 @@
 
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
-import { hasRole, isGroup, ownerNameOf } from '../../../rank/cluster/role.ts';
-import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
+import { hasRole, isGroup, ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { closestName } from './nearest-name.ts';
 

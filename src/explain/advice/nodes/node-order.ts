@@ -14,7 +14,7 @@ import {
   memoryCandidates,
   type PodCandidate,
   type PodFigures,
-} from '../../../rank/cluster/memory-candidates.ts';
+} from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
 

@@ -2,7 +2,7 @@
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
-import { mountOf } from '../../../rank/cluster/disk-and-pids.ts';
+import { mountOf } from '../../../rank/cluster/pods/disk-and-pids.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import {
   type PodInOrder,

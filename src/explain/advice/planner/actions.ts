@@ -2,8 +2,8 @@
 
 import { ordinal } from '../../../base/foundation/words.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
-import { type NamespaceBounds, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
-import { hasInputDoubt } from '../../../rank/cluster/order-doubts.ts';
+import { type NamespaceBounds, noBounds } from '../../../rank/cluster/pods/namespace-bounds.ts';
+import { hasInputDoubt } from '../../../rank/cluster/problems/order-doubts.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type RowSignal, rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';

@@ -2,9 +2,9 @@
 
 import type { Steps } from '../../../base/foundation/steps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
-import { hasInputDoubt } from '../../../rank/cluster/order-doubts.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
-import { ownerText } from '../../../rank/cluster/workload.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import { hasInputDoubt } from '../../../rank/cluster/problems/order-doubts.ts';
+import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';

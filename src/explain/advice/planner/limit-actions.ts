@@ -9,8 +9,8 @@ import {
   type PodSpec,
 } from '../../../base/kubelet/pod-spec.ts';
 import { podRequest } from '../../../base/kubelet/request.ts';
-import { type NamespaceBounds, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import { type NamespaceBounds, noBounds } from '../../../rank/cluster/pods/namespace-bounds.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';

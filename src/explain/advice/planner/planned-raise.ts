@@ -1,7 +1,7 @@
 /** If there is a plan, a command that changes a pod's template is the plan's patch, with the plan's notes. */
 
 import { sentences } from '../../../base/foundation/words.ts';
-import { ownerText } from '../../../rank/cluster/workload.ts';
+import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';

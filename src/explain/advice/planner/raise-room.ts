@@ -1,7 +1,7 @@
 /** Without a plan, this is the only check that a higher request fits on nodes. */
 
-import { largestLike } from '../../../rank/cluster/node-supply.ts';
-import { ownerText } from '../../../rank/cluster/workload.ts';
+import { largestLike } from '../../../rank/cluster/pools/node-supply.ts';
+import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 

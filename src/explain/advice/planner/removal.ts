@@ -1,5 +1,5 @@
 /** Which pod to delete from a node that runs short of any signal. */
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { PodInOrder, SignalRow } from '../../../rank/ranking/signal-row.ts';
 import { tightAmount } from '../../../rank/ranking/signal-state.ts';
 import { evictedAt } from '../threats/simulate-signal.ts';

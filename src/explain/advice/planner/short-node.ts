@@ -2,7 +2,7 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
-import type { PodCandidate } from '../../../rank/cluster/memory-candidates.ts';
+import type { PodCandidate } from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rankNodeAgain } from '../nodes/node-order.ts';
 import { canSimulate } from '../simulation/simulate.ts';

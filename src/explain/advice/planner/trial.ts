@@ -1,7 +1,7 @@
 /** Tests a change by simulating a node with and without it. */
 
 import { enumerate } from '../../../base/foundation/words.ts';
-import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
+import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { canSimulate, simulateEvictions } from '../simulation/simulate.ts';

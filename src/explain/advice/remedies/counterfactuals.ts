@@ -1,7 +1,7 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 
 import { ordinal, requestText } from '../../../base/foundation/words.ts';
-import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
+import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';

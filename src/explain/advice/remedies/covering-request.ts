@@ -1,7 +1,7 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
 
-import type { OwnedPod } from '../../../rank/cluster/pod.ts';
-import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
+import type { OwnedPod } from '../../../rank/cluster/pods/pod.ts';
+import { ownerText, workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../../rank/ranking/workload-index.ts';

@@ -1,6 +1,6 @@
 /** Writes the commands for a disk that fills up. */
 
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import {
   type Action,
   cautions,

@@ -2,7 +2,7 @@
 
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../../../base/kubelet/kill-cause.ts';
-import type { ShortageCause } from '../../../rank/cluster/cluster.ts';
+import type { ShortageCause } from '../../../rank/cluster/nodes/cluster.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';

@@ -1,4 +1,4 @@
-import type { Pod, WorkloadKey } from '../../../rank/cluster/pod.ts';
+import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { type Action, canReview, kubectl, type Target } from './commands.ts';
 

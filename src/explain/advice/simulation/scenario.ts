@@ -2,7 +2,7 @@ import { describeError, EvictrankError, UsageError } from '../../../base/foundat
 import { parseQuantity, quantityToNumber } from '../../../base/foundation/quantity.ts';
 import { OLDEST_RULES } from '../../../base/kubelet/kubelet-version.ts';
 import { readMinimumReclaim, readThreshold } from '../../../base/kubelet/threshold.ts';
-import type { PodFigures } from '../../../rank/cluster/memory-candidates.ts';
+import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
 
 /** Changes to simulate on one node. */
 export interface Scenario {

@@ -20,12 +20,12 @@ import {
   rankCandidates,
 } from '../../../base/kubelet/rank.ts';
 import { readMinimumReclaim, readThreshold, type ThresholdValue } from '../../../base/kubelet/threshold.ts';
+import type { Platform } from '../../../rank/cluster/nodes/platform.ts';
 import {
   memoryCandidates,
   type PodCandidate,
   type RankablePod,
-} from '../../../rank/cluster/memory-candidates.ts';
-import type { Platform } from '../../../rank/cluster/platform.ts';
+} from '../../../rank/cluster/pods/memory-candidates.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { softText } from '../nodes/node-state.ts';

@@ -1,7 +1,7 @@
 /** Judges a node: which of its signals are in danger, when they end a pod, and which. */
 
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { firstKilled } from '../../../rank/ranking/kernel-order.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';

@@ -1,7 +1,7 @@
 /** Judges the pods of a node: what can end each, and when. */
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
 import { urgencyOf } from '../../../rank/ranking/worst-signal.ts';

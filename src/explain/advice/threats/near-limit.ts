@@ -2,9 +2,9 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { formatDuration } from '../../../base/foundation/time.ts';
-import { heldOf, type NearMemoryLimit } from '../../../rank/cluster/memory-limits.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
-import { isSamePod } from '../../../rank/cluster/pod-identity.ts';
+import { heldOf, type NearMemoryLimit } from '../../../rank/cluster/pods/memory-limits.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import { isSamePod } from '../../../rank/cluster/pods/pod-identity.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import { verbsFor } from '../words/tense.ts';
 

@@ -3,7 +3,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import type { StorageLimit } from '../../../base/kubelet/storage-limits.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 
 /** Earlier than a node is tight, because limits are small and volumes are measured only about once a minute. */

@@ -5,7 +5,7 @@
 
 import { compareValues } from '../../../base/foundation/sort.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { NodeState, RowSignal } from '../../../rank/ranking/signal-row.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
 import { type SignalUnit, unitOf } from '../words/signal-wording.ts';

@@ -8,7 +8,7 @@ import { readText } from '../../../base/foundation/files.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { asUsage, priorityOf } from '../../../explain/advice/simulation/scenario.ts';
-import { merged } from '../../../plan/repository/data.ts';
+import { merged } from '../../../plan/repository/files/data.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { requireTeams } from '../../../sources/workloads/owner-labels.ts';
 import { parseChartFile } from '../../alerts/chart-file.ts';

@@ -5,7 +5,7 @@ import { listKills } from '../../../sources/incidents/kill-list.ts';
 import type { NamedEnd } from '../../../sources/incidents/named-end.ts';
 import { withoutPrometheusText } from '../../../sources/preferred/preferred-prometheus.ts';
 import type { Source } from '../../../sources/source.ts';
-import { type KillList, killListOf } from '../../answers/kills.ts';
+import { type KillList, killListOf } from '../../answers/incidents/kills.ts';
 import { written } from '../../answers/schema.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../explain-end.ts';

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
 import { isOfNow } from '../../../sources/source.ts';
-import { signalNamed } from '../../answers/signal-choice.ts';
+import { signalNamed } from '../../answers/signals/signal-choice.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainNodes, type OrderOptions } from '../explain-node.ts';
 import { prefersPrometheus } from '../first-answer.ts';

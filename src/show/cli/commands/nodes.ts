@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { withRecentEnds } from '../../../sources/incidents/recent-ends.ts';
 import { isOfNow } from '../../../sources/source.ts';
-import { signalChoice } from '../../answers/signal-choice.ts';
+import { signalChoice } from '../../answers/signals/signal-choice.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { prefersPrometheus } from '../first-answer.ts';
 import { loadPoolNames } from '../load-pools.ts';

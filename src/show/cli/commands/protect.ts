@@ -9,8 +9,8 @@ import {
   nodesNeeded,
   protectionPatches,
 } from '../../../plan/review/protection-rollout.ts';
-import { type BoundsLookup, noBounds } from '../../../rank/cluster/namespace-bounds.ts';
-import { podFilter } from '../../../rank/cluster/pod.ts';
+import { type BoundsLookup, noBounds } from '../../../rank/cluster/pods/namespace-bounds.ts';
+import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { readObjectBounds } from '../../../sources/namespaces/namespace-bounds.ts';
 import { objectLabels } from '../../../sources/pods/object-labels.ts';

@@ -8,7 +8,7 @@ import { withLargeRaises } from '../../../explain/sizing/large-raise.ts';
 import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../../plan/review/choice.ts';
 import { reviewCapacity } from '../../../plan/review/review.ts';
 import { workloadFindings } from '../../../plan/review/workload-findings.ts';
-import { workloadMatcher } from '../../../rank/cluster/workload-name.ts';
+import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { clustersIn, type RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readTemplates } from '../../../sources/review/workload-templates.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { findNamed } from '../../../explain/advice/names/named-subject.ts';
-import { asPodName, readWorkloadName } from '../../../rank/cluster/workload-name.ts';
+import { asPodName, readWorkloadName } from '../../../rank/cluster/names/workload-name.ts';
 import { recordsOfName } from '../../../sources/incidents/stored-name.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainEnd, listEndsOfNode } from '../explain-end.ts';

@@ -1,7 +1,7 @@
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
-import type { AmountChange } from '../../../plan/repository/workload.ts';
+import type { AmountChange } from '../../../plan/repository/finding/workload.ts';
 
 /** Undefined if the edit of a workload left no sidecar out. */
 export function sidecarNote({ leftChanges = [] }: Pick<Outcome, 'leftChanges'>): string | undefined {

@@ -5,7 +5,7 @@ import { readText } from '../../../base/foundation/files.ts';
 import { parseDocuments } from '../../../base/foundation/parse-documents.ts';
 import { formatMoment } from '../../../base/foundation/time.ts';
 import { isOfNamespaces } from '../../../plan/review/choice.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { EarlierReview } from '../../report/trend.ts';
 
 const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);

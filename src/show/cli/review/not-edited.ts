@@ -3,7 +3,7 @@
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
 import { memoryList } from '../../../explain/sizing/workload-patch.ts';
 import { nameOf } from '../../../plan/review/review.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { OtherResource } from '../../../sources/pods/other-resources.ts';
 import type { Section } from '../../report/report.ts';
 import { changeText, sidecarNote } from './change-text.ts';

@@ -1,7 +1,7 @@
 /** Fields of earlier releases, computed from today's review. */
 
 import type { WorkloadReview } from '../../../plan/review/review.ts';
-import { isAddedOnDemand } from '../../../rank/cluster/node-supply.ts';
+import { isAddedOnDemand } from '../../../rank/cluster/pools/node-supply.ts';
 import { clusterField } from '../../answers/schema.ts';
 import type { Report } from '../../report/report.ts';
 

@@ -2,7 +2,7 @@
 
 import { printable } from '../../../base/foundation/text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { maxNames } from '../../answers/pool-summary.ts';
+import { maxNames } from '../../answers/pools/pool-summary.ts';
 import {
   clusterTable,
   legendOf,
@@ -10,8 +10,8 @@ import {
   poolTable,
   tableNotes,
   widePoolTable,
-} from '../../answers/pool-table.ts';
-import { summaryLines } from '../../answers/pool-wording.ts';
+} from '../../answers/pools/pool-table.ts';
+import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { openingCapacity, type Report, removalNotes } from '../../report/report.ts';
 import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';

@@ -13,7 +13,7 @@ import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';
 import { changeNotes, riskNotes, titleOfChange } from '../../report/patch.ts';

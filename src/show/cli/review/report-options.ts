@@ -9,7 +9,7 @@ import { enumerate } from '../../../base/foundation/words.ts';
 import { currentContext } from '../../../base/kubernetes/kubectl-classes.ts';
 import type { ScopedReview, TeamLookup } from '../../../plan/review/choice.ts';
 import { planEntries, planOf } from '../../../plan/review/plan.ts';
-import { teamOf } from '../../../rank/cluster/teams.ts';
+import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import type { ReportWeek } from '../../../sources/review/report-week.ts';

@@ -5,7 +5,7 @@ import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
 import { entryOf, planOf } from '../../../plan/review/plan.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
 import {
   type Change,
   type ChangeGroup,

@@ -5,8 +5,8 @@ import { count, sentences } from '../../../base/foundation/words.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
-import { poolTable, tableNotes } from '../../answers/pool-table.ts';
-import { summaryLines } from '../../answers/pool-wording.ts';
+import { poolTable, tableNotes } from '../../answers/pools/pool-table.ts';
+import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
 import {
   findingList,

@@ -2,7 +2,7 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { PreviewedAlert, PreviewedWorkload, SilentWorkload, TeamPreview } from '../../alerts/preview.ts';
 import { highestFirst, otherRatios } from '../../alerts/preview.ts';
 import type { Column } from '../terminal/table.ts';

@@ -13,7 +13,7 @@ import { isRecent, lastEndMs } from '../../../explain/dangers/end-dangers.ts';
 import { findDangers, memoryLeft, unknownNodes } from '../../../explain/dangers/list.ts';
 import { commandName, hitText, spanText, subjectName, whenText } from '../../../explain/dangers/wording.ts';
 import { isEviction } from '../../../explain/incidents/pod-end.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import { lacksGrowth } from '../../../rank/ranking/near-eviction.ts';
 import { type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';

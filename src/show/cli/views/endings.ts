@@ -4,8 +4,8 @@ import { endingTitle, explainEnding } from '../../../explain/incidents/ending-wo
 import { explainEvictedPod } from '../../../explain/incidents/evicted-pod.ts';
 import type { PodEnd } from '../../../explain/incidents/pod-end.ts';
 import { momentOf } from '../../../explain/incidents/pod-end.ts';
-import { type EndingRow, endingRow } from '../../answers/endings.ts';
-import { killLeadOf } from '../../answers/kill-lead.ts';
+import { type EndingRow, endingRow } from '../../answers/incidents/endings.ts';
+import { killLeadOf } from '../../answers/incidents/kill-lead.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { type Answer, csvText, dataFormats, findingFormats, joinFindings } from '../terminal/output.ts';
 import { type Column, markdownTable, table, wrap } from '../terminal/table.ts';

@@ -3,7 +3,7 @@ import { periodText, sentences } from '../../../base/foundation/words.ts';
 import { describeWithoutCause } from '../../../explain/advice/causes/node-memory.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../../explain/incidents/history-wording.ts';
-import type { EvictionRow, PastEviction } from '../../answers/past.ts';
+import type { EvictionRow, PastEviction } from '../../answers/incidents/past.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts';
 import { field, verdictLines, withDetails } from '../terminal/screen.ts';

@@ -5,7 +5,7 @@ import type { KillSizing } from '../../../explain/advice/remedies/kill-fix.ts';
 import { howToTell } from '../../../explain/advice/words/kill-wording.ts';
 import { spanText, workloadName } from '../../../explain/dangers/wording.ts';
 import { momentOf, type PodEnd } from '../../../explain/incidents/pod-end.ts';
-import { type KillsOfSubject, killLeadOf } from '../../answers/kill-lead.ts';
+import { type KillsOfSubject, killLeadOf } from '../../answers/incidents/kill-lead.ts';
 import { chartWidth } from '../terminal/charts.ts';
 import { field, screenText, verdictLines } from '../terminal/screen.ts';
 import type { Layout } from '../terminal/terminal.ts';

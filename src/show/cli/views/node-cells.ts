@@ -1,7 +1,7 @@
 /** What the list of nodes says about disk and process IDs. */
 
 import { isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
-import type { NodeRow } from '../../answers/nodes.ts';
+import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import { amountCell } from './signal-cells.ts';
 
 interface DiskOrPidCells {

@@ -5,7 +5,7 @@ import { daysText, describeDays, describeGrowth } from '../../../explain/advice/
 import { firstAtPeaks } from '../../../rank/ranking/node-days.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { NodeHistory } from '../../../sources/node-history.ts';
-import type { NodeRow } from '../../answers/nodes.ts';
+import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import { type Column, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 

@@ -12,8 +12,8 @@ import type { Danger, WatchedSnapshot } from '../../../explain/dangers/danger.ts
 import { memoryLeft } from '../../../explain/dangers/list.ts';
 import { stepFor } from '../../../explain/dangers/steps.ts';
 import { hitText, subjectName, whenText, workloadName } from '../../../explain/dangers/wording.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
-import { orderWarning } from '../../../rank/cluster/order-doubts.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
+import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';

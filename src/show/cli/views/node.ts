@@ -11,7 +11,7 @@ import type { Danger } from '../../../explain/dangers/danger.ts';
 import { furtherSteps } from '../../../explain/dangers/steps.ts';
 import { exceptionNames, exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
 import type { Basis } from '../../../rank/ranking/ranked-node.ts';
-import type { RankRow, SignalOrder } from '../../answers/signal-order.ts';
+import type { RankRow, SignalOrder } from '../../answers/signals/signal-order.ts';
 import { type Block, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { type Column, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';

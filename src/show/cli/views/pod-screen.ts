@@ -19,13 +19,17 @@ import { growthStep, growthText } from '../../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
-import { hasRole, ownerNameOf } from '../../../rank/cluster/role.ts';
+import { hasRole, ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { unknownClassesOn } from '../../../rank/ranking/uncertain-order.ts';
-import type { ExplainedPod } from '../../answers/pod-explanation.ts';
-import { orderSentence, podSteps } from '../../answers/pod-lead.ts';
-import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
+import type { ExplainedPod } from '../../answers/pods/pod-explanation.ts';
+import { orderSentence, podSteps } from '../../answers/pods/pod-lead.ts';
+import {
+  type AdviceInWords,
+  ownerQuestionOf,
+  requestAdviceOf,
+} from '../../answers/workloads/request-advice.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
 import { commandField, field, stepLines, verdictLines } from '../terminal/screen.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';

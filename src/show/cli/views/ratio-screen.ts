@@ -7,13 +7,13 @@ import { hoursText, shortHistoryHours, unlistedText } from '../../../explain/adv
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import { findDangers } from '../../../explain/dangers/list.ts';
 import { subjectName } from '../../../explain/dangers/wording.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
-import { ownerText, workloadText } from '../../../rank/cluster/workload.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
+import { ownerText, workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isNeverEvicted, type WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
-import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pod-history.ts';
+import { type PodHistory, podHistoryOf, shortHistoryOf } from '../../answers/pods/pod-history.ts';
 import { written } from '../../answers/schema.ts';
 import { foldedLines, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../explain/advice/simulation/simulate.ts';
 import { groupNames, limitNames } from '../../../explain/advice/words/wording.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
-import { orderedPodFields } from '../../answers/memory-order.ts';
+import { orderedPodFields } from '../../answers/signals/memory-order.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { type Layout, printable } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';

@@ -1,7 +1,7 @@
 /** Which workloads get a row in the terminal's table of `pods`. */
 
 import { sortBy } from '../../../base/foundation/sort.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import {
   highestPod,

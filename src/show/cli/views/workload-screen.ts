@@ -15,14 +15,18 @@ import { momentOf } from '../../../explain/incidents/pod-end.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { peaksOverRequest } from '../../../explain/sizing/time-over.ts';
 import { firstPlaces } from '../../../plan/review/excess.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { ScaledToZeroWorkload, WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
-import { podSteps } from '../../answers/pod-lead.ts';
-import { type AdviceInWords, ownerQuestionOf, requestAdviceOf } from '../../answers/request-advice.ts';
-import { noStepText, smallerPodText, usageText } from '../../answers/workload-lead.ts';
-import { workloadFigures } from '../../answers/workloads.ts';
+import { podSteps } from '../../answers/pods/pod-lead.ts';
+import {
+  type AdviceInWords,
+  ownerQuestionOf,
+  requestAdviceOf,
+} from '../../answers/workloads/request-advice.ts';
+import { noStepText, smallerPodText, usageText } from '../../answers/workloads/workload-lead.ts';
+import { workloadFigures } from '../../answers/workloads/workloads.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';

@@ -1,10 +1,14 @@
 /** The few sums that the Capacity dashboard reads. */
 
 import { valueAt } from '../../../base/foundation/maps.ts';
-import { joinKey } from '../../../rank/cluster/keys.ts';
-import { type ClusterCapacity, knownRemoval, type PoolCapacity } from '../../../rank/cluster/pool-figures.ts';
-import { teamOf } from '../../../rank/cluster/teams.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { joinKey } from '../../../rank/cluster/names/keys.ts';
+import {
+  type ClusterCapacity,
+  knownRemoval,
+  type PoolCapacity,
+} from '../../../rank/cluster/pools/pool-figures.ts';
+import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 

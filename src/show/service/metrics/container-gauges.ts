@@ -1,4 +1,4 @@
-import { heldOf, type NearMemoryLimit } from '../../../rank/cluster/memory-limits.ts';
+import { heldOf, type NearMemoryLimit } from '../../../rank/cluster/pods/memory-limits.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 const container = gaugesOf<NearMemoryLimit>('namespace', 'pod', 'node', 'container');

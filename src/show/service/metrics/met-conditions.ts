@@ -1,9 +1,9 @@
 /** The service doesn't know the settings of the rules, so the web UI marks workloads by the default thresholds. */
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { belowRequestThresholds, overRequestThresholds } from '../../../plan/review/excess.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
-import type { ConditionLookup, RatioCondition } from '../../answers/workloads.ts';
+import type { ConditionLookup, RatioCondition } from '../../answers/workloads/workloads.ts';
 import {
   type AppliedRule,
   alertCandidates,

@@ -8,7 +8,7 @@ import { podTotalNote } from '../../../explain/sizing/container-text.ts';
 import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { gaugesOf } from './gauge.ts';

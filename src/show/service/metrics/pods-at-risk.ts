@@ -8,13 +8,13 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../../explain/advice/threats/threat.ts';
 import { overRequestThresholds } from '../../../plan/review/excess.ts';
-import { NameMap } from '../../../rank/cluster/name-map.ts';
-import type { Pod } from '../../../rank/cluster/pod.ts';
-import { ownerTextLookup } from '../../../rank/cluster/workload.ts';
+import { NameMap } from '../../../rank/cluster/names/name-map.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import { ownerTextLookup } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
-import { podDanger, podsInDanger } from '../../answers/nearest-threat.ts';
+import { podDanger, podsInDanger } from '../../answers/signals/nearest-threat.ts';
 import { shortened } from './gauge.ts';
 import type { NodeWithDanger } from './threat-gauges.ts';
 

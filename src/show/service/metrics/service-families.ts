@@ -1,4 +1,4 @@
-import { problemKinds, quietKinds } from '../../../rank/cluster/problem.ts';
+import { problemKinds, quietKinds } from '../../../rank/cluster/problems/problem.ts';
 import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/window-coverage.ts';
 import { currentProblems, type RefreshState, type SnapshotFacts } from '../shared/refresh-state.ts';
 import { gaugesOf, type MetricFamily } from './gauge.ts';

@@ -3,7 +3,7 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { type JudgedWorkload, judgeExcesses, type WorkloadWithPods } from '../../../plan/review/excess.ts';
-import { ownerTextLookup, workloadText } from '../../../rank/cluster/workload.ts';
+import { ownerTextLookup, workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import { countQosInversions } from '../../../rank/ranking/qos-classes.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';

@@ -1,10 +1,10 @@
 /** The teams that rules and dashboards join to other series. */
 
 import type { ServedSnapshot } from '../../../explain/dangers/alert-state.ts';
-import { joinKey } from '../../../rank/cluster/keys.ts';
-import type { Pod, WorkloadKey } from '../../../rank/cluster/pod.ts';
-import { teamOf } from '../../../rank/cluster/teams.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { joinKey } from '../../../rank/cluster/names/keys.ts';
+import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
+import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import { keyOfPod } from '../../../rank/ledger/pod-peaks.ts';
 import { allWorkloads } from '../../../rank/ranking/snapshot.ts';
 import { gaugesOf } from './gauge.ts';

@@ -2,7 +2,12 @@ import { isLimit, type ThreatCause, unitOfCause } from '../../../explain/advice/
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
 import { isDanger, urgencyOf } from '../../../rank/ranking/worst-signal.ts';
-import { type NodeDanger, nodeDanger, type PodInDanger, podsInDanger } from '../../answers/nearest-threat.ts';
+import {
+  type NodeDanger,
+  nodeDanger,
+  type PodInDanger,
+  podsInDanger,
+} from '../../answers/signals/nearest-threat.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
 export interface NodeWithDanger {

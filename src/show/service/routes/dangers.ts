@@ -1,4 +1,4 @@
-import { dangerList, dangerListOf } from '../../answers/dangers.ts';
+import { dangerList, dangerListOf } from '../../answers/incidents/dangers.ts';
 import { clusterParameter } from '../../answers/schema.ts';
 import { operation, snapshotOf } from './operation.ts';
 

@@ -4,7 +4,7 @@ import {
   evictionMessage,
   evictionMessageOf,
   evictionMessageRequest,
-} from '../../answers/eviction-message.ts';
+} from '../../answers/incidents/eviction-message.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { findNode, operation } from './operation.ts';
 

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { sizingOfKill } from '../../../explain/incidents/kill-sizing.ts';
 import type { Kill } from '../../../explain/incidents/kills.ts';
 import { findKills } from '../../../sources/incidents/kill-list.ts';
-import { killLeadOf } from '../../answers/kill-lead.ts';
-import { killList, killListOf } from '../../answers/kills.ts';
-import { sinceOf } from '../../answers/past.ts';
+import { killLeadOf } from '../../answers/incidents/kill-lead.ts';
+import { killList, killListOf } from '../../answers/incidents/kills.ts';
+import { sinceOf } from '../../answers/incidents/past.ts';
 import { name } from '../../answers/schema.ts';
 import { operation } from './operation.ts';
 

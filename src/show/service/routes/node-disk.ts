@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { availablePoints } from '../../../explain/incidents/past-shortage.ts';
-import { filesystemOf } from '../../../rank/cluster/disk-and-pids.ts';
+import { filesystemOf } from '../../../rank/cluster/pods/disk-and-pids.ts';
 import { collectDiskHour } from '../../../rank/inputs/incidents/node-hour.ts';
-import { diskSignal, nodeDisk } from '../../answers/node-disk.ts';
+import { diskSignal, nodeDisk } from '../../answers/nodes/node-disk.ts';
 import { at, name } from '../../answers/schema.ts';
 import { findNode, operation, snapshotAt } from './operation.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { nodeDetail, nodeDetailOf, nodeList, nodeListOf } from '../../answers/nodes.ts';
+import { nodeDetail, nodeDetailOf, nodeList, nodeListOf } from '../../answers/nodes/nodes.ts';
 import { at, basis, clusterParameter, name } from '../../answers/schema.ts';
 import { findNode, operation, snapshotAt, snapshotOf } from './operation.ts';
 

@@ -13,7 +13,7 @@ import {
   pastEviction,
   pastEvictionOf,
   sinceOf,
-} from '../../answers/past.ts';
+} from '../../answers/incidents/past.ts';
 import { at, name, podPath, time } from '../../answers/schema.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
 

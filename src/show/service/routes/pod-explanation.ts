@@ -1,7 +1,7 @@
 import { workloadOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { podVerdict } from '../../../explain/dangers/pod-verdict.ts';
-import { explainedPod, podExplanation } from '../../answers/pod-explanation.ts';
-import { podLeadOf } from '../../answers/pod-lead.ts';
+import { explainedPod, podExplanation } from '../../answers/pods/pod-explanation.ts';
+import { podLeadOf } from '../../answers/pods/pod-lead.ts';
 import { clusterAndTime, podPath } from '../../answers/schema.ts';
 import { findPod, operation, snapshotAt } from './operation.ts';
 

@@ -1,4 +1,4 @@
-import { podList, podListOf, podListParameters, podPeaks } from '../../answers/pods.ts';
+import { podList, podListOf, podListParameters, podPeaks } from '../../answers/pods/pods.ts';
 import { clusterParameter, podPath } from '../../answers/schema.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';
 

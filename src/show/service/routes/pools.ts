@@ -1,7 +1,7 @@
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
-import { capacityRows } from '../../answers/pool-rows.ts';
-import { poolList } from '../../answers/pools.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { capacityRows } from '../../answers/pools/pool-rows.ts';
+import { poolList } from '../../answers/pools/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
 import { operation, snapshotOf } from './operation.ts';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
 import { planInSteps } from '../../../explain/advice/planner/protection.ts';
-import { podFilter } from '../../../rank/cluster/pod.ts';
+import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { protection } from '../../answers/protection.ts';
 import { bytesInput, name } from '../../answers/schema.ts';
 import { operation, snapshotOf } from './operation.ts';

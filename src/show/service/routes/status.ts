@@ -1,4 +1,4 @@
-import { clusterNames } from '../../../rank/cluster/names.ts';
+import { clusterNames } from '../../../rank/cluster/names/names.ts';
 import { knownWindowCoverage, peakCoverageOf } from '../../../rank/ranking/window-coverage.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { status } from '../../answers/status.ts';

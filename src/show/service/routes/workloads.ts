@@ -5,18 +5,18 @@ import { sentences } from '../../../base/foundation/words.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
-import { workloadText } from '../../../rank/cluster/workload.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
 import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
-import { type RequestAdvice, requestAdviceOf } from '../../answers/request-advice.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
-import { workloadRatios, workloadRatiosOf } from '../../answers/workload-ratios.ts';
+import { type RequestAdvice, requestAdviceOf } from '../../answers/workloads/request-advice.ts';
+import { workloadRatios, workloadRatiosOf } from '../../answers/workloads/workload-ratios.ts';
 import {
   type WorkloadRow,
   workloadList,
   workloadListOf,
   workloadPeaks,
   workloadsCsv,
-} from '../../answers/workloads.ts';
+} from '../../answers/workloads/workloads.ts';
 import { yamlText } from '../../report/yaml-text.ts';
 import { conditionLookup } from '../metrics/met-conditions.ts';
 import { findPod, operation, snapshotOf } from './operation.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/foundation/time.ts';
 import type { WatchedSnapshot } from '../../../explain/dangers/danger.ts';
-import type { InputProblem } from '../../../rank/cluster/problem.ts';
+import type { InputProblem } from '../../../rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 
 /** The last good snapshot, or a few facts about it, and the outcome of the last refresh. Empty until it ends. */

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
-import type { PoolList } from '../../answers/pools.ts';
-import { teamColumns, teamTitle } from '../../answers/team-table.ts';
-import type { WorkloadList } from '../../answers/workloads.ts';
+import type { PoolList } from '../../answers/pools/pools.ts';
+import { teamColumns, teamTitle } from '../../answers/pools/team-table.ts';
+import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';

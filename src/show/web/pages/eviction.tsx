@@ -1,6 +1,6 @@
 import { periodText } from '../../../base/foundation/words.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../../explain/incidents/history-wording.ts';
-import type { PastEviction } from '../../answers/past.ts';
+import type { PastEviction } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { LastHour } from '../parts/last-hour.tsx';

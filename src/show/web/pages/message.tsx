@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EvictionMessage, MessageFinding } from '../../answers/eviction-message.ts';
+import type { EvictionMessage, MessageFinding } from '../../answers/incidents/eviction-message.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
 import { useResource } from '../service.tsx';

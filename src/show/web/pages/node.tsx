@@ -2,9 +2,9 @@ import { windowName } from '../../../base/foundation/words.ts';
 import { describeDays } from '../../../explain/advice/nodes/node-outlook.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { thresholdNames } from '../../../explain/advice/words/wording.ts';
-import type { DangerRow } from '../../answers/dangers.ts';
-import type { NodeDetail } from '../../answers/nodes.ts';
-import type { NodeMemory } from '../../answers/past.ts';
+import type { DangerRow } from '../../answers/incidents/dangers.ts';
+import type { NodeMemory } from '../../answers/incidents/past.ts';
+import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import {
   type Address,
   apiPath,

@@ -4,7 +4,7 @@ import { SIGNALS } from '../../../base/kubelet/threshold.ts';
 import { describeDays } from '../../../explain/advice/nodes/node-outlook.ts';
 import { resourceTitles } from '../../../explain/advice/words/signal-wording.ts';
 import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
-import type { NodeList, NodeRow } from '../../answers/nodes.ts';
+import type { NodeList, NodeRow } from '../../answers/nodes/nodes.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';

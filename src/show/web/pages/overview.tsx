@@ -1,5 +1,5 @@
-import type { DangerList } from '../../answers/dangers.ts';
-import type { NodeList } from '../../answers/nodes.ts';
+import type { DangerList } from '../../answers/incidents/dangers.ts';
+import type { NodeList } from '../../answers/nodes/nodes.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { requestText, windowName } from '../../../base/foundation/words.ts';
 import { isHelpful } from '../../../explain/advice/remedies/helpful-change.ts';
 import { preemptionEffect } from '../../../explain/advice/remedies/side-effects.ts';
-import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';

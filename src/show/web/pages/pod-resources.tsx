@@ -1,4 +1,4 @@
-import type { PodExplanation } from '../../answers/pod-explanation.ts';
+import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { Fold, Sentences } from '../parts/layout.tsx';
 import { type Column, Table } from '../parts/table.tsx';

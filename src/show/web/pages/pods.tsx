@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
-import type { PodList, PodListParameters } from '../../answers/pods.ts';
+import type { PodList, PodListParameters } from '../../answers/pods/pods.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

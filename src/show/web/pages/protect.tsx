@@ -1,7 +1,7 @@
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
-import type { PodList } from '../../answers/pods.ts';
+import type { PodList } from '../../answers/pods/pods.ts';
 import type { Protection } from '../../answers/protection.ts';
-import type { WorkloadList } from '../../answers/workloads.ts';
+import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
 import { differenceText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';

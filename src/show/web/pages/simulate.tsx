@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
-import type { NodeDetail } from '../../answers/nodes.ts';
+import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { Simulation } from '../../answers/simulation.ts';
 import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';

@@ -8,7 +8,7 @@ import {
   planStatusIds,
   statusName,
 } from '../../../explain/sizing/plan-entry.ts';
-import type { WorkloadRow } from '../../answers/workloads.ts';
+import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { formatAddress } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';

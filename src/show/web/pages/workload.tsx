@@ -2,13 +2,13 @@
 
 import type { ComponentChildren } from 'preact';
 import { count } from '../../../base/foundation/words.ts';
-import { ownerNameOf } from '../../../rank/cluster/role.ts';
-import type { KillLead } from '../../answers/kill-lead.ts';
-import type { KillList } from '../../answers/kills.ts';
-import type { PodExplanation } from '../../answers/pod-explanation.ts';
-import type { PodList } from '../../answers/pods.ts';
-import { noStepText, smallerPodText, usageText } from '../../answers/workload-lead.ts';
-import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads.ts';
+import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import type { KillLead } from '../../answers/incidents/kill-lead.ts';
+import type { KillList } from '../../answers/incidents/kills.ts';
+import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
+import type { PodList } from '../../answers/pods/pods.ts';
+import { noStepText, smallerPodText, usageText } from '../../answers/workloads/workload-lead.ts';
+import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import type { Address } from '../address.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';

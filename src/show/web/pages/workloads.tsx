@@ -1,9 +1,9 @@
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { aboveLimitText, totalsOf } from '../../../plan/review/totals.ts';
-import { kindMatcher, searchMatcher } from '../../../rank/cluster/workload-name.ts';
-import type { EvictionList } from '../../answers/past.ts';
-import type { WorkloadList, WorkloadRow } from '../../answers/workloads.ts';
+import { kindMatcher, searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import type { EvictionList } from '../../answers/incidents/past.ts';
+import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';

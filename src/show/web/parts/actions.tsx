@@ -1,4 +1,4 @@
-import type { NodeDetail } from '../../answers/nodes.ts';
+import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import { Command } from './command.tsx';
 import { CopyButton } from './fields.tsx';
 import { Card, sentence } from './layout.tsx';

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { RatioCondition } from '../../answers/workloads.ts';
+import type { RatioCondition } from '../../answers/workloads/workloads.ts';
 
 const marks = {
   over_request: { alert: 'EvictrankWorkloadOverRequest', tone: 'tight' },

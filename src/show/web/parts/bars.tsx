@@ -1,6 +1,6 @@
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
-import type { NodeRow } from '../../answers/nodes.ts';
+import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import { type Amount, Bytes, bytesText, Unknown } from './amount.tsx';
 
 interface MemoryPart {

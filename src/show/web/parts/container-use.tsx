@@ -1,6 +1,6 @@
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import type { ContainerUse } from '../../answers/containers.ts';
-import { isDistanceUnsure, limitNote } from '../../answers/limit-range.ts';
+import type { ContainerUse } from '../../answers/pods/containers.ts';
+import { isDistanceUnsure, limitNote } from '../../answers/pods/limit-range.ts';
 import { Bytes, Unknown } from './amount.tsx';
 import { Card } from './layout.tsx';
 import { type Column, Table } from './table.tsx';

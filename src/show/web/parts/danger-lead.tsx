@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { count } from '../../../base/foundation/words.ts';
 import type { DangerTime } from '../../../explain/dangers/danger.ts';
-import type { DangerList, DangerRow } from '../../answers/dangers.ts';
+import type { DangerList, DangerRow } from '../../answers/incidents/dangers.ts';
 import { type Address, apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { CommandStep } from './actions.tsx';

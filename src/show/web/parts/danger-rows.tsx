@@ -1,8 +1,8 @@
 /** The list of dangers, each with its picture. */
 import { useState } from 'preact/hooks';
 import { count, sentences } from '../../../base/foundation/words.ts';
-import type { DangerList, DangerRow } from '../../answers/dangers.ts';
-import type { NodeDetail, NodeRow } from '../../answers/nodes.ts';
+import type { DangerList, DangerRow } from '../../answers/incidents/dangers.ts';
+import type { NodeDetail, NodeRow } from '../../answers/nodes/nodes.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText, wholeText } from './amount.tsx';

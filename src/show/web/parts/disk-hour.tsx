@@ -1,6 +1,6 @@
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
-import type { NodeDisk } from '../../answers/node-disk.ts';
-import type { NodeDetail } from '../../answers/nodes.ts';
+import type { NodeDisk } from '../../answers/nodes/node-disk.ts';
+import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import { apiPath, type Scope } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { BarChart } from './bar-chart.tsx';

@@ -1,6 +1,6 @@
 import { count, periodText } from '../../../base/foundation/words.ts';
-import { searchMatcher } from '../../../rank/cluster/workload-name.ts';
-import type { EvictionList, EvictionRow } from '../../answers/past.ts';
+import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Notice } from './layout.tsx';

@@ -1,6 +1,6 @@
 /** The search box at the top: any node, workload or pod, and the history for those that are gone. */
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { fullName } from '../../../rank/cluster/names.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { Match, MatchList } from '../../answers/search.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';

@@ -4,9 +4,9 @@ import { compareText } from '../../../base/foundation/text.ts';
 import { workloadName } from '../../../explain/dangers/wording.ts';
 import { shortageName } from '../../../explain/incidents/ended-for.ts';
 import { calmMs } from '../../../explain/incidents/incident.ts';
-import { joinKey } from '../../../rank/cluster/keys.ts';
-import type { KillRow } from '../../answers/kills.ts';
-import type { EvictionRow, UnattributedRow } from '../../answers/past.ts';
+import { joinKey } from '../../../rank/cluster/names/keys.ts';
+import type { KillRow } from '../../answers/incidents/kills.ts';
+import type { EvictionRow, UnattributedRow } from '../../answers/incidents/past.ts';
 
 /** Each newest first. */
 export interface Ends {

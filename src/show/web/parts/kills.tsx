@@ -1,7 +1,7 @@
 import { count } from '../../../base/foundation/words.ts';
 import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
-import type { KillLead } from '../../answers/kill-lead.ts';
-import type { KillList, KillRow } from '../../answers/kills.ts';
+import type { KillLead } from '../../answers/incidents/kill-lead.ts';
+import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { Absent, capitalized, Fold, Sentences } from './layout.tsx';

@@ -1,4 +1,4 @@
-import type { NodeMemory } from '../../answers/past.ts';
+import type { NodeMemory } from '../../answers/incidents/past.ts';
 import type { Scope } from '../address.ts';
 import { bytesText } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';

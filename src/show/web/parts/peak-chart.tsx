@@ -1,6 +1,6 @@
 import { hourMs } from '../../../base/foundation/time.ts';
 import { count } from '../../../base/foundation/words.ts';
-import type { PodPeaks } from '../../answers/pods.ts';
+import type { PodPeaks } from '../../answers/pods/pods.ts';
 import { bytesText } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
 

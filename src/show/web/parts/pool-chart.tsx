@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { dayMs } from '../../../base/foundation/time.ts';
-import type { PoolWeek } from '../../answers/pools.ts';
+import type { PoolWeek } from '../../answers/pools/pools.ts';
 import { BarChart } from './bar-chart.tsx';
 
 /** The allocatable, requested and used memory of a pool, hour by hour. An unknown hour stays empty. */

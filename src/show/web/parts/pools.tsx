@@ -5,9 +5,9 @@ import {
   type PoolTable,
   poolTable,
   tableNotes,
-} from '../../answers/pool-table.ts';
-import { summaryLines } from '../../answers/pool-wording.ts';
-import type { Clusters } from '../../answers/pools.ts';
+} from '../../answers/pools/pool-table.ts';
+import { summaryLines } from '../../answers/pools/pool-wording.ts';
+import type { Clusters } from '../../answers/pools/pools.ts';
 import { Command } from './command.tsx';
 import { PoolChart } from './pool-chart.tsx';
 import { type Column, Table } from './table.tsx';

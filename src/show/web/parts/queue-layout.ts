@@ -3,9 +3,9 @@
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../../base/kubelet/threshold.ts';
 import type { DangerKind } from '../../../explain/dangers/danger.ts';
-import type { NodeDetail } from '../../answers/nodes.ts';
-import type { PastEviction } from '../../answers/past.ts';
-import type { NodeSignal } from '../../answers/signals.ts';
+import type { PastEviction } from '../../answers/incidents/past.ts';
+import type { NodeDetail } from '../../answers/nodes/nodes.ts';
+import type { NodeSignal } from '../../answers/signals/signals.ts';
 import type { Simulation } from '../../answers/simulation.ts';
 
 export interface QueuedPod {

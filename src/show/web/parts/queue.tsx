@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
-import type { DangerRow } from '../../answers/dangers.ts';
+import type { DangerRow } from '../../answers/incidents/dangers.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText } from './amount.tsx';
 import { PodLink } from './names.tsx';

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { RequestAdvice } from '../../answers/request-advice.ts';
+import type { RequestAdvice } from '../../answers/workloads/request-advice.ts';
 import { CopyButton } from './fields.tsx';
 
 /** Why the amount, and the YAML that sets it. Those who get a ratio alert may not have the kubectl plugin. */

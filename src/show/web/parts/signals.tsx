@@ -2,8 +2,8 @@
 
 import type { Signal } from '../../../base/kubelet/threshold.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
-import type { PastEviction } from '../../answers/past.ts';
-import type { NodeSignal, SignalFacts } from '../../answers/signals.ts';
+import type { PastEviction } from '../../answers/incidents/past.ts';
+import type { NodeSignal, SignalFacts } from '../../answers/signals/signals.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText, Unknown } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { TeamColumn, TeamRow } from '../../answers/team-table.ts';
+import type { TeamColumn, TeamRow } from '../../answers/pools/team-table.ts';
 import { type Column, Table } from './table.tsx';
 
 interface TeamsProps<Row> {

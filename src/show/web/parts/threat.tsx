@@ -1,6 +1,6 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
-import type { PodDangerFacts } from '../../answers/nearest-threat.ts';
+import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
 
 export function otherDanger({

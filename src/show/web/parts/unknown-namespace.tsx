@@ -1,5 +1,5 @@
 import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
-import type { WorkloadRow } from '../../answers/workloads.ts';
+import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { type Address, replaceParameters } from '../address.ts';
 
 /** Shown if the namespace in the address has no pods, so that an empty list is not mistaken for good news. */

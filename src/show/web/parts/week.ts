@@ -1,10 +1,10 @@
 /** The evictions and OOM kills of the last seven days, in one form. */
 
 import { workloadName } from '../../../explain/dangers/wording.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
-import type { DangerList } from '../../answers/dangers.ts';
-import type { KillList, KillRow } from '../../answers/kills.ts';
-import type { EvictionList } from '../../answers/past.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
+import type { DangerList } from '../../answers/incidents/dangers.ts';
+import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
+import type { EvictionList } from '../../answers/incidents/past.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
 

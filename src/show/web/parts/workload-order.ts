@@ -4,9 +4,9 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { isForMemory } from '../../../explain/incidents/evictions.ts';
 import { mostUrgentFirst } from '../../../plan/review/change-order.ts';
-import { joinKey } from '../../../rank/cluster/keys.ts';
-import type { EvictionRow } from '../../answers/past.ts';
-import type { WorkloadRow } from '../../answers/workloads.ts';
+import { joinKey } from '../../../rank/cluster/names/keys.ts';
+import type { EvictionRow } from '../../answers/incidents/past.ts';
+import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
 export function advisedChangeBytes({
   killFixRequestBytes,

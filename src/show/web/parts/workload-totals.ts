@@ -3,9 +3,9 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { type Totals, totalsOf, withPlan } from '../../../plan/review/totals.ts';
-import { fullName } from '../../../rank/cluster/names.ts';
-import { mostFreedFirst, type TeamRow } from '../../answers/team-table.ts';
-import type { WorkloadRow } from '../../answers/workloads.ts';
+import { fullName } from '../../../rank/cluster/names/names.ts';
+import { mostFreedFirst, type TeamRow } from '../../answers/pools/team-table.ts';
+import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
 /** The freed and added memory is that of the patches. */
 export function plannedTotalsOf(rows: readonly WorkloadRow[]): Totals {

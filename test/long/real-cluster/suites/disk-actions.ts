@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Action } from '../../../../src/explain/advice/remedies/commands.ts';
-import type { NodeList } from '../../../../src/show/answers/nodes.ts';
+import type { NodeList } from '../../../../src/show/answers/nodes/nodes.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';

@@ -1,8 +1,8 @@
 /** Disk evictions: the default command must announce each, and name the pod that the kubelet then evicts. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { DangerList, DangerRow } from '../../../../src/show/answers/dangers.ts';
-import type { NodeList, NodeRow } from '../../../../src/show/answers/nodes.ts';
+import type { DangerList, DangerRow } from '../../../../src/show/answers/incidents/dangers.ts';
+import type { NodeList, NodeRow } from '../../../../src/show/answers/nodes/nodes.ts';
 import { installedVersions } from '../parts/parts.ts';
 import { until } from '../processes.ts';
 import { writeProofSection } from '../proof-sections.ts';

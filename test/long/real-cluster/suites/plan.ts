@@ -10,7 +10,7 @@ import { policyKinds } from '../../../../src/base/kubernetes/namespace-policies.
 import { planPatchSet } from '../../../../src/plan/review/patch-set.ts';
 import { reviewCapacity } from '../../../../src/plan/review/review.ts';
 import { noFacts } from '../../../../src/plan/review/workload-sizing.ts';
-import { noBounds } from '../../../../src/rank/cluster/namespace-bounds.ts';
+import { noBounds } from '../../../../src/rank/cluster/pods/namespace-bounds.ts';
 import { boundsFromObjects } from '../../../../src/sources/namespaces/namespace-bounds.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
 import { startControlPlane } from '../control-plane.ts';

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseQuantity, quantityToNumber } from '../../../../src/base/foundation/quantity.ts';
-import type { ClusterCapacity, PoolCapacity } from '../../../../src/rank/cluster/pool-figures.ts';
+import type { ClusterCapacity, PoolCapacity } from '../../../../src/rank/cluster/pools/pool-figures.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
 import { prometheusUrl, scrapeMs, startMonitoring } from '../observers.ts';

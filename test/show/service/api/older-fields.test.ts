@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { PodExplanation } from '../../../../src/show/answers/pod-explanation.ts';
+import type { PodExplanation } from '../../../../src/show/answers/pods/pod-explanation.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Snapshot } from '../../../../src/rank/ranking/snapshot.ts';
-import type { PodList } from '../../../../src/show/answers/pods.ts';
+import type { PodList } from '../../../../src/show/answers/pods/pods.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 

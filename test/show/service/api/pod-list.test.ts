@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PodList } from '../../../../src/show/answers/pods.ts';
+import type { PodList } from '../../../../src/show/answers/pods/pods.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 

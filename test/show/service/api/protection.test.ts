@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planProtection } from '../../../../src/explain/advice/planner/protection.ts';
-import { podFilter } from '../../../../src/rank/cluster/pod.ts';
+import { podFilter } from '../../../../src/rank/cluster/pods/pod.ts';
 import { written } from '../../../../src/show/answers/schema.ts';
 import type { ApiDeps } from '../../../../src/show/service/routes/operation.ts';
 import { getProtection } from '../../../../src/show/service/routes/protection.ts';

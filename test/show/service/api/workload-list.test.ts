@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { WorkloadList } from '../../../../src/show/answers/workloads.ts';
+import type { WorkloadList } from '../../../../src/show/answers/workloads/workloads.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';
 import { startApi } from './api-server.ts';
 

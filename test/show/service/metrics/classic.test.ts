@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeListOf } from '../../../../src/show/answers/nodes.ts';
+import { nodeListOf } from '../../../../src/show/answers/nodes/nodes.ts';
 import { disabledMetricWarnings } from '../../../../src/show/service/metrics/disabled.ts';
 import { renderSnapshot } from '../../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';

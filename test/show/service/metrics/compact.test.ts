@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Pod } from '../../../../src/rank/cluster/pod.ts';
+import type { Pod } from '../../../../src/rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../../../src/rank/ranking/snapshot.ts';
 import { createPodChooser, holdMs, maxHeldPods } from '../../../../src/show/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../../../../src/show/service/metrics/render.ts';

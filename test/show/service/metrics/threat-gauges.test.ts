@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Node } from '../../../../src/rank/cluster/cluster.ts';
+import type { Node } from '../../../../src/rank/cluster/nodes/cluster.ts';
 import { renderSnapshot } from '../../../../src/show/service/metrics/render.ts';
 import { maxPodsInDanger } from '../../../../src/show/service/metrics/threat-gauges.ts';
 import { nodeOf, podOf, snapshotOf } from '../../../rank/ranking/sample-snapshot.ts';

@@ -1,5 +1,5 @@
 /** Compares what evictrank says about the guest with its kernel's log. */
-import type { KillRow } from '../../../../../src/show/answers/kills.ts';
+import type { KillRow } from '../../../../../src/show/answers/incidents/kills.ts';
 import type { GuestRecording, LoggedKill } from './kill-recording.ts';
 import { situations } from './situations.ts';
 

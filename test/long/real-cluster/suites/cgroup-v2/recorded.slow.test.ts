@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { DangerList } from '../../../../../src/show/answers/dangers.ts';
-import type { KillList } from '../../../../../src/show/answers/kills.ts';
+import type { DangerList } from '../../../../../src/show/answers/incidents/dangers.ts';
+import type { KillList } from '../../../../../src/show/answers/incidents/kills.ts';
 import { startSession } from '../../../../show/cli/session.ts';
 import { proofFile, withSection } from '../../proof-sections.ts';
 import { startPrometheusWithParts, withStaleness } from '../../scrapes.ts';

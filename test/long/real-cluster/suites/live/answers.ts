@@ -9,7 +9,11 @@ import { type ChildServer, startChildServer } from '../../../../../demo/child-se
 import { findFreePort } from '../../../../../demo/loopback.ts';
 import { obtainPrometheus } from '../../../../../demo/prometheus-binary.ts';
 import { describeError } from '../../../../../src/base/foundation/errors.ts';
-import type { EvictionList, EvictionRow, PastEviction } from '../../../../../src/show/answers/past.ts';
+import type {
+  EvictionList,
+  EvictionRow,
+  PastEviction,
+} from '../../../../../src/show/answers/incidents/past.ts';
 import { priorityFlag } from '../../observers.ts';
 import { seriesIn } from './recording.ts';
 

@@ -1,7 +1,7 @@
 /** Compares the answers of `evictrank evictions` with the truth. */
 
 import { mebibyte } from '../../../../../src/base/foundation/byte-units.ts';
-import type { EvictionRow, PastEviction } from '../../../../../src/show/answers/past.ts';
+import type { EvictionRow, PastEviction } from '../../../../../src/show/answers/incidents/past.ts';
 import { isDuring, scoreHistory } from '../../history-score.ts';
 import type { LoggedEviction } from '../../kubelet-log.ts';
 import type { Answers } from './answers.ts';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { PoolList } from '../../../../../src/show/answers/pools.ts';
+import type { PoolList } from '../../../../../src/show/answers/pools/pools.ts';
 import type { KubernetesApi } from '../../kubernetes-api.ts';
 import { chosenNode } from '../scheduler/binding.ts';
 import { runReview } from './advice.ts';

@@ -1,5 +1,5 @@
 /** Judges a recorded run. Again, with the current build: node test/long/real-cluster/run.mjs suites/programs/judge.ts FOLDER */
-import type { KillList } from '../../../../../src/show/answers/kills.ts';
+import type { KillList } from '../../../../../src/show/answers/incidents/kills.ts';
 import { askBuild, serveSeries } from '../live/answers.ts';
 import { amountsIn, type Check, check } from '../live/check.ts';
 import { type Judge, judgeRun } from '../live/judge.ts';

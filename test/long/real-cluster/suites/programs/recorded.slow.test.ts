@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { compareText } from '../../../../../src/base/foundation/text.ts';
 import { replayLimitAlert } from '../../../../../src/show/alerts/replay-limits.ts';
-import type { KillList } from '../../../../../src/show/answers/kills.ts';
+import type { KillList } from '../../../../../src/show/answers/incidents/kills.ts';
 import { createLimitScanner } from '../../../../../src/sources/outlook/limit-scan.ts';
 import { readNearLimits } from '../../../../../src/sources/outlook/near-limits.ts';
 import { clientFor } from '../../../../base/prometheus/settings.ts';

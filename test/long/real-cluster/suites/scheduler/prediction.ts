@@ -7,7 +7,7 @@ import { parseStatsSummary } from '../../../../../src/base/kubernetes/stats-summ
 import { type Admission, admitWorkloads } from '../../../../../src/plan/placement/admission.ts';
 import { wantedWorkloads } from '../../../../../src/plan/placement/wanted-workloads.ts';
 import { buildKubernetesCluster } from '../../../../../src/rank/cluster/kubernetes-cluster.ts';
-import { objectScheduling } from '../../../../../src/rank/cluster/scheduling.ts';
+import { objectScheduling } from '../../../../../src/rank/cluster/nodes/scheduling.ts';
 import { rankNode } from '../../../../../src/rank/ranking/rank-node.ts';
 import type { Workload } from './generated.ts';
 

@@ -1,0 +1,15 @@
+import { compareText } from '../../../base/foundation/text.ts';
+
+interface OfCluster {
+  readonly cluster?: string | null | undefined;
+}
+
+/** `north/n1`, or `n1` without a cluster label. Names repeat across clusters. */
+export function fullName({ cluster, name }: OfCluster & { readonly name: string }): string {
+  return cluster ? `${cluster}/${name}` : name;
+}
+
+/** Sorted, each once. Empty without a cluster label. */
+export function clusterNames(things: readonly OfCluster[]): readonly string[] {
+  return [...new Set(things.flatMap(({ cluster }) => cluster || []))].sort(compareText);
+}

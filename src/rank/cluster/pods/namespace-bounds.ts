@@ -1,0 +1,77 @@
+/** What ResourceQuotas and LimitRanges allow of memory in a namespace. */
+
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { parseQuantity, quantityOfBytes } from '../../../base/foundation/quantity.ts';
+import type { ResourceList } from '../../../base/kubelet/pod-spec.ts';
+import type { Sample } from '../../../base/prometheus/client.ts';
+import type { CollectedBounds } from '../../inputs/refresh/collect.ts';
+import { clusterOf, joinKey } from '../names/keys.ts';
+import type { LimitRange } from './limit-ranges.ts';
+import type { Pod } from './pod.ts';
+
+export interface MemoryQuota {
+  readonly name: string;
+  /** `memory`, `requests.memory` or `limits.memory`. */
+  readonly resource: string;
+  readonly hardBytes: number;
+  /** Undefined = unknown. */
+  readonly usedBytes: number | undefined;
+}
+
+/** Only what is known: an empty list doesn't mean that there is no bound. */
+export interface NamespaceBounds {
+  readonly quotas: readonly MemoryQuota[];
+  /** The namespace's LimitRanges, reduced to their memory bounds. */
+  readonly ranges: readonly LimitRange[];
+}
+
+export type InNamespace = Pick<Pod, 'cluster' | 'namespace'>;
+export type BoundsLookup = (place: InNamespace) => NamespaceBounds;
+
+export const noBounds: NamespaceBounds = { quotas: [], ranges: [] };
+
+export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBounds): BoundsLookup {
+  const { keys } = quotas;
+  const keyOf = (sample: Sample): string => joinKey(clusterOf(sample, keys), sample.labels[keys.namespace]);
+  const [quotasByKey, rangesByKey] = [groupBy(quotas.samples, keyOf), groupBy(ranges.samples, keyOf)];
+  return ({ cluster, namespace }) => {
+    const key = joinKey(cluster, namespace);
+    const own = quotasByKey.get(key) ?? [];
+    return {
+      quotas: own
+        .filter(({ labels }) => labels.type === 'hard')
+        .map(({ labels: { resourcequota: name = '', resource = '' }, value }) => ({
+          name,
+          resource,
+          hardBytes: value,
+          usedBytes: own.find(
+            ({ labels }) =>
+              labels.type === 'used' && labels.resourcequota === name && labels.resource === resource,
+          )?.value,
+        })),
+      ranges: [...groupBy(rangesByKey.get(key) ?? [], ({ labels }) => labels.limitrange ?? '')].map(
+        ([name, samples]) => ({ name, limits: limitsIn(samples) }),
+      ),
+    };
+  };
+}
+
+/** Rebuilds the entries of one LimitRange from its samples. */
+function limitsIn(samples: readonly Sample[]): LimitRange['limits'] {
+  const valid = samples.filter(({ value }) => value >= 0 && value <= Number.MAX_SAFE_INTEGER);
+  return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, own]) => {
+    const amountOf = (constraint: string): ResourceList => {
+      const value = own.find(({ labels }) => labels.constraint === constraint)?.value;
+      if (value === undefined) return {};
+      return { memory: Number.isInteger(value) ? quantityOfBytes(value) : parseQuantity(value.toFixed(3)) };
+    };
+    return {
+      type,
+      min: amountOf('min'),
+      max: amountOf('max'),
+      default: amountOf('default'),
+      defaultRequest: amountOf('defaultRequest'),
+      maxLimitRequestRatio: amountOf('maxLimitRequestRatio'),
+    };
+  });
+}

@@ -1,0 +1,61 @@
+import { type InputProblem, problem } from '../problems/problem.ts';
+
+/** Built-in classes (pkg/apis/scheduling/types.go). */
+const builtInPriorityClasses: ReadonlyMap<string, number> = new Map([
+  ['system-cluster-critical', 2_000_000_000],
+  ['system-node-critical', 2_000_001_000],
+]);
+
+const countAsZero = (pods: number): string =>
+  `${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0, and ranks are uncertain`;
+
+/** Looks up priorities by class name, and collects unknown classes. */
+export function classPriorities(classes: ReadonlyMap<string, number>) {
+  const unmapped = new Map<string, number>();
+  return {
+    /** The number of pods of each class whose value is unknown. */
+    unmapped,
+    /** 0 if there is no class or its value is unknown. */
+    priorityOf(priorityClass: string | undefined): number {
+      if (priorityClass === undefined) return 0;
+      const known = classes.get(priorityClass) ?? builtInPriorityClasses.get(priorityClass);
+      if (known === undefined) unmapped.set(priorityClass, (unmapped.get(priorityClass) ?? 0) + 1);
+      return known ?? 0;
+    },
+    problems: (): InputProblem[] =>
+      [...unmapped].map(([priorityClass, pods]) =>
+        problem('priority_class_unmapped', {
+          subject: priorityClass,
+          message: `the value of PriorityClass ${priorityClass} is unknown, so ${countAsZero(pods)}`,
+          remedy:
+            'set --priority-classes=NAME=VALUE,… with the values that kubectl get priorityclasses shows, or --kubernetes.priority-classes=true to read them from the cluster',
+        }),
+      ),
+  };
+}
+
+/** @param failure why the PriorityClasses were not read from the Kubernetes API; undefined = no failure. */
+export function priorityClassProblems(
+  failure: string | undefined,
+  unmapped: ReadonlyMap<string, number>,
+): InputProblem[] {
+  if (failure === undefined) return [];
+  const pods = [...unmapped.values()].reduce((sum, count) => sum + count, 0);
+  const names = [...unmapped.keys()];
+  const unknown =
+    names.length === 1 ? `PriorityClass ${names[0]} is unknown` : `${names.length} classes are unknown`;
+  const values = names.map((name) => `${name}=VALUE`).join(',') || 'NAME=VALUE';
+  return [
+    problem('priority_classes_unread', {
+      subject: 'kubernetes.priority-classes',
+      message: `${failure}, so ${pods > 0 ? `${unknown}: ${countAsZero(pods)}` : 'a new class would be unknown'}`,
+      remedy: `fix that, or pass --priority-classes=${values}`,
+    }),
+  ];
+}
+
+/** A failure to read the classes names the unknown ones, so a person needs no second warning about each. */
+export function withoutRepeatedClasses(problems: readonly InputProblem[]): readonly InputProblem[] {
+  if (!problems.some(({ kind }) => kind === 'priority_classes_unread')) return problems;
+  return problems.filter(({ kind }) => kind !== 'priority_class_unmapped');
+}

@@ -1,0 +1,265 @@
+/** What is known about the capacity of a pool. The page imports this, so it must import no parser. */
+export const poolVerdicts = {
+  under_requested: 'under-requested',
+  full: 'full',
+  over_requested: 'over-requested',
+  balanced: 'balanced',
+  reserved: 'reserved',
+} as const;
+
+export type PoolVerdict = keyof typeof poolVerdicts;
+
+/** Sums over the nodes of one moment. */
+export interface BusiestTime {
+  readonly atMs: number;
+  readonly nodes: number;
+  readonly allocatableBytes: number;
+  readonly requestedBytes: number;
+  readonly usageBytes: number;
+}
+
+/** The busiest moment of each hour, oldest first. Null = unknown. */
+export interface CapacityWeek {
+  /** When the first hour began. */
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly allocatableBytes: readonly (number | null)[];
+  readonly requestedBytes: readonly (number | null)[];
+  readonly usageBytes: readonly (number | null)[];
+}
+
+export const spareLimitKinds = [
+  // With one more node lost, these requests would not fit.
+  'memory',
+  'cpu',
+  'pods',
+  'device',
+  // The pods used more memory than would be left.
+  'usage',
+  // The pods fit, but a node that gets them evicts pods.
+  'overload',
+  // The other nodes are cordoned, tainted, not ready or without data.
+  'no_host',
+  'last_node',
+  'counted_to_10',
+  // The reasons why there is no count.
+  'scales',
+  'dedicated_node',
+  'nothing_moves',
+  'unknown',
+] as const;
+
+/** Why no more nodes are spare, or why there is no count. */
+export interface SpareLimit {
+  readonly kind: (typeof spareLimitKinds)[number];
+  /** For `device`, as kube-state-metrics names it: `nvidia_com_gpu`. */
+  readonly resource?: string | undefined;
+  /** For `overload`: the node, and what it uses outside of pods, if that is unusually much. */
+  readonly node?: string | undefined;
+  readonly systemBytes?: number | undefined;
+  /** The time is set if an earlier moment limits the count. */
+  readonly atMs?: number | undefined;
+}
+
+/** The memory of a pool, or of a cluster without its reserved pools. `show/answers/pools/pools.ts` describes the fields. */
+export interface Capacity {
+  readonly nodes: number;
+  readonly allocatableBytes: number | undefined;
+  readonly requestedBytes: number;
+  readonly unknownRequests: number;
+  readonly usageBytes: number | undefined;
+  readonly plannedBytes: number | undefined;
+  readonly peakRatio: number | undefined;
+  readonly peakAccuracy: 'measured' | 'estimated' | 'at_least' | undefined;
+  /** The highest share of the allocatable memory that was requested, apart from a single moment. */
+  readonly peakRequestedRatio?: number | undefined;
+  /** When requests and usage together were highest. */
+  readonly busiest?: BusiestTime | undefined;
+  /** When usage was furthest above the requests. Only for the verdict `under_requested`. */
+  readonly mostOverRequests?: BusiestTime | undefined;
+  readonly week?: CapacityWeek | undefined;
+  /** The time at which the history begins, if that is within the window. */
+  readonly sinceMs?: number | undefined;
+  /** Cordoned nodes are part of `nodes` and `allocatableBytes`, but no room for the pods of other nodes. */
+  readonly cordonedNodes?: number | undefined;
+  readonly cordonedBytes?: number | undefined;
+  /** These nodes are spare now and throughout the window. Without a history, only the present is known. */
+  readonly spareNodes: number | undefined;
+  readonly plannedSpareNodes: number | undefined;
+  readonly spareLimit?: SpareLimit | undefined;
+  readonly spareNodesNow?: number | undefined;
+  readonly plannedSpareNodesNow?: number | undefined;
+  readonly evictions: number | undefined;
+  readonly fillsFirst: 'memory' | 'cpu' | 'pods' | 'devices' | undefined;
+  readonly isAutoscaled: boolean;
+  readonly verdict: PoolVerdict | undefined;
+}
+
+/** What the plan changes for the pods of a workload in one pool. Negative = freed. */
+export interface PoolChange {
+  readonly namespace: string;
+  readonly workload: string;
+  readonly changeBytes: number;
+}
+
+export interface LargestChanges {
+  readonly largestDecrease?: PoolChange | undefined;
+  readonly largestIncrease?: PoolChange | undefined;
+}
+
+export const removalLimitKinds = [
+  // A rehearsal with one more node failed.
+  'requests',
+  'overload',
+  'stateful_set',
+  'placement',
+  // No other node may be removed.
+  'last_nodes',
+  'three_replicas',
+  'needed_nodes',
+  'control_plane',
+  'reserved',
+  'scales',
+  'held_raises',
+  'waiting_pods',
+  // Evidence is missing.
+  'short_history',
+  'gaps',
+  'took_over',
+  'grew',
+  'pod_limit',
+  'unknown_zones',
+  'unknown_volume_node',
+  'unknown_driver',
+  'late_samples',
+  'missing_data',
+] as const;
+
+/** Why no more nodes can be removed. */
+export interface RemovalLimit {
+  readonly kind: (typeof removalLimitKinds)[number];
+  /** The resource that runs out, for `requests`. */
+  readonly resource?: string;
+  /** The node that fills up, for `overload`. */
+  readonly node?: string;
+  /** The pod, workload or claim that the reason is about, as `namespace/name`. */
+  readonly holder?: string | undefined;
+  /** The storage drivers that may keep data on nodes, for `unknown_driver`. */
+  readonly drivers?: readonly string[];
+  /** The reason why each remaining node stays, for `needed_nodes`. */
+  readonly needs?: readonly NodeNeed[];
+  /** The whole days of history, for `short_history`. */
+  readonly days?: number;
+  /** True if the trial only failed with the plan's requests. */
+  readonly isAfterPlan?: boolean;
+}
+
+export function isEvidenceMissing({ kind }: RemovalLimit): boolean {
+  return removalLimitKinds.indexOf(kind) >= removalLimitKinds.indexOf('short_history');
+}
+
+/** A node with several reasons gets the first. Data comes first, because an operator may overrule the other reasons. */
+export const keepReasons = [
+  'local_volume',
+  'unused_volume',
+  'volume_server',
+  'host_path',
+  'empty_dir',
+  'unknown_volume',
+  'protected_node',
+  'protected_pod',
+  'disruption_budget',
+  'no_owner',
+] as const;
+
+/** A node that must stay. */
+export interface KeptNode {
+  readonly node: string;
+  /** The pod that keeps it, as `namespace/name`. For `unused_volume` and `volume_server`, it is the claim, and for `protected_node`, the node. */
+  readonly holder: string;
+  readonly reason: (typeof keepReasons)[number];
+}
+
+export type NodeNeed = KeptNode['reason'] | 'control_plane' | 'zone';
+
+export interface Removal {
+  /** The names of the nodes, in the order to drain them. */
+  readonly nodes: readonly string[];
+  /** The whole list once the plan is rolled out, and the allocatable memory of those nodes. */
+  readonly afterPlan: readonly string[];
+  readonly afterPlanBytes: number;
+  readonly kept?: readonly KeptNode[];
+  /** This is set if a volume may have data on any node, including the drained ones. */
+  readonly unplaced?: RemovalLimit | undefined;
+  /** The resources that the Kubernetes API did not list. Undefined if it was not asked. */
+  readonly unlisted?: readonly string[] | undefined;
+  /** The longest gap in the history, if other days had to stand in for it. */
+  readonly gapHours?: number | undefined;
+  /** How many nodes the pool had in the rehearsal, without the drained ones. */
+  readonly ofNodes: number;
+  readonly limit: RemovalLimit;
+  /** These options direct a command to the pool's cluster. */
+  readonly kubectlFlags?: readonly string[];
+  readonly ownFlags?: readonly string[];
+}
+
+/** What gives a pool without a spare node room for a failure. */
+export type FailureRemedy =
+  | { readonly kind: 'plan' | 'repair' | 'other_pools' | 'uncordon' | 'add_node' | 'add_nodes' }
+  /** Without flags, these requests are set elsewhere. */
+  | { readonly kind: 'lower_requests'; readonly flags: readonly string[] };
+
+export interface FullNode {
+  readonly name: string;
+  /** The node's lowest headroom in the window. */
+  readonly headroomBytes: number;
+  readonly isFilledBySystem?: boolean;
+}
+
+export interface UnscheduledPod {
+  /** The name starts with the namespace. */
+  readonly name: string;
+  readonly requestBytes: number;
+  /** A pod lacks `memory` if no node has enough left, and a `larger_node` if even an empty one would be too small. */
+  readonly lacks: 'memory' | 'larger_node' | 'unknown';
+}
+
+export interface PoolCapacity extends Capacity, LargestChanges {
+  readonly pool: string;
+  /** True if no label names it, so that it may be several pools of similar nodes. */
+  readonly isGuessed?: boolean | undefined;
+  readonly nodeNames?: readonly string[] | undefined;
+  /** The cordoned nodes of a fixed pool that have no pod left to move. */
+  readonly drainedNodes?: readonly string[];
+  /** True if its nodes run the control plane, whose quorum no count considers. */
+  readonly isControlPlane?: boolean;
+  readonly failureRemedy?: FailureRemedy | undefined;
+  readonly hasHeldRaises?: boolean;
+  /** The lowest size of a pool that scales, if it mostly idled there. */
+  readonly idleMinimum?: number | undefined;
+  /** True if it is a single node that stayed nearly empty throughout the window. */
+  readonly isOversized?: boolean;
+  /** The removal is undefined until it has been rehearsed. */
+  readonly removal?: Removal | undefined;
+}
+
+/** Returns undefined if the pool scales by itself, or if evidence is missing. */
+export function knownRemoval({ removal, isAutoscaled }: PoolCapacity): Removal | undefined {
+  return removal && !isAutoscaled && !isEvidenceMissing(removal.limit) ? removal : undefined;
+}
+
+export interface ClusterCapacity extends Capacity {
+  readonly cluster?: string;
+  /** The pool that limits `spareNodes`. */
+  readonly tightestPool?: string | undefined;
+  /** The error of the query that left the busiest time unknown. */
+  readonly historyFailure?: string | undefined;
+  readonly fullNodes?: readonly FullNode[];
+  /** The pods that have waited ten minutes for a node. Undefined = unknown. */
+  readonly waitingPods?: readonly UnscheduledPod[] | undefined;
+  /** The largest pool comes first. */
+  readonly pools: readonly PoolCapacity[];
+}
+
+/** Counting stops here: a higher count would not change the advice, and takes longer to simulate. */
+export const maxSpareNodes = 10;

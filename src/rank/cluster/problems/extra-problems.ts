@@ -1,0 +1,20 @@
+import type { ExtraState } from '../../inputs/refresh/extras.ts';
+import { type InputProblem, problem } from './problem.ts';
+
+export function failureText({ what, error }: ExtraState): string {
+  return `The query for ${what} failed: ${error}.`;
+}
+
+/** Returns one problem for each extra that failed or is late. */
+export function extraProblems(states: readonly ExtraState[]): InputProblem[] {
+  return states.flatMap((state) => {
+    const { name, cost, subject = name, error, isReported, ageSeconds } = state;
+    if (error === undefined || isReported) return [];
+    const message = `${failureText(state)} ${ageSeconds === undefined ? cost : 'The last result is used.'}`;
+    return problem('input_failed', {
+      subject,
+      message,
+      remedy: 'see the error of the backend; the query is retried',
+    });
+  });
+}

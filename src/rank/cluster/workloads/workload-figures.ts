@@ -1,0 +1,227 @@
+/** What a snapshot says about the size of a workload. `sizing/` computes it, and `ranking/` only carries it. */
+import type { KillProof } from '../../../base/kubelet/kill-cause.ts';
+
+/** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
+export type Margin = number | 'auto';
+
+/** The hourly peaks of a workload over the window. */
+export interface HourlyPeaks {
+  readonly peakBytes: number;
+  /** Percentiles by nearest rank, so each is a peak that was seen. */
+  readonly medianBytes: number;
+  readonly p95Bytes: number;
+  readonly p99Bytes: number;
+  /** The median of the daily peaks; of the hourly ones if there are too few days. */
+  readonly typicalPeakBytes: number;
+  readonly observedHours: number;
+  /** Hours from the first with data to the last. */
+  readonly spanHours: number;
+  /** Share of the observed hours whose peak exceeded the request of that hour. */
+  readonly timeOverRequestRatio: number | undefined;
+  /** `timeOverRequestRatio` without the hours that today's request would cover, set only if pods had other requests. */
+  readonly uncoveredRatio?: number | undefined;
+  /** The measured share of time above both that hour's request and today's, set only if the peak exceeds today's request. */
+  readonly excessTimeRatio?: number | undefined;
+  /** The highest ratio of an hour's peak to its request, set only if pods had other requests and never lacked a request. */
+  readonly peakRequestRatio?: number | undefined;
+}
+
+/** A share over the request that counts only while the excess continues. See explain/sizing/lasting-excess.ts. */
+export interface LastingShare {
+  readonly ratio: number;
+  /** The ratio's highest value in the last day, for which an alert may still be held. */
+  readonly heldRatio: number;
+  /** True if `ratio` covers only the last hours, because their excess is large. */
+  readonly isLarge?: true;
+  /** True if `ratio` is the share of the last seven days on which a large excess returned. */
+  readonly isRecurring?: true;
+}
+
+/** How long a workload has been over its request. */
+export interface Excess {
+  /** The share that counts a whole hour for each hourly peak over the request. */
+  readonly byHours: LastingShare;
+  /** The share of time, which is undefined until the time within those hours is measured. */
+  readonly byTime?: LastingShare | undefined;
+  /** True if the samples within those hours are known to be unavailable. Only then may `byHours` replace `byTime`. */
+  readonly lacksSamples?: boolean | undefined;
+  /** True if active page cache is known to be more than half of the excess at the peak. */
+  readonly isMostlyCache?: boolean | undefined;
+  /** Hours since the last peak over the request. */
+  readonly quietHours: number;
+}
+
+/** A pod whose memory grows until it restarts. */
+export interface LeakTrend {
+  readonly growthBytesPerHour: number;
+  readonly resets: number;
+}
+
+/** A peak that sets no request. See explain/sizing/rare-peak.ts. */
+export interface RarePeak {
+  /** The hour in which each of its one or two episodes peaked. */
+  readonly peakHours: readonly number[];
+  /** The request that one pod would need for it. */
+  readonly coveringRequestBytes: number;
+  /** True if the peak ended in an OOM kill that may have been at a limit. */
+  readonly hitLimit: boolean;
+  /** True if the series show no memory limit for the largest container. A limit that isn't exported may exist. */
+  readonly isUnlimited: boolean;
+}
+
+/** A week without the hours around its highest peak. */
+export interface OtherDays {
+  /** The hour of the peak that is left out. */
+  readonly peakHour: number;
+  readonly peakBytes: number;
+  /** The request of one pod for these days: their peak plus the margin. */
+  readonly requestBytes: number;
+}
+
+/** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
+export type MissingEvidence =
+  'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';
+
+/**
+ * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.
+ */
+export type ByHand = 'init' | 'pod_limit';
+
+export interface GateFacts {
+  /** Largest request of any current replica. */
+  readonly requestBytes?: number | undefined;
+  readonly oomKills?: number | undefined;
+  /** Sum of the limits that the workload's killed containers had when they were killed. */
+  readonly killedAtLimitBytes?: number | undefined;
+  /** True if each of these limits has been raised or removed since. */
+  readonly isLimitRaised?: boolean | undefined;
+  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. The kills still keep the request from being lowered. */
+  readonly areKillsFixed?: boolean | undefined;
+  /** Set if all kills that are not fixed yet were at a limit that no patch changes. */
+  readonly killedByHand?: ByHand | undefined;
+  /** Set if only some containers were killed at their limits: what the other containers need, plus the pod's overhead. */
+  readonly sparedBytes?: number | undefined;
+  /** Memory of the largest node that the workload's cluster had in the window. */
+  readonly largestNodeBytes?: number | undefined;
+  /** The largest request with which the workload's pods fit on the nodes that they must run on. */
+  readonly nodeRoomBytes?: number | undefined;
+  /** True if the workload's peak is above the limit that the pod had at that time. */
+  readonly isPeakAboveLimit?: boolean | undefined;
+  /** Set if nothing may be lowered, although no kill is known. */
+  readonly missingEvidence?: MissingEvidence | undefined;
+}
+
+/** A container with OOM kills in the window that nothing has fixed. */
+export interface KilledContainer {
+  /** The container's current name, which may differ from its name at the kill. */
+  readonly name: string;
+  /** The evidence for the cause of its OOM kills. */
+  readonly proof: KillProof;
+  /** The highest limit at which the container was killed, or undefined if it had no limit or the node caused the kills. */
+  readonly limitBytes: number | undefined;
+  /** True if the limit in its spec is higher today, or gone. */
+  readonly isLimitRaised: boolean;
+  /** The higher limit in the spec, if a resize had not applied it yet at the last kill. */
+  readonly wantedLimitBytes?: number | undefined;
+  /** Set if no patch changes that limit. */
+  readonly byHand?: ByHand | undefined;
+}
+
+export interface SizingFacts extends GateFacts {
+  /** True for static pods, which are sized in manifests on their nodes. */
+  readonly isStatic: boolean;
+  readonly replicas: number;
+  /** Replicas whose usage and request are known now. */
+  readonly seenReplicas: number;
+  readonly hourly: HourlyPeaks | undefined;
+  readonly margin: Margin;
+  // The remaining fields are optional: an unknown value has no effect on the recommendation.
+  /** Memory limit of one pod; undefined = unknown, or a container has none. */
+  readonly limitBytes?: number | undefined;
+  /** The peak of the ordinary days is set only if the highest peak was rare. */
+  readonly usualPeakBytes?: number | undefined;
+  /** Snapshot files of earlier releases have `usualPeakBytes` without these details. */
+  readonly rarePeak?: RarePeak | undefined;
+  /** Largest need of init containers, with the sidecars that run next to them and the overhead of the pod. */
+  readonly initNeedBytes?: number | undefined;
+  /** True if the audit of the inputs found a contradiction about one of the workload's pods. */
+  readonly isDoubted?: boolean | undefined;
+  readonly isLeaking?: boolean | undefined;
+  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly isHistoryRead?: boolean | undefined;
+}
+
+export type Abstention =
+  | MissingEvidence
+  | 'static_pods'
+  | 'doubtful_inputs'
+  | 'history_unread'
+  | 'no_data'
+  | 'short_history'
+  | 'memory_autoscaler'
+  | 'leak'
+  | 'impossible_peak'
+  | 'too_large_for_nodes'
+  | 'pod_limit'
+  | 'ignored';
+
+export type Confidence = 'high' | 'medium' | 'low';
+
+export type PlanStatus = 'ready' | 'needs_decision' | 'fix_the_code' | 'set_elsewhere' | 'unsafe';
+
+/** The request of one container, before and after a change. */
+export interface ContainerRequest {
+  readonly name: string;
+  readonly fromBytes: number;
+  readonly toBytes: number;
+}
+
+/** What `--raise-limits` does to a workload that is OOM-killed at its limit. */
+export interface KillFix {
+  /** The request of one pod. */
+  readonly requestBytes: number;
+  /** The memory that the fix adds for all pods. */
+  readonly changeBytes: number;
+  readonly patchJson: string;
+  readonly containers?: readonly ContainerRequest[] | undefined;
+}
+
+export interface PlanEntry {
+  readonly status: PlanStatus;
+  /** What is left for a person to do or to know. Only a ready workload may have none. */
+  readonly note: string | undefined;
+  /** After a rare peak, these are the status and note of the change for the ordinary days. */
+  readonly ordinary?: Pick<PlanEntry, 'status' | 'note'>;
+  /** The request of one pod with the patch, or undefined without a patch. */
+  readonly requestBytes: number | undefined;
+  /** What the patch adds for all pods; negative = freed, 0 without a patch. */
+  readonly changeBytes: number;
+  /** The containers are listed only if the pod has several, and a change is advised. */
+  readonly containers?: readonly ContainerRequest[] | undefined;
+  /** True if no node could hold a pod with the request that it needs. */
+  readonly needsLargerNodes?: true;
+  /** Set if there is no patch, and the API server would refuse a pod with the recommended request. */
+  readonly isRefused?: true;
+  /** The pool whose lack of room holds the change back. */
+  readonly lacksRoomIn?: string;
+  /** The reason why there is no room for the workload's raise, or for the raise that would end its OOM kills. */
+  readonly heldRaiseNote?: string;
+  /** Each note says what the rollout needs, so that the new pods start. */
+  readonly rolloutNotes?: readonly string[];
+  /** Each note names something that could undo the patch. Only a snapshot's plan has them. */
+  readonly reachNotes?: readonly string[];
+  /** The higher request of one pod, if it must be set by hand. */
+  readonly raiseByHandBytes?: number;
+  /** The request of one pod if its owner agrees to a large raise. */
+  readonly largeRaiseBytes?: number;
+  /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */
+  readonly furtherCut?: { readonly requestBytes: number; readonly flag?: string };
+  /** The workload's cut is safe only together with the raise of another workload, so no alert asks its team for it. */
+  readonly needsOtherRaise?: true;
+  /** The workload gets an amount only with this flag of the review. */
+  readonly sizingFlag?: string;
+  /** Views for people show this fix instead of the patch, which would keep the limit that kills the pods. */
+  readonly killFix?: KillFix;
+  /** Only a snapshot's plan has the patch. As text, it takes a fraction of the memory. */
+  readonly patchJson?: string;
+}

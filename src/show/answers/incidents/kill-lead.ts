@@ -1,0 +1,51 @@
+/** What the command and the page say first about the OOM kills of a pod or workload. */
+import { z } from 'zod';
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { formatMoment } from '../../../base/foundation/time.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { killCause } from '../../../base/kubelet/kill-cause.ts';
+import { type KillSizing, killFix } from '../../../explain/advice/remedies/kill-fix.ts';
+import { killCauseNames, killSentence, killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
+import { momentOf, type PodEnd } from '../../../explain/incidents/pod-end.ts';
+
+export const killLead = z.object({
+  reason: z.string().describe('Follows OOM-KILLED and a colon: the container, how often, and when last.'),
+  cause: z.string().describe('Of the last kill.'),
+  fix: z.string().describe('What ends the kills, with the amount to set.'),
+});
+export type KillLead = z.infer<typeof killLead>;
+
+export interface KillsOfSubject {
+  /** Newest first. */
+  readonly kills: readonly PodEnd[];
+  /** False if only the last kill of each container is known. */
+  readonly isComplete: boolean;
+}
+
+export function killLeadOf(
+  last: PodEnd,
+  { kills, isComplete }: KillsOfSubject,
+  sizing: KillSizing,
+): KillLead {
+  const own = kills.filter(({ container }) => container === last.container);
+  const times = `${isComplete ? '' : 'at least '}${own.length <= 1 ? 'once' : `${own.length} times`}`;
+  const atMs = momentOf(last);
+  const when = atMs === undefined ? '' : `, ${times === 'once' ? '' : 'last '}at ${formatMoment(atMs)}`;
+  const others = new Set(
+    kills.flatMap(({ container = '' }) => (container === last.container ? [] : container)),
+  );
+  const causes = [...groupBy(own, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
+    ([cause, same]) => `${cause} (${same.length})`,
+  );
+  return {
+    reason: `${last.container === undefined ? 'a container' : `container ${last.container}`}, ${times}${when}.`,
+    cause: sentences(
+      killSentence(last.kill ?? {}),
+      last.shortage?.sentence,
+      causes.length > 1 && `All causes: ${causes.join(', ')}.`,
+      others.size > 0 && `Also killed: ${[...others].join(', ')}.`,
+      killsBeganText(sizing.summary),
+    ).join(' '),
+    fix: killFix(last, sizing),
+  };
+}

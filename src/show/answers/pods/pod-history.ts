@@ -1,0 +1,57 @@
+/** What the window adds to a row of a pod, in the API and in `evictrank pods`. */
+import { z } from 'zod';
+import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
+import { shortHistoryHours, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { isClearlyHigher, type WorkloadPeak } from '../../../rank/ranking/workload-standings.ts';
+import { bytesOrNull, group, type Unwritten } from '../schema.ts';
+
+export const podHistory = z.object({
+  peakBytes: bytesOrNull.describe('Highest working set in the window. Null until the history is read.'),
+  peakRequestRatio: z.number().nullable().describe('Peak divided by request. Null if the request is 0.'),
+  timeOverRequestRatio: z
+    .number()
+    .nullable()
+    .describe('Share of the hours with data in which the pod exceeded its request.'),
+  peakRank: z.int().nullable().describe('Rank if every pod of the node is at its peak.'),
+  peakTied: z.boolean(),
+  peakGroup: group.nullable(),
+});
+export type PodHistory = z.infer<typeof podHistory>;
+
+export const shortHistory = z.object({
+  shortHistoryHours: z
+    .int()
+    .nullable()
+    .describe(
+      'The hours of data behind its peak, if they cover less than 90% of the window, as for a young pod.',
+    ),
+  higherWorkloadRatio: z
+    .number()
+    .optional()
+    .describe("Its workload's ratio, if the pod has a short history and that ratio is clearly higher."),
+});
+
+export function shortHistoryOf(
+  ranked: RankedPod,
+  snapshot: Snapshot,
+  peakOf = (): WorkloadPeak | undefined => summaryOfPod(ranked, snapshot),
+): Unwritten<z.infer<typeof shortHistory>> {
+  const hours = shortHistoryHours(ranked.observedHours, snapshot.windowSeconds);
+  const summary = hours === undefined ? undefined : peakOf();
+  const ratio = summary && workloadRatio(summary).ratio;
+  const isHigher = ratio && isClearlyHigher(ratio, ranked.peak.usageRequestRatio ?? Infinity);
+  return { shortHistoryHours: hours, ...(isHigher && { higherWorkloadRatio: ratio }) };
+}
+
+export function podHistoryOf({ peak, timeOverRequestRatio }: RankedPod): Unwritten<PodHistory> {
+  return {
+    peakBytes: peak.usageBytes,
+    peakRequestRatio: peak.usageRequestRatio,
+    timeOverRequestRatio,
+    peakRank: peak.rank,
+    peakTied: peak.tied,
+    peakGroup: peak.group,
+  };
+}

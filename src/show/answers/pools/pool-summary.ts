@@ -1,0 +1,236 @@
+/** The sentences that open a capacity review: whether a cluster has enough memory, and how many nodes it can give up. */
+
+import { count, enumerate, sentences, size } from '../../../base/foundation/words.ts';
+import {
+  type ClusterCapacity,
+  type FullNode,
+  isEvidenceMissing,
+  type PoolCapacity,
+  type Removal,
+  type UnscheduledPod,
+} from '../../../rank/cluster/pools/pool-figures.ts';
+import { dayAndTime, isNearlyUsedUp, listedAsDrained, seemsRoomy, wholePercent } from './pool-wording.ts';
+
+/** Returns the price of so much memory, such as `508 EUR a month`. */
+export type PriceText = (bytes: number) => string;
+
+export const maxNames = 3;
+
+const namesOf = (pools: readonly PoolCapacity[]): string =>
+  enumerate(
+    pools.map(({ pool }) => pool),
+    maxNames,
+  );
+
+/** Clauses have lists of their own, so semicolons separate more than two. */
+const joinClauses = (clauses: readonly string[]): string =>
+  clauses
+    .map((clause, i) => (i > 0 && i === clauses.length - 1 ? `and ${clause}` : clause))
+    .join(clauses.length > 2 ? '; ' : ', ');
+
+export function capacitySummary(
+  cluster: ClusterCapacity,
+  windowSeconds: number,
+  priceText?: PriceText,
+): readonly string[] {
+  const { fullNodes = [], waitingPods = [], pools, evictions } = cluster;
+  const filledByPods = fullNodes.filter(({ isFilledBySystem }) => !isFilledBySystem);
+  const short = pools.filter((pool) => needsMoreNodes(pool, filledByPods));
+  const shortNodes = new Set(short.flatMap(({ nodeNames = [] }) => nodeNames));
+  const signs = sentences(
+    waitingText(waitingPods, 'memory'),
+    fullNodesText(filledByPods.filter(({ name }) => shortNodes.has(name))),
+  );
+  const otherNodes = fullNodes.filter(
+    ({ name, isFilledBySystem }) => isFilledBySystem || !shortNodes.has(name),
+  );
+  const problems = otherProblems(cluster, otherNodes);
+  const evicted = evictions
+    ? ` ${count(evictions, 'pod')} ${evictions > 1 ? 'were' : 'was'} evicted for memory.`
+    : '';
+  const start =
+    cluster.sinceMs === undefined || cluster.busiest === undefined
+      ? ''
+      : ` The history only begins on ${dayAndTime(cluster.sinceMs, windowSeconds)}.`;
+  const unexplained = waitingText(waitingPods, 'unknown');
+  const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
+  return sentences(
+    verdictText(cluster, short, joinClauses(signs)) + evicted + start + waiting,
+    ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
+    problems.length > 0 && problems.join(' '),
+  );
+}
+
+/** Describes the problems that are no shortage of a whole pool. */
+function otherProblems(
+  { pools, waitingPods = [] }: ClusterCapacity,
+  nodes: readonly FullNode[],
+): readonly string[] {
+  const filledBySystem = nodes.filter(({ isFilledBySystem }) => isFilledBySystem).map(({ name }) => name);
+  const uneven = fullNodesText(nodes.filter(({ isFilledBySystem }) => !isFilledBySystem));
+  const problems = sentences(
+    filledBySystem.length > 0 && `System services fill ${enumerate(filledBySystem.sort(), maxNames)}`,
+    uneven && `While other nodes had room, ${uneven}`,
+    waitingText(waitingPods, 'larger_node'),
+  );
+  const crowded = new Set(pools.filter(mayNeedNodes).flatMap(({ nodeNames = [] }) => nodeNames));
+  const hasOtherCause = problems.length > 0 && !nodes.some(({ name }) => crowded.has(name));
+  return sentences(
+    ...problems.map((problem) => `${problem}.`),
+    hasOtherCause && `More nodes would not fix ${problems.length > 1 ? 'these' : 'this'}.`,
+  );
+}
+
+/** Returns true if the pool's advice, or the note of a raise, may say to add nodes. */
+function mayNeedNodes({ hasHeldRaises, failureRemedy }: PoolCapacity): boolean {
+  return hasHeldRaises === true || ['add_node', 'add_nodes', 'uncordon'].includes(failureRemedy?.kind ?? '');
+}
+
+/** A full node next to one with room needs higher requests, not another node. */
+function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): boolean {
+  const full = new Set(filledByPods.map(({ name }) => name));
+  const lacksRoom = pool.removal?.limit.kind === 'held_raises' && pool.failureRemedy?.kind === 'add_nodes';
+  return isNearlyUsedUp(pool) || lacksRoom || pool.nodeNames?.every((name) => full.has(name)) === true;
+}
+
+function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], signs: string): string {
+  const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure } = cluster;
+  const figures = figuresText(cluster);
+  const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
+  if (signs)
+    return sentences(`${shortage}: ${signs}.`, figures ? `Overall, ${figures}` : historyFailure).join(' ');
+  if (figures === undefined && historyFailure)
+    return `Whether there is enough memory is unknown. ${historyFailure}`;
+  if (figures === undefined)
+    return 'Whether there is enough memory is unknown, because the history of the nodes is missing.';
+  if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
+  const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
+  const scope = waitingPods?.some(({ lacks }) => lacks === 'unknown') ? ' for the pods that run' : '';
+  return `Enough memory${scope}${isPartial ? ' as far as is known' : ''}: ${figures}`;
+}
+
+/** These are the peaks that the table has for each pool. */
+function figuresText(cluster: ClusterCapacity): string | undefined {
+  const { busiest, peakAccuracy, peakRatio = 0, peakRequestedRatio = 0, sinceMs, nodes } = cluster;
+  if (busiest === undefined || peakAccuracy === undefined) return undefined;
+  const bounds = {
+    measured: 'at most',
+    estimated: 'up to about',
+    at_least: sinceMs === undefined ? 'at least' : 'up to',
+  };
+  const isSameSize = busiest.nodes === nodes && !cluster.pools.some(({ isAutoscaled }) => isAutoscaled);
+  const whole = isSameSize ? size(busiest.allocatableBytes) : "the nodes' memory";
+  return `pods used ${bounds[peakAccuracy]} ${wholePercent(peakRatio)} of ${whole}, and requested ${wholePercent(peakRequestedRatio)}.`;
+}
+
+const awaited = { memory: 'memory', larger_node: 'a larger node', unknown: 'a node' } as const;
+
+function waitingText(all: readonly UnscheduledPod[], lacks: UnscheduledPod['lacks']): string | undefined {
+  const pods = all.filter((pod) => pod.lacks === lacks);
+  const [first] = pods;
+  if (first === undefined) return undefined;
+  const names = enumerate(
+    pods.map(({ name }) => name),
+    maxNames,
+  );
+  if (pods.length > 1) return `${names} wait for ${awaited[lacks]}`;
+  return `${names} waits for ${lacks === 'unknown' ? awaited[lacks] : size(first.requestBytes)}`;
+}
+
+function fullNodesText(nodes: readonly FullNode[]): string | undefined {
+  const [first, ...others] = nodes;
+  if (first === undefined) return undefined;
+  if (others.length > 0)
+    return `${enumerate(
+      nodes.map(({ name }) => name),
+      2,
+    )} ran low`;
+  const { name, headroomBytes } = first;
+  return `node ${name} ${headroomBytes > 0 ? `came within ${size(headroomBytes)} of an eviction` : 'was full'}`;
+}
+
+/** @param namesPools true next to a shortage, which the offer would otherwise seem to contradict. */
+function offerText(
+  { pools, nodes }: ClusterCapacity,
+  namesPools: boolean,
+  priceText?: PriceText,
+): string | undefined {
+  const sumOf = (amountOf: (removal: Removal) => number): number =>
+    sumOver(pools, ({ removal }) => (removal ? amountOf(removal) : 0));
+  const now = sumOf((removal) => removal.nodes.length);
+  const later = sumOf(({ afterPlan }) => afterPlan.length);
+  if (later === 0) return undefined;
+  const bytes = sumOf(({ afterPlanBytes }) => afterPlanBytes);
+  const cost = priceText ? `, which costs ${priceText(bytes)}` : '';
+  const saving = `${later > 1 ? `The ${later} nodes have` : 'That node has'} ${size(bytes)}${cost}.`;
+  const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
+  const openNodes = nodes - pools.flatMap(({ drainedNodes = [] }) => drainedNodes).length;
+  const amount = namesPools
+    ? `${count(now || later, 'node')} from ${namesOf(shrinking)}`
+    : `${now || later} of ${openNodes} nodes`;
+  if (now === 0) return `You can remove up to ${amount} after the changes, but none before. ${saving}`;
+  return `You can remove ${amount} now${later > now ? `, and up to ${later} after the changes` : ''}. ${saving}`;
+}
+
+const drainedCount = (pools: readonly PoolCapacity[]): number => pools.flatMap(listedAsDrained).length;
+
+/** An offer ends its line, because views put the command that names the nodes after it. */
+function removalLines({ pools, nodes }: ClusterCapacity, offer: string | undefined): readonly string[] {
+  if (nodes === 1) return [];
+  const full = pools.filter(
+    ({ spareNodes, failureRemedy, removal }) =>
+      spareNodes === 0 && failureRemedy?.kind !== 'other_pools' && !removal?.afterPlan.length,
+  );
+  const warning = full.length > 0 && `There is no room for a node failure in ${namesOf(full)}.`;
+  const drained = drainedCount(pools);
+  const done = drained > 0 && `${drained} of ${nodes} nodes ${drained > 1 ? 'are' : 'is'} drained.`;
+  const scaling = mostNodesScale(pools) && autoscalerText(pools);
+  if (offer !== undefined) return sentences(sentences(scaling, done, offer).join(' '), warning);
+  const parts = sentences(scaling, done, noOfferText(pools, full.length > 0), warning);
+  return parts.length > 0 ? [parts.join(' ')] : [];
+}
+
+function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): string | undefined {
+  const unknown = pools.filter(
+    (pool) => seemsRoomy(pool) && (!pool.removal || isEvidenceMissing(pool.removal.limit)),
+  );
+  if (unknown.length > 0) return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.`;
+  const idle = pools.filter(({ idleMinimum }) => idleMinimum);
+  if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.`;
+  if (mostNodesScale(pools) || !(hasFullPool || pools.some(({ spareNodes }) => spareNodes))) return undefined;
+  if (drainedCount(pools) > 0) return 'Keep the others.';
+  return pools.some(({ isAutoscaled }) => isAutoscaled)
+    ? 'Keep the nodes of the fixed pools.'
+    : 'Keep all nodes.';
+}
+
+function sumOver(pools: readonly PoolCapacity[], amountOf: (pool: PoolCapacity) => number): number {
+  return pools.reduce((sum, pool) => sum + amountOf(pool), 0);
+}
+
+/** Reserved and dedicated nodes are never removed. They have no count of spare nodes, and are left out here. */
+function mostNodesScale(pools: readonly PoolCapacity[]): boolean {
+  const scaling = sumOver(pools, ({ isAutoscaled, nodes }) => (isAutoscaled ? nodes : 0));
+  const fixed = sumOver(pools, ({ spareNodes, nodes }) => (spareNodes === undefined ? 0 : nodes));
+  return scaling > 0 && scaling >= fixed;
+}
+
+/** Converts the net change of the requests into today's average node. It is no forecast of what the autoscaler does. */
+function autoscalerText(pools: readonly PoolCapacity[]): string {
+  const scaling = pools.filter(({ isAutoscaled }) => isAutoscaled);
+  const nodes = sumOver(scaling, (pool) => pool.nodes);
+  const allNodes = sumOver(pools, (pool) => pool.nodes);
+  // Without its label, a pool of Karpenter whose nodes stayed looks fixed.
+  const bound = pools.some(({ isAutoscaled, isGuessed }) => isGuessed && !isAutoscaled) ? 'at least ' : '';
+  const owner = `An autoscaler runs ${nodes === allNodes ? 'all' : `${bound}${nodes} of`} ${allNodes} nodes.`;
+  const addedBytes = sumOver(scaling, (pool) => (pool.plannedBytes ?? Number.NaN) - pool.requestedBytes);
+  const nodeBytes = sumOver(scaling, (pool) => pool.allocatableBytes ?? Number.NaN) / nodes;
+  const inNodes = Math.abs(addedBytes) / nodeBytes;
+  if (!inNodes) return owner;
+  const change = `${addedBytes > 0 ? 'add' : 'free'} a net ${size(Math.abs(addedBytes))} of requests there`;
+  const amount =
+    inNodes < 1.5
+      ? `${inNodes < 0.75 ? 'less than' : 'about as much as'} one of those nodes holds`
+      : `about as much as ${Math.round(inNodes)} of those nodes hold`;
+  return `${owner} The patches ${change}, ${amount}.`;
+}

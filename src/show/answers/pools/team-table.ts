@@ -1,0 +1,55 @@
+/** The table of teams, or of namespaces, that the terminal, the web UI and the reports share. */
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import type { Totals } from '../../../plan/review/totals.ts';
+
+export interface TeamRow extends Totals {
+  /** Null for the workloads without the team label. */
+  readonly name: string | null;
+}
+
+export interface TeamColumn<Row = TeamRow> {
+  readonly title: string;
+  /** Replaces a released title for people. */
+  readonly plainTitle?: string;
+  readonly text: (row: Row) => string;
+  readonly align?: 'right';
+  readonly isName?: boolean;
+  readonly dropOrder?: number;
+}
+
+export function teamTitle(hasTeams: boolean): string {
+  return hasTeams ? 'By team' : 'By namespace';
+}
+
+/** If rows can free the same, the larger request comes first. */
+export function mostFreedFirst<Row extends TeamRow>(rows: readonly Row[]): readonly Row[] {
+  const byName = sortBy(rows, ({ name }) => name);
+  const byRequest = sortBy(byName, ({ requestedBytes }) => requestedBytes, { isDescending: true });
+  return sortBy(byRequest, ({ freedBytes }) => freedBytes, { isDescending: true });
+}
+
+/** Precedes a sum that lacks unknown requests. */
+export function boundSign({ unknownRequests, requestedBytes }: Totals): string {
+  return unknownRequests > 0 && requestedBytes !== null ? '≥ ' : '';
+}
+
+function amountText(bytes: number | null): string {
+  if (bytes === null) return '?';
+  return bytes === 0 ? '0' : readableBytes(bytes);
+}
+
+export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
+  return [
+    { title: hasTeams ? 'Team' : 'Namespace', isName: true, text: ({ name }) => name ?? '(no label)' },
+    { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ workloads }) => String(workloads) },
+    { title: 'Requested', align: 'right', text: (row) => boundSign(row) + amountText(row.requestedBytes) },
+    {
+      title: 'Too much',
+      plainTitle: 'Freed by patches',
+      align: 'right',
+      text: (row) => amountText(row.freedBytes),
+    },
+    { title: 'Too little', plainTitle: 'To add', align: 'right', text: (row) => amountText(row.addedBytes) },
+  ];
+}

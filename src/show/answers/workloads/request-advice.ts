@@ -1,0 +1,246 @@
+/** What the review advises for one workload, for the screens of that workload and of its pods. */
+
+import { z } from 'zod';
+import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { sentences } from '../../../base/foundation/words.ts';
+import { noteFor } from '../../../explain/advice/remedies/review-step.ts';
+import { peakName } from '../../../explain/advice/words/peak-name.ts';
+import { spanText } from '../../../explain/dangers/wording.ts';
+import { containerChangesText, podTotalText } from '../../../explain/sizing/container-text.ts';
+import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
+import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
+import {
+  type OwnerQuestion,
+  ownerQuestion,
+  questionFacts,
+  questionText,
+} from '../../../explain/sizing/owner-question.ts';
+import {
+  advisedChange,
+  advisedTotalBytes,
+  noteSentence,
+  ordinaryEntry,
+  type PlanEntry,
+  planStatuses,
+} from '../../../explain/sizing/plan-entry.ts';
+import { recommendRequest, type requestSetters } from '../../../explain/sizing/recommendation.ts';
+import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
+import { bytesOrNull, type Unwritten } from '../schema.ts';
+
+export const requestAdvice = z.object({
+  step: z.string().describe('Such as "Raise the request from 64Mi to 440Mi".'),
+  requestBytes: bytesOrNull.describe('The request per pod that the step names.'),
+  why: z.string().nullable().describe('Why that amount, in sentences.'),
+  note: z.string().nullable().describe('What is left to do or to know, as a sentence.'),
+  yaml: z
+    .string()
+    .nullable()
+    .describe('The changed part of its manifest, which is also a strategic merge patch.'),
+});
+export type RequestAdvice = z.infer<typeof requestAdvice>;
+export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
+
+/**
+ * Returns undefined if the workload can stay as it is, or nothing is known to help.
+ * @param name is put into a step with an amount, for a view that has no title.
+ * @param evictedHours has the hour of each eviction for memory.
+ */
+export function requestAdviceOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name?: string,
+  evictedHours: readonly number[] = [],
+): AdviceInWords | undefined {
+  const asked = ownerQuestionOf(summary, snapshot, name, evictedHours);
+  if (asked !== undefined) return asked;
+  const advice = changeAdviceOf(summary, snapshot, name);
+  const question = datedQuestion(summary, snapshot, evictedHours);
+  if (advice === undefined || question === undefined) return advice;
+  const notes = sentences(advice.note ?? undefined, questionText(question, question.stepAfterChange));
+  return { ...advice, note: notes.join(' ') };
+}
+
+/** Returns the advice if it is only a question for the owner: about a large raise, or about a rare peak if the ordinary days need no change. */
+export function ownerQuestionOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name = 'it',
+  evictedHours: readonly number[] = [],
+): AdviceInWords | undefined {
+  const question = datedQuestion(summary, snapshot, evictedHours);
+  if (question === undefined) return undefined;
+  const { largeRaise, isUnlimited, step } = question;
+  if (!largeRaise && changeAdviceOf(summary, snapshot) !== undefined) return undefined;
+  const request = summary.requestBytes ? formatMebibytes(summary.requestBytes) : 'no request';
+  const today = `it has ${request}${isUnlimited ? ', and no known limit' : ''}`;
+  const safeguard = isUnlimited && !largeRaise && 'a memory limit would stop it before it fills a node';
+  return {
+    step: `Decide how much ${name} should request`,
+    requestBytes: largeRaise?.requestBytes,
+    why: [today, ...questionFacts(question)].map(noteSentence).join(' '),
+    note: sentences(step, safeguard).map(noteSentence).join(' '),
+  };
+}
+
+/** Returns the question with the age of its peak, and the eviction that ended that peak. */
+function datedQuestion(
+  summary: WorkloadSummary,
+  { evaluatedAtMs, requestMargin }: Snapshot,
+  evictedHours: readonly number[],
+): OwnerQuestion | undefined {
+  if (summary.isStatic || summary.exception?.isIgnored) return undefined;
+  const ageOf = (peakHour: number): string => {
+    const hoursAgo = hourAt(evaluatedAtMs) - peakHour;
+    return hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
+  };
+  const question = ownerQuestion(summary, { ageOf, margin: requestMargin });
+  if (question?.peakHour === undefined || summary.rarePeak?.hitLimit) return question;
+  const { peak, peakHour } = question;
+  // The last sample can be from the hour before the eviction.
+  const wasEvicted = evictedHours.some((hour) => [0, 1].includes(hour - peakHour));
+  return wasEvicted ? { ...question, peak: `${peak}, and was evicted` } : question;
+}
+
+function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: string | undefined): string {
+  const instead = requestBytes ? ` instead of ${formatMebibytes(requestBytes)}` : '';
+  return `Decide whether to request ${formatMebibytes(bytes)}${instead}${name ? ` for ${name}` : ''}`;
+}
+
+/** Returns the advice, leaving out the part about a rare peak. */
+function changeAdviceOf(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name?: string,
+): AdviceInWords | undefined {
+  const key = workloadText(summary.workload);
+  const planned = snapshot.plan?.get(key);
+  const entry = planned && ordinaryEntry(planned);
+  if (planned?.ordinary?.status === 'ready' && planned.requestBytes === undefined) return undefined;
+  if (entry?.needsLargerNodes && entry.status === 'unsafe')
+    return {
+      step: 'No node has room for the request that it needs',
+      requestBytes: undefined,
+      why: undefined,
+      note: 'Use larger nodes.',
+    };
+  // The plan lacks some kinds of workloads while they have no pods.
+  const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
+  if (isPlanned && entry === undefined) return undefined;
+  const note = entry && notesOf(entry, snapshot);
+  const bytes = amountOf(summary, entry);
+  const { requestBytes: nowBytes } = summary;
+  if (bytes === undefined || nowBytes === undefined || bytes === nowBytes)
+    return (
+      entry && { step: stepWithoutAmount(entry, summary), requestBytes: undefined, why: undefined, note }
+    );
+  const why = whyAmount(bytes, summary, snapshot);
+  const limit = entry?.killFix ? ', and the limit with it' : '';
+  const isOpen = entry !== undefined && isUndecided(entry, bytes < nowBytes);
+  const containers = entry && advisedChange(entry).containers;
+  if (containers !== undefined) {
+    const step = `${isOpen ? 'Decide whether to set' : 'Set'} ${containerChangesText(containers)}${limit}. ${podTotalText(containers, bytes)}`;
+    return { step: name ? `${name}: ${step}` : step, requestBytes: bytes, why, note };
+  }
+  const [from, to] = [formatMebibytes(nowBytes), formatMebibytes(bytes)];
+  const [ofName, forName] = name ? [` of ${name}`, ` for ${name}`] : ['', ''];
+  const step =
+    nowBytes === 0
+      ? `Set a request of ${to}${forName}`
+      : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request${ofName} from ${from} to ${to}`;
+  return {
+    step: isOpen ? decisionStep(bytes, summary, name) : `${step}${limit}`,
+    requestBytes: bytes,
+    why,
+    note,
+  };
+}
+
+/** A reduction by hand is settled only if it needs no flag, which means that no limit is in its way. */
+function isUndecided(entry: PlanEntry, isCut: boolean): boolean {
+  const { status, furtherCut, raiseByHandBytes } = entry;
+  if (status === 'set_elsewhere') return isCut && (furtherCut === undefined || furtherCut.flag !== undefined);
+  return status === 'needs_decision' && (advisedChange(entry).requestBytes ?? raiseByHandBytes) === undefined;
+}
+
+function notesOf(
+  { note, heldRaiseNote, reachNotes = [] }: PlanEntry,
+  snapshot: Snapshot,
+): string | undefined {
+  const notes = new Set(sentences(note, heldRaiseNote, ...reachNotes));
+  return [...notes].map((text) => noteFor(text, snapshot)).join(' ') || undefined;
+}
+
+function stepWithoutAmount({ status, sizingFlag }: PlanEntry, summary: WorkloadSummary): string {
+  const { requestBytes = 0, recommendedRequestBytes = 0 } = summary;
+  if (status === 'ready') return 'Change the requests of its containers';
+  if (status === 'needs_decision' && sizingFlag)
+    return 'Decide whether to raise its request despite its autoscaler';
+  if (status === 'needs_decision')
+    return `Decide whether to ${killedNeedBytes(summary) || summary.killedByHand ? 'raise its limit' : 'change its request'}`;
+  if (status !== 'unsafe') return planStatuses[status];
+  return recommendedRequestBytes > requestBytes ? 'Make room for a higher request' : 'Keep the request';
+}
+
+/** Without a plan, only a raise is advised: whether a lower request is safe depends on the other workloads. */
+function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): number | undefined {
+  const { recommendedRequestBytes = 0, requestBytes = 0, leak } = summary;
+  if (leak !== undefined || entry?.status === 'unsafe') return undefined;
+  const isRaise = recommendedRequestBytes > requestBytes;
+  if (entry === undefined) return dueRaiseBytes(summary);
+  return (
+    advisedTotalBytes(entry) ?? (isRaise || !entry.isRefused ? summary.recommendedRequestBytes : undefined)
+  );
+}
+
+const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
+  minimum: 'is the lowest request that evictrank recommends',
+  init_container: 'is what its largest init container needs',
+  limit: 'is its limit, which it keeps nearly full',
+  one_spike: 'covers the peak of its ordinary days with a margin',
+  oom_kill: 'is the least that it may request after an OOM kill',
+  floor: 'is the lowest request that the settings of evictrank allow for it',
+  cap: 'is the highest request that the settings of evictrank allow for it',
+};
+
+function whyAmount(bytes: number, summary: WorkloadSummary, snapshot: Snapshot): string | undefined {
+  const { recommendedRequestBytes: wantedBytes = bytes, limitBytes } = summary;
+  const isHeld = bytes === limitBytes && bytes !== wantedBytes;
+  const reason = recommendationReason(summary, snapshot, isHeld ? wantedBytes : bytes);
+  if (reason === undefined) return undefined;
+  return isHeld
+    ? `${formatMebibytes(bytes)} is what its limit allows. The recommended ${formatMebibytes(wantedBytes)} ${reason}.`
+    : `${formatMebibytes(bytes)} ${reason}.`;
+}
+
+/** If a typical hour reaches this share of the peak, swings explain little of the margin. */
+const steadyRatio = 0.9;
+
+/** Returns the rest of a sentence about the amount. */
+function recommendationReason(
+  summary: WorkloadSummary,
+  { requestMargin, windowSeconds }: Snapshot,
+  bytes: number,
+): string | undefined {
+  const { hourly, recommendedRequestBytes, exception } = summary;
+  const own = recommendRequest({ ...summary, margin: requestMargin });
+  if (own.abstention !== undefined || own.requestBytes !== recommendedRequestBytes || hourly === undefined)
+    return exception && 'follows from its exception in the settings of evictrank';
+  if (own.setBy !== undefined)
+    return bytes === own.requestBytes || own.setBy === 'one_spike' ? fixedReasons[own.setBy] : undefined;
+  const killedBytes = killedNeedBytes(summary);
+  if (killedBytes !== undefined && !summary.isLimitRaised)
+    return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;
+  const { peakBytes, medianBytes } = hourly;
+  if (bytes < peakBytes) return undefined;
+  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}`;
+  if (requestMargin !== 'auto') return sum;
+  if (!coversDay(hourly))
+    return `${sum}. The margin is wide because less than a day of samples does not show how much its usage swings`;
+  if (medianBytes >= steadyRatio * peakBytes) return sum;
+  return `${sum}. The margin allows for its swings: a typical hour peaks at only ${formatAmount(medianBytes)}`;
+}

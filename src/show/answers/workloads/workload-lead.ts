@@ -1,0 +1,53 @@
+/** What the command and the page say first about a workload. */
+import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { percentText } from '../../../base/foundation/percent-text.ts';
+import { timeOverText } from '../../../explain/sizing/time-over.ts';
+import type { WorkloadRow } from './workloads.ts';
+
+/** An unknown figure is null on the page, and undefined in the command. */
+type LeadFigures = { readonly [Field in keyof WorkloadRow]?: WorkloadRow[Field] | undefined };
+
+export function noStepText({
+  isPlanPending,
+  requestBytes,
+  recommendedRequestBytes,
+  noRecommendation,
+}: LeadFigures): string {
+  if (isPlanPending) return 'There is no plan for it yet';
+  return typeof recommendedRequestBytes !== 'number' || typeof requestBytes !== 'number'
+    ? `No recommendation: ${noRecommendation ?? 'its request is unknown'}`
+    : `No change is planned for its request of ${formatMebibytes(requestBytes)}`;
+}
+
+export function usageText({
+  peakBytes,
+  requestBytes,
+  excessTimeRatio,
+  timeOverRequestRatio,
+  hadOtherRequests,
+}: LeadFigures): string {
+  if (typeof peakBytes !== 'number') return 'Its peak is unknown.';
+  const peak = formatAmount(peakBytes);
+  if (!requestBytes) return `It peaked at ${peak}.`;
+  const over =
+    peakBytes > requestBytes &&
+    timeOverText({
+      excessTimeRatio: excessTimeRatio ?? undefined,
+      timeOverRequestRatio: timeOverRequestRatio ?? undefined,
+    });
+  const start = `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request`;
+  if (!over) return `${start}.`;
+  return hadOtherRequests
+    ? `${start}, and was over it ${over}, not counting the hours that an earlier request covered.`
+    : `${start}, and was over it ${over}.`;
+}
+
+/** Explains why the tables have a higher ratio than the workload's peak and request give. */
+export function smallerPodText({
+  requestBytes,
+  higherPodRatio: ratio,
+  higherPodRequestBytes: bytes,
+}: LeadFigures): string | undefined {
+  if (!ratio || !bytes || bytes >= (requestBytes ?? 0)) return undefined;
+  return `One pod requests only ${formatAmount(bytes)}, and peaked at ${percentText(ratio)} of that.`;
+}

@@ -1,0 +1,302 @@
+import { stringify } from 'csv-stringify/sync';
+import { z } from 'zod';
+import { groupBy } from '../../../base/foundation/maps.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { spreadsheetText } from '../../../base/foundation/text.ts';
+import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
+import { exceptionText } from '../../../explain/sizing/exceptions.ts';
+import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
+import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
+import { abstentions, confidences } from '../../../explain/sizing/recommendation.ts';
+import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
+import { plannedFindings } from '../../../plan/review/planned-findings.ts';
+import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../plan/review/review.ts';
+import { totalsOf, type WorkloadAmounts } from '../../../plan/review/totals.ts';
+import { amountsOf } from '../../../plan/review/workload-amounts.ts';
+import { urgencyOf } from '../../../plan/review/workload-findings.ts';
+import { noFacts } from '../../../plan/review/workload-sizing.ts';
+import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import { kindMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
+import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { historyProgress, isHistoryKnown } from '../../../rank/ranking/window-coverage.ts';
+import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
+import { isNeverEvicted, standingIn } from '../../../rank/ranking/workload-standings.ts';
+import { podPeaks } from '../pods/pods.ts';
+import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
+import { planFields, planRow, planTotals } from './plan.ts';
+import { requestAdvice } from './request-advice.ts';
+
+const ratioCondition = z.enum(['over_request', 'far_below_request']);
+export type RatioCondition = z.infer<typeof ratioCondition>;
+export type ConditionLookup = (summary: WorkloadSummary) => RatioCondition | undefined;
+
+const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
+const workloadRow = z.object({
+  cluster,
+  namespace: z.string(),
+  workloadKind: z.string(),
+  workload: z.string(),
+  replicas: z.int(),
+  requestBytes: bytesOrNull,
+  peakBytes: bytesOrNull,
+  recommendedRequestBytes: bytesOrNull,
+  p99Bytes: bytesOrNull,
+  p95Bytes: bytesOrNull,
+  timeOverRequestRatio: z.number().nullable(),
+  observedHours: z.int().nullable(),
+  oomKills: z.number().nullable().describe('In the window.'),
+  noRecommendation: z.string().nullable(),
+  confidence: z
+    .enum(confidences)
+    .nullable()
+    .describe('High if the history is full and its peaks are stable.'),
+  findings: z.array(z.object(findingFields)).describe('What is worth acting on, the most urgent first.'),
+  limitToRaiseBytes: bytesOrNull.describe(
+    'Memory limit of one pod, if the recommendation is known to be above it.',
+  ),
+  requestedBytes: bytesOrNull.describe('By all its pods.'),
+  changeBytes: bytesOrNull.describe('What the recommendation adds for all its pods; negative = freed.'),
+  exception: z.string().nullable().describe('Its entry in the setting review.exception, with the reason.'),
+  ...planRow.shape,
+  excessTimeRatio: z
+    .number()
+    .nullable()
+    .describe('Real share of the time over its request, if its peak is above that.'),
+  team: z.string().nullable().describe('With --team-label.'),
+  isPlanPending: z
+    .boolean()
+    .describe('Its status is unknown: there is no plan, or it changed after the last one.'),
+  killFixRequestBytes: bytesOrNull.describe(
+    'Of one pod with --raise-limits, if only that flag ends its OOM kills.',
+  ),
+  alertCondition: ratioCondition
+    .nullable()
+    .describe('The ratio alert whose condition it meets now, with the default thresholds.'),
+  hadOtherRequests: z
+    .literal(true)
+    .optional()
+    .describe('Its request changed in the window. Each hour counts with the request of that time.'),
+  advisedRequestBytes: bytesOrNull.describe(
+    'Of one pod after the change that the plan advises, also if that needs a flag or must be made by hand.',
+  ),
+  isNeverEvicted: z.boolean().describe('All its pods are static or have a system priority.'),
+  higherPodRatio: z
+    .number()
+    .nullable()
+    .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
+  higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
+});
+export type WorkloadRow = z.infer<typeof workloadRow>;
+
+export const workloadList = z
+  .object({
+    workloads: z.array(workloadRow).describe('The most dangerous first.'),
+    totals: z
+      .object({
+        workloads: z.int(),
+        pods: z.int(),
+        requestedBytes: bytesOrNull,
+        unknownRequests: z.int().describe('Workloads that requestedBytes leaves out.'),
+        freedBytes: bytesOrNull,
+        addedBytes: bytesOrNull,
+      })
+      .describe('Of the listed workloads, with every recommendation, also those that `plan` holds back.'),
+    plan: planTotals
+      .nullable()
+      .describe('What the patches of the listed workloads do. Null while the service has no plan.'),
+    nearestNamespace: z
+      .string()
+      .nullable()
+      .describe('A similar name, if the given namespace has no workloads.'),
+    nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
+    unusedExceptions: z
+      .array(z.string())
+      .describe('Entries of review.exception that apply to no workload with pods.'),
+    evaluatedAt: time,
+    advice: requestAdvice
+      .nullable()
+      .optional()
+      .describe(
+        'Only with the parameter workload: the step for the first one listed. Null if it can stay as it is.',
+      ),
+  })
+  .register(answerSchemas, { id: 'WorkloadList' });
+export type WorkloadList = z.infer<typeof workloadList>;
+
+export const workloadPeaks = z
+  .object({ requestBytes: bytesOrNull, limitBytes: bytesOrNull, hours: podPeaks.shape.hours })
+  .register(answerSchemas, { id: 'WorkloadPeaks' });
+export type WorkloadPeaks = z.infer<typeof workloadPeaks>;
+
+interface WorkloadChoice {
+  readonly cluster?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly team?: string | undefined;
+  readonly workload?: string | undefined;
+  readonly include?: 'idle' | undefined;
+}
+
+export function workloadListOf(
+  snapshot: Snapshot,
+  { cluster, namespace, kind, team, workload: name, include }: WorkloadChoice,
+  conditionOf?: ConditionLookup,
+): Unwritten<WorkloadList> {
+  const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
+  // An alert can link to a workload without pods, so its name finds it. Totals have only the workloads with pods.
+  const idle = (snapshot.scaledToZero ?? []).filter(({ workload }) => include || workload.name === name);
+  const all = [...reviewed, ...idle.map((summary) => ({ summary, findings: [] }))];
+  const inScope = (include ? withFamilies(all) : all).filter(
+    ({ summary: { workload } }) =>
+      (cluster === undefined || workload.cluster === cluster) &&
+      (namespace === undefined || workload.namespace === namespace) &&
+      (team === undefined || teamOf(snapshot, workload) === team) &&
+      (kind === undefined || kindMatcher(kind)(workload.kind)),
+  );
+  const named = inScope.filter(({ summary }) => summary.workload.name === (name ?? summary.workload.name));
+  // An owner's name stands for its roles.
+  const chosen =
+    named.length > 0 ? named : inScope.filter(({ summary }) => ownerNameOf(summary.workload.name) === name);
+  const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
+    snapshot.plan?.get(workloadText(workload));
+  const workloads = chosen.map(({ summary, findings, amounts }: Reviewed) => ({
+    ...workloadFigures(summary, snapshot),
+    findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
+    limitToRaiseBytes: limitToRaise(summary),
+    requestedBytes: amounts?.requestedBytes ?? undefined,
+    changeBytes: amounts?.changeBytes ?? undefined,
+    exception: exceptionText(summary),
+    alertCondition: conditionOf?.(summary),
+    ...planFields(entryOf(summary)),
+  }));
+  const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
+  const nodeFindings = nodes
+    .filter((node) => cluster === undefined || node.cluster === cluster)
+    .flatMap((node) =>
+      node.findings.map((finding) => ({ ...clusterField(node.cluster), node: node.name, ...finding })),
+    );
+  return {
+    workloads,
+    totals: totalsOf(workloads),
+    plan: snapshot.plan && planTotalsOf(chosen.flatMap(({ summary }) => entryOf(summary) ?? [])),
+    nearestNamespace:
+      namespace === undefined || namespaces.has(namespace)
+        ? undefined
+        : nearestName(namespace, [...namespaces]),
+    nodeFindings: sortBy(nodeFindings, urgencyOf),
+    unusedExceptions: [...unusedExceptions],
+    evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
+  };
+}
+
+interface Reviewed {
+  readonly summary: WorkloadSummary;
+  readonly findings: WorkloadReview['findings'];
+  readonly amounts?: WorkloadAmounts | undefined;
+}
+
+/** A family takes the place of its runs. They share its history, so it has their findings, and the sums of their amounts. */
+function withFamilies(all: readonly Reviewed[]): readonly Reviewed[] {
+  const groups = groupBy(all, ({ summary }) => workloadText(summary.family ?? summary.workload));
+  return [...groups.values()].flatMap((members) => {
+    const family = members.find(({ summary }) => summary.family && !isRunOfFamily(summary));
+    if (family === undefined) return members;
+    const { pods, requestedBytes, addedBytes, freedBytes } = totalsOf(
+      members.flatMap(({ amounts }) => amounts ?? []),
+    );
+    const changeBytes = addedBytes === null ? null : addedBytes - (freedBytes ?? 0);
+    return {
+      summary: { ...family.summary, replicas: pods },
+      findings: members[0]?.findings ?? [],
+      amounts: { replicas: pods, requestedBytes, changeBytes },
+    };
+  });
+}
+
+type ReviewedSnapshot = ReturnType<typeof reviewSnapshot>;
+const reviews = new WeakMap<Snapshot, ReviewedSnapshot>();
+
+/** Computed once per snapshot, on the first request. */
+function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
+  const known = reviews.get(snapshot) ?? reviewSnapshot(snapshot);
+  reviews.set(snapshot, known);
+  return known;
+}
+
+function reviewSnapshot(snapshot: Snapshot) {
+  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, noFacts, {
+    margin: snapshot.requestMargin,
+    changesLimits: false,
+  });
+  const reviewed = snapshot.workloads.map((summary, i) => {
+    const review = workloads[i];
+    return {
+      summary,
+      findings: sortBy(review?.findings ?? [], urgencyOf),
+      amounts: review && amountsOf(review),
+      danger: review && dangerOf(review),
+    };
+  });
+  return {
+    workloads: sortBy(reviewed, ({ danger }) => danger, { isDescending: true }),
+    nodes,
+    unusedExceptions,
+  };
+}
+
+/** With a header. Unknown numbers are empty; `cluster` is a column only if a cluster label is configured. */
+export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
+  const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
+  // Spreadsheets would run names that start with = or @ as formulas.
+  const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
+  return stringify(texts, { header: true, columns, cast: { string: spreadsheetText, boolean: String } });
+}
+
+export function workloadFigures(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+): Omit<
+  Unwritten<WorkloadRow>,
+  | 'findings'
+  | 'limitToRaiseBytes'
+  | 'requestedBytes'
+  | 'changeBytes'
+  | 'exception'
+  | 'alertCondition'
+  | keyof typeof planRow.shape
+> {
+  const { workload, hourly, abstention } = summary;
+  const entry = snapshot.plan?.get(workloadText(workload));
+  const standing = standingIn(snapshot, workload);
+  return {
+    ...clusterField(workload.cluster),
+    namespace: workload.namespace,
+    workloadKind: workload.kind,
+    workload: workload.name,
+    replicas: summary.replicas,
+    requestBytes: summary.requestBytes,
+    peakBytes: summary.peakBytes,
+    recommendedRequestBytes: summary.recommendedRequestBytes,
+    p99Bytes: hourly?.p99Bytes,
+    p95Bytes: hourly?.p95Bytes,
+    timeOverRequestRatio: hourly?.timeOverRequestRatio,
+    ...(hourly?.uncoveredRatio !== undefined && { hadOtherRequests: true }),
+    observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
+    oomKills: summary.oomKills,
+    noRecommendation:
+      abstention === 'history_unread'
+        ? historyProgress(snapshot.windowCoverageRatio)
+        : abstention && abstentions[abstention],
+    confidence: summary.confidence,
+    excessTimeRatio: hourly?.excessTimeRatio,
+    team: teamOf(snapshot, workload),
+    killFixRequestBytes: entry?.killFix?.requestBytes,
+    advisedRequestBytes: entry && advisedTotalBytes(entry),
+    isPlanPending: snapshot.plan === undefined || (snapshot.unplanned?.has(workloadText(workload)) ?? false),
+    isNeverEvicted: summary.isStatic || (standing !== undefined && isNeverEvicted(standing)),
+    higherPodRatio: standing?.higherPod && standing.ratio,
+    higherPodRequestBytes: standing?.higherPod?.requestBytes,
+  };
+}

@@ -18,7 +18,7 @@ import { scrapesOf } from './timeline.ts';
 
 // The share of time depends a little on where the samples fall, so the time is always the same.
 const nowMs = Date.parse('2026-06-17T10:30:00Z');
-const [over, below, preview, screen] = [
+const [over, below, screen, preview] = [
   ...readFileSync('docs/ratio-alerts.md', 'utf8').matchAll(/```text\n(.+?)```/gs),
 ].map(([, text = '']) => text);
 const cluster = buildShownCluster({ nowMs });

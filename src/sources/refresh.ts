@@ -122,7 +122,8 @@ async function collectSeries(
     withOwnUsage(byName, question),
     askRoles(question, byName.rows.pods.samples),
   ]);
-  return { ...own, rows: { ...own.rows, pods: { ...own.rows.pods, containers } } };
+  const pods = { ...own.rows.pods, containers };
+  return { ...own, rows: { ...own.rows, pods } };
 }
 
 interface Joined {

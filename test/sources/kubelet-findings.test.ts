@@ -3,6 +3,7 @@ import { findDangers } from '../../src/explain/dangers/list.ts';
 import { withKubeletFindings } from '../../src/sources/preferred/kubelet-findings.ts';
 import { nodeOf, podOf, snapshotOf } from '../rank/ranking/sample-snapshot.ts';
 
+const whole = { hasAllNodes: true, hasLimits: true };
 const web = podOf({ name: 'web' });
 const nearLimit = {
   namespace: web.namespace,
@@ -17,14 +18,14 @@ const timesOf = (snapshot: ReturnType<typeof snapshotOf>) => findDangers(snapsho
 
 test('a container that only the kubelet shows at its limit is a danger', () => {
   const fresh = withLimits({ ...nearLimit, isGrowthUnknown: true });
-  expect(timesOf(withKubeletFindings(withLimits(), fresh, true))).toEqual(['any_time']);
-  expect(timesOf(withKubeletFindings(withLimits(nearLimit), fresh, true))).toEqual(['steady']);
+  expect(timesOf(withKubeletFindings(withLimits(), fresh, whole))).toEqual(['any_time']);
+  expect(timesOf(withKubeletFindings(withLimits(nearLimit), fresh, whole))).toEqual(['steady']);
 });
 
 test('a danger ends with its pod, and with its node', () => {
   const stored = withLimits({ ...nearLimit, secondsLeft: 60 });
   expect(timesOf(stored)).toEqual(['soon']);
-  expect(timesOf(withKubeletFindings(stored, snapshotOf([nodeOf({ pods: [] })]), true))).toEqual([]);
-  expect(withKubeletFindings(stored, snapshotOf([]), true).nodes).toEqual([]);
-  expect(withKubeletFindings(stored, snapshotOf([]), false).nodes).toHaveLength(1);
+  expect(timesOf(withKubeletFindings(stored, snapshotOf([nodeOf({ pods: [] })]), whole))).toEqual([]);
+  expect(withKubeletFindings(stored, snapshotOf([]), whole).nodes).toEqual([]);
+  expect(withKubeletFindings(stored, snapshotOf([]), { ...whole, hasAllNodes: false }).nodes).toHaveLength(1);
 });

@@ -8,13 +8,21 @@ import { nextPodOf, rowOf } from '../../rank/ranking/signal-row.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isDanger, urgencyOf, verdictOf, worstSignal } from '../../rank/ranking/worst-signal.ts';
 
-/**
- * Takes each node from its kubelet if that knows more about it. The other nodes only get the signals that they lack.
- * @param hasAllNodes true if `fresh` is the whole cluster, so that a node that it lacks has been removed.
- */
-export function withKubeletFindings(stored: Snapshot, fresh: Snapshot, hasAllNodes: boolean): Snapshot {
+interface Extent {
+  /** The kubelets' answer has the whole cluster, so a node that it lacks has been removed. */
+  readonly hasAllNodes: boolean;
+  /** Prometheus was queried for the containers near their limits. */
+  readonly hasLimits: boolean;
+}
+
+/** Takes each node from its kubelet if that knows more about it. The other nodes only get the signals that they lack. */
+export function withKubeletFindings(
+  stored: Snapshot,
+  fresh: Snapshot,
+  { hasAllNodes, hasLimits }: Extent,
+): Snapshot {
   const byName = new Map(fresh.nodes.map((ranked) => [ranked.node.name, ranked]));
-  const outdated = outdatedNodes(stored, fresh);
+  const outdated = outdatedNodes(stored, fresh, hasLimits);
   const nodes = stored.nodes.flatMap((ranked) => {
     const own = byName.get(ranked.node.name);
     byName.delete(ranked.node.name);
@@ -35,7 +43,11 @@ const podsOf = ({ nodes }: Snapshot): ReadonlySet<string> =>
   new Set(nodes.flatMap(({ pods }) => pods.map(({ pod }) => joinKey(pod.namespace, pod.name))));
 
 /** The names of the nodes on which Prometheus lacks a danger, or has one whose cause is gone. */
-function outdatedNodes(stored: Snapshot, fresh: Snapshot): ReadonlySet<string | undefined> {
+function outdatedNodes(
+  stored: Snapshot,
+  fresh: Snapshot,
+  hasLimits: boolean,
+): ReadonlySet<string | undefined> {
   const storedDangers = findDangers(stored).filter(({ place }) => place !== undefined);
   const known = new Set(storedDangers.map(({ kind, node }) => joinKey(kind, node)));
   // Only its history shows whether a container near its limit is in danger, so Prometheus decides if it has seen it there.
@@ -47,7 +59,7 @@ function outdatedNodes(stored: Snapshot, fresh: Snapshot): ReadonlySet<string | 
   const missed = findDangers(fresh).filter(({ kind, node, place }) => {
     if (place === undefined) return false;
     if (kind !== 'memory_limit' || !('ranked' in place)) return !known.has(joinKey(kind, node));
-    return !nearLimits.has(joinKey(place.ranked.pod.namespace, place.ranked.pod.name));
+    return hasLimits && !nearLimits.has(joinKey(place.ranked.pod.namespace, place.ranked.pod.name));
   });
   const present = podsOf(fresh);
   const ended = storedDangers.filter(

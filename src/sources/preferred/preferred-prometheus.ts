@@ -60,7 +60,10 @@ async function addPrometheus(
       ]);
       requireCurrent(snapshot);
       return {
-        snapshot: withKubeletFindings(snapshot, loaded.snapshot, (scope?.node ?? scope?.pod) === undefined),
+        snapshot: withKubeletFindings(snapshot, loaded.snapshot, {
+          hasAllNodes: (scope?.node ?? scope?.pod) === undefined,
+          hasLimits: isAbout === undefined,
+        }),
         recentEnds: withReportedEnds(scraped, endsOfObjects(loaded) ?? []),
         fallback: source,
         apart: { kubelets: loaded, stored: snapshot },

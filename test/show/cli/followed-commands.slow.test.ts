@@ -94,9 +94,9 @@ describe.each<[string, () => Promise<Store>]>([
   }
   const open = (...words: readonly string[]): Promise<string> => follow([...words, ...flags].join(' '));
 
-  async function patchAfter(screen: string): Promise<string> {
+  async function patchAfter(screen: string, ...added: readonly string[]): Promise<string> {
     const command = commandsIn(screen).find((line) => line.includes('--patch'));
-    return command === undefined ? '' : follow(command);
+    return command === undefined ? '' : follow([command, ...added].join(' '));
   }
 
   test('every printed command works, and gives the amount of its screen', async () => {
@@ -117,7 +117,10 @@ describe.each<[string, () => Promise<Store>]>([
       // The review's own command leaves out a reduction whose row names a flag.
       const [flag] = /--(?:keep-)?limits/.exec(screen) ?? [];
       if (flag) expect(review).toMatch(new RegExp(`/${name} .*\\s+frees[^/]*with\\s+${flag}`));
-      else expect(await patchAfter(review)).toMatch(reason);
+      else if (screen.includes('--raise-limits')) {
+        expect(review).toContain('Add --raise-limits');
+        expect(await patchAfter(review, '--raise-limits')).toMatch(reason);
+      } else expect(await patchAfter(review)).toMatch(reason);
       expect(await patchAfter(screen), screen).toMatch(reason);
       if (ofPod !== '') expect(ofPod).toMatch(reason);
     }

@@ -345,7 +345,8 @@ describe('the plan for the demo cluster', () => {
         .map((cell) => cell.replaceAll(/<[^>]*>/g, '')),
     );
     const piped = ((await output('--output=wide')).match(/^\w+\S*\/.*/gm) ?? []).map((line) =>
-      line.split(/ {2,}/),
+      // A pipe keeps the released title.
+      line.replace('Fix the code', planStatuses.fix_the_code).split(/ {2,}/),
     );
     const all = statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 })));
     for (const rows of [piped, markdownRows(await output('--output=markdown')), html])

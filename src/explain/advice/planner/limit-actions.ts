@@ -15,6 +15,7 @@ import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { wasKilled } from '../../sizing/gate.ts';
+import { growthStep } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import { limitToRaise } from '../../sizing/limit-to-raise.ts';
 import { memoryOf } from '../../sizing/memory-amount.ts';
@@ -50,7 +51,7 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
   const summary = summaryOfPod(found.ranked, snapshot);
   const isLeaking = summary?.leak !== undefined;
   const restart = isLeaking
-    ? 'restarts its pods before the kernel kills them. Take a heap dump first, so that its owner can see why it keeps growing'
+    ? `restarts its pods before the kernel kills them. Take a heap dump first, and ${growthStep}`
     : `if it leaks: restarts its pods before the kernel kills them. ${cautions.restart}`;
   if (danger?.wantedLimitBytes !== undefined) return makeRoom(pod, danger.wantedLimitBytes, snapshot);
   const needsLimit = danger !== undefined || (summary !== undefined && wasKilled(summary));

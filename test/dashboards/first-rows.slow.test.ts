@@ -1,10 +1,11 @@
-/** The terminal, the overview and Grafana start with the same workloads: those with the truly highest ratios. */
+/** The terminal, the overview and Grafana start with the same workloads: the evictable ones with the truly highest ratios. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import type { DemoPod } from '../../demo/cluster/description.ts';
 import { runsAt } from '../../demo/cluster/pod.ts';
 import { hourMs } from '../../demo/cluster/units.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
+import { isCriticalPod } from '../../src/base/kubelet/critical.ts';
 import type { WorkloadRatios } from '../../src/show/answers/workloads/workload-ratios.ts';
 import { type OrdinaryCluster, ordinaryWorkloadRows, type WorkloadRow } from '../ordinary/cluster.ts';
 import { type OrdinaryStore, startOrdinaryStore } from '../ordinary/prometheus.ts';
@@ -38,7 +39,9 @@ function trueRows(cluster: OrdinaryCluster, isRolledBack: (pod: DemoPod) => bool
     if (pod && labels.__name__ === 'container_memory_working_set_bytes')
       peaks.set(pathOf(pod), Math.max(peaks.get(pathOf(pod)) ?? 0, ...values.filter(Number.isFinite)));
   }
-  const running = cluster.pods.filter((pod) => runsAt(pod, nowMs) && pod.requestBytes > 0);
+  const running = cluster.pods.filter(
+    (pod) => runsAt(pod, nowMs) && pod.requestBytes > 0 && !isCriticalPod(pod),
+  );
   const ratios = new Map(
     running.map((pod) => [pathOf(pod), (peaks.get(pathOf(pod)) ?? 0) / pod.requestBytes]),
   );
@@ -96,7 +99,7 @@ describe.each<{ name: string; changes: Record<string, Partial<WorkloadRow>>; wan
   });
 
   test('are true on the overview', async () => {
-    const { workloads } = await service.json<WorkloadRatios>('/api/v1/workload-ratios');
+    const { workloads } = await service.json<WorkloadRatios>('/api/v1/workload-ratios?exclude=protected');
     const rows = workloads.map(({ namespace, workload, ratio }) => [
       `${namespace}/${workload}`,
       100 * (ratio ?? 0),

@@ -50,17 +50,18 @@ it.each([
   expect(samples).toBeLessThan(0.6 * whole.samples);
 });
 
-it.each(['pods -n shop', 'pods --team=sales --team-label=team'])(
-  '%s has the rows of all workloads, from fewer samples',
-  async (line) => {
-    const whole = await store.run('pods');
-    const { stdout, samples } = await store.run(line);
-    expect(rowsOf(stdout)).toHaveLength(2);
-    expect(rowsOf(stdout)).toEqual(rowsOf(whole.stdout).filter((row) => row.startsWith('shop/')));
-    expect(samples).toBeLessThan(0.6 * whole.samples);
-    expect(whole.samples).toBeLessThan(wholeSamples / 4);
-  },
-);
+// Only a namespace chooses the workload that is scaled to zero.
+it.each([
+  ['pods -n shop', /^shop\//, 3],
+  ['pods --team=sales --team-label=team', /^shop\/\S+ ×/, 2],
+])('%s has the rows of all workloads, from fewer samples', async (line, chosen, wantRows) => {
+  const whole = await store.run('pods');
+  const { stdout, samples } = await store.run(line);
+  expect(rowsOf(stdout)).toHaveLength(wantRows);
+  expect(rowsOf(stdout)).toEqual(rowsOf(whole.stdout).filter((row) => chosen.test(row)));
+  expect(samples).toBeLessThan(0.6 * whole.samples);
+  expect(whole.samples).toBeLessThan(wholeSamples / 4);
+});
 
 it('lets current usage choose the rows of a cluster that is too large, and says so', async () => {
   const many = range(2_001).map((i) =>

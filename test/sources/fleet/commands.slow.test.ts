@@ -64,7 +64,10 @@ describe('with several clusters', () => {
   );
 
   it('opens a name that starts with its cluster, as tables print it', async () => {
-    const { stdout, stderr } = await run('south/shop/api -o json');
+    const terminal = startSession({ nowMs, columns: 200, isTerminal: true });
+    const { stdout, stderr } = await terminal
+      .run('south/shop/api', `--prometheus.url=${store.url}`, ...fleetFlags)
+      .finally(terminal.end);
     expect(stdout, stderr).toContain('south');
     expect(stdout).not.toContain('north');
   });

@@ -24,7 +24,7 @@ import type { InputState, Snapshot } from '../rank/ranking/snapshot.ts';
 export interface StoreQuestion extends Backend {
   /** Only this node; undefined = all. */
   readonly node?: string | undefined;
-  /** True for a time in the past, of which the store has all samples. */
+  /** True for a time in the past. The store then has all samples, so it has no lag. */
   readonly isPast?: boolean;
   /** True if the caller has an earlier snapshot, which is better than one that an outage has cut short. */
   readonly hasLastData?: boolean;

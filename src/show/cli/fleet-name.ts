@@ -12,7 +12,7 @@ interface NameInCluster {
   readonly selector: string;
 }
 
-/** Undefined if the name doesn't start with a cluster. `NAMESPACE/Kind/NAME` is told apart by its capital. */
+/** Undefined if the name doesn't start with a cluster. A capital in the second part marks `NAMESPACE/Kind/NAME`. */
 export function inClusterOfFleet(
   text: string,
   source: Source,

@@ -146,7 +146,7 @@ interface FoundRuns {
 /** The ratios of running pods don't need this, so it never fails them. */
 async function findRuns({ runs, pods }: PeaksQuestion, { refresh, ...reading }: Reading): Promise<FoundRuns> {
   if (runs === undefined) return { prefixes: [] };
-  // A running run needs its history to find its family, however many others that has.
+  // Only the history shows the family of a current run, so it is read even if that family has thousands of runs.
   const ofRunning = pods.filter(({ workload }) => possibleFamilyOf(workload)).map(prefixOfPod);
   if (runs.filtersPods) return { prefixes: ofRunning };
   try {
@@ -155,7 +155,7 @@ async function findRuns({ runs, pods }: PeaksQuestion, { refresh, ...reading }: 
     return { prefixes: [...ofRunning, ...prefixes], omission: { hasTooManyRuns } };
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
-    return { prefixes: [], omission: { failure: describeError(error) } };
+    return { prefixes: ofRunning, omission: { failure: describeError(error) } };
   }
 }
 

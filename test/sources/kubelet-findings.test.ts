@@ -29,3 +29,11 @@ test('a danger ends with its pod, and with its node', () => {
   expect(withKubeletFindings(stored, snapshotOf([]), whole).nodes).toEqual([]);
   expect(withKubeletFindings(stored, snapshotOf([]), { ...whole, hasAllNodes: false }).nodes).toHaveLength(1);
 });
+
+test("a StatefulSet's new pod doesn't inherit the danger of the one that it replaced", () => {
+  const stored = withLimits({ ...nearLimit, secondsLeft: 60 });
+  const timesWith = (pod: typeof web) =>
+    timesOf(withKubeletFindings(stored, snapshotOf([nodeOf({ pods: [pod] })]), whole));
+  expect(timesWith(web)).toEqual(['soon']);
+  expect(timesWith({ ...web, uid: 'another' })).toEqual([]);
+});

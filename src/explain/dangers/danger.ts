@@ -44,7 +44,7 @@ export interface Cause {
 export const unknownCause: Cause = { type: 'unknown', name: 'unknown', sentence: 'The cause is unknown.' };
 
 /** A running pod, or one that has ended. */
-export type HitPod = Pick<PodEnd, 'namespace' | 'name' | 'workload'>;
+export type HitPod = Pick<PodEnd, 'cluster' | 'namespace' | 'name' | 'uid' | 'workload'>;
 
 export interface Danger {
   readonly kind: DangerKind;

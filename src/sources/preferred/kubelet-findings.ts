@@ -1,5 +1,6 @@
 /** Prometheus is a scrape behind the kubelets, and often has no disks or process IDs. Reading it must not hide what they show. */
 
+import { groupBy } from '../../base/foundation/maps.ts';
 import { findDangers } from '../../explain/dangers/list.ts';
 import { mayBeSamePod, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -39,9 +40,6 @@ export function withReportedEnds(scraped: readonly PodEnd[], reported: readonly 
   return [...scraped, ...reported.filter((end) => !isScraped(end))];
 }
 
-const podsOf = ({ nodes }: Snapshot): ReadonlySet<string> =>
-  new Set(nodes.flatMap(({ pods }) => pods.map(({ pod }) => joinKey(pod.namespace, pod.name))));
-
 /** The names of the nodes on which Prometheus lacks a danger, or has one whose cause is gone. */
 function outdatedNodes(
   stored: Snapshot,
@@ -61,9 +59,12 @@ function outdatedNodes(
     if (kind !== 'memory_limit' || !('ranked' in place)) return !known.has(joinKey(kind, node));
     return hasLimits && !nearLimits.has(joinKey(place.ranked.pod.namespace, place.ranked.pod.name));
   });
-  const present = podsOf(fresh);
+  const present = groupBy(
+    fresh.nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod)),
+    ({ name }) => name,
+  );
   const ended = storedDangers.filter(
-    ({ cause: { pod } }) => pod && !present.has(joinKey(pod.namespace, pod.name)),
+    ({ cause: { pod } }) => pod && !present.get(pod.name)?.some((one) => mayBeSamePod(one, pod)),
   );
   return new Set([...missed, ...ended].map(({ node }) => node));
 }

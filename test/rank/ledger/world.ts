@@ -6,7 +6,7 @@ import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { loadConfig } from '../../../src/base/config/options.ts';
 import { silentLogger } from '../../../src/base/foundation/logger.ts';
-import type { PrometheusClient } from '../../../src/base/prometheus/client.ts';
+import type { InstantQuery, PrometheusClient, RangeQuery } from '../../../src/base/prometheus/client.ts';
 import { PrometheusError } from '../../../src/base/prometheus/failures.ts';
 import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
@@ -55,15 +55,18 @@ export async function world(pods: PodSpec[], edit = (all: WrittenSeries[]) => al
 /** A client whose queries time out while `fails` holds. `asked` has the id of each query. */
 export function flaky(url: string) {
   const real = clientFor(url);
-  const control = { asked: [] as string[], fails: (_id: string): boolean => false };
-  const pass = <Answer>(id: string, ask: () => Promise<Answer>): Promise<Answer> => {
+  const control = { asked: [] as string[], fails: (_id: string, _text: string): boolean => false };
+  const pass = <Answer>(
+    { id, query }: InstantQuery | RangeQuery,
+    ask: () => Promise<Answer>,
+  ): Promise<Answer> => {
     control.asked.push(id);
     const failure = { kind: 'timeout', message: 'timed out' } as const;
-    return control.fails(id) ? Promise.reject(new PrometheusError(failure, { id, url })) : ask();
+    return control.fails(id, query) ? Promise.reject(new PrometheusError(failure, { id, url })) : ask();
   };
   const client: PrometheusClient = {
-    instant: (query) => pass(query.id, () => real.instant(query)),
-    range: (query) => pass(query.id, () => real.range(query)),
+    instant: (query) => pass(query, () => real.instant(query)),
+    range: (query) => pass(query, () => real.range(query)),
   };
   return Object.assign(control, { client });
 }

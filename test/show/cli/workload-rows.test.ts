@@ -241,13 +241,32 @@ test("keeps a pod's own ratio, and gives a person that of its workload too", asy
   expect(piped).not.toContain('410%');
 });
 
-test('reads the history only if the bounds are apart, and keeps to the running pods if that fails', async () => {
+async function presentOnFlakyStore() {
   const flags = { 'prometheus.url': prometheus.url, 'window.duration': '24h' };
   const config = loadConfig({ flags, environment: {} });
   const wire = flaky(prometheus.url);
   const backend = { client: wire.client, scope: queryScope(config) };
   const source = { kind: 'prometheus', config, priorityClassFiles: [] } as const;
   const { snapshot } = await readPrometheus(source, backend, { atMs: nowMs, extras: [] });
+  return { wire, backend, snapshot };
+}
+
+test('a family keeps its row if the search for other runs fails', async () => {
+  const { wire, backend, snapshot } = await presentOnFlakyStore();
+  const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.namespace === 'ci');
+  wire.fails = (id, text) => id === 'owner_history' && text.includes('created_by_kind!~');
+  const runs = { namespace: 'ci', filtersPods: false };
+  const known = await readWorkloadPeaks({ snapshot, pods: own.map(({ pod }) => pod), runs }, backend);
+  expect(known.failure).toContain('timed out');
+  expect(known.peaks.map(({ workload, peakBytes }) => [workload.name, inMi(peakBytes)])).toContainEqual([
+    'runner',
+    950,
+  ]);
+  expect(workloadRows(own, known).shown.map(({ pods }) => pods.length)).toEqual([2]);
+});
+
+test('reads the history only if the bounds are apart, and keeps to the running pods if that fails', async () => {
+  const { wire, backend, snapshot } = await presentOnFlakyStore();
   const read = (name: string) => {
     const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.workload.name === name);
     return readWorkloadPeaks({ snapshot, pods: own.map(({ pod }) => pod) }, backend);

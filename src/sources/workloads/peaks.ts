@@ -1,35 +1,26 @@
 /**
- * Reads the peaks of workloads for a table, without the whole ledger. A name never makes a replaced pod count; it only
- * chooses whose history is read. The running pods give a lower bound, and all past pods with the workload's prefix an upper
- * one. If those are apart, the ledger decides. It also has the rows that running pods don't show (run-prefixes.ts).
+ * Reads the peaks of workloads for a table, without the whole ledger. If a workload's bounds are apart (bounded-peaks.ts),
+ * the ledger decides. It also has the rows that running pods don't show (run-prefixes.ts). A name never makes a replaced pod
+ * count; it only chooses whose history is read.
  */
 
 import { describeError } from '../../base/foundation/errors.ts';
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { groupBy } from '../../base/foundation/maps.ts';
 import { finishAtOnce } from '../../base/foundation/steps.ts';
-import type { HourRange } from '../../base/foundation/time.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
-import { forHistory } from '../../base/prometheus/history-client.ts';
-import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import { type ReadSizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
-import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { prefixOfFamily } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
-import { askPodPeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
-import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
-import { createLedger, windowAt } from '../../rank/ledger/ledger.ts';
-import { type NamedHours, peakBounds } from '../../rank/ledger/peak-bounds.ts';
-import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { KnownPeaks, WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
 import { createLedgerReader } from '../ledger/reader.ts';
-import { type LedgerRefresh, usageSourceOf } from '../ledger/reading.ts';
-import { coverageTest, type NamePrefix, prefixOfPod, scopeOfPart, select } from '../ledger/selection.ts';
+import type { LedgerRefresh } from '../ledger/reading.ts';
+import { coverageTest, type NamePrefix, prefixOfPod } from '../ledger/selection.ts';
 import { ledgerTasks } from '../ledger/steps.ts';
+import { type Reading, readBoundedPeaks } from './bounded-peaks.ts';
 import { readRunPrefixes } from './run-prefixes.ts';
 
 export interface RunChoice {
@@ -55,14 +46,6 @@ export interface ReadPeaks extends KnownPeaks {
   readonly hasTooManyRuns?: boolean | undefined;
 }
 
-interface Reading extends Backend {
-  readonly refresh: LedgerRefresh;
-  readonly windowMs: number;
-}
-
-/** Bounds that are this close count as the peak. */
-const closeRatio = 1.02;
-
 /** @throws PrometheusError if not even the peaks of pods can be read. */
 export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backend): Promise<ReadPeaks> {
   const { snapshot, pods, shownWith } = question;
@@ -72,30 +55,16 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
     usageMetric: snapshot.inputs.find(({ id }) => id === 'pod_usage')?.source,
   };
   const reading = { ...backend, refresh, windowMs: 1000 * snapshot.windowSeconds };
-  const window = windowAt(createLedger(reading.windowMs), refresh.evaluatedAtMs);
-  const wanted = new Set(pods.filter(({ requestBytes }) => requestBytes).map(ownerText));
-  const [hours, runs] = await Promise.all([
-    readPodHours(wanted, window, reading),
+  const [{ peaks, doubtful, ofPod }, runs] = await Promise.all([
+    readBoundedPeaks(pods, reading),
     findRuns(question, reading),
   ]);
-  const bounds = peakBounds(hours, refresh.pods, window);
   const podsOf = groupBy(refresh.pods, ownerText);
-
-  const peaks = new Map<string, WorkloadPeak>();
-  const doubtful = new Set<string>();
-  for (const [key, own] of podsOf) {
-    if (!wanted.has(key)) continue;
-    const lowerBytes = highest(own.map((pod) => bounds.ofPod(pod) ?? 0));
-    const upper = upperBoundOf(own, bounds.upperHours(own), lowerBytes);
-    peaks.set(key, upper);
-    if ((upper.peakBytes ?? 0) > closeRatio * lowerBytes) doubtful.add(key);
-  }
-
   const idle = new Map<string, WorkloadPeak>();
   const known = (): KnownPeaks => ({
     peaks: [...peaks.values(), ...idle.values()],
     idle: [...idle.values()],
-    peakOfPod: ({ pod }) => bounds.ofPod(pod),
+    peakOfPod: ({ pod }) => ofPod(pod),
   });
   function dropBounds(keys: Iterable<string>): void {
     for (const key of keys) {
@@ -105,7 +74,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
   }
   // A row that falls makes room for another, which may need its history too.
   for (let { prefixes: ofRuns } = runs; ; ofRuns = []) {
-    const due = (shownWith?.(known()) ?? [...wanted]).filter((key) => doubtful.has(key));
+    const due = (shownWith?.(known()) ?? [...doubtful]).filter((key) => doubtful.has(key));
     const prefixes = [...ofRuns, ...due.flatMap((key) => podsOf.get(key)?.map(prefixOfPod) ?? [])];
     if (prefixes.length === 0) return { ...known(), ...runs.omission };
     const history = await readHistory(prefixes, snapshot, reading);
@@ -124,17 +93,6 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
         idle.set(workloadText(workload), summary);
     }
   }
-}
-
-function upperBoundOf(pods: readonly Pod[], hours: readonly number[], lowerBytes: number): WorkloadPeak {
-  const [{ cluster, namespace, workload }] = pods as [Pod];
-  const requestBytes = highest(pods.map((pod) => pod.requestBytes ?? 0));
-  return {
-    workload: { cluster, namespace, ...workload },
-    requestBytes,
-    peakBytes: Math.max(highest(hours), lowerBytes) || undefined,
-    hourly: summarizeHourlyPeaks(hours, requestBytes),
-  };
 }
 
 interface FoundRuns {
@@ -157,34 +115,6 @@ async function findRuns({ runs, pods }: PeaksQuestion, { refresh, ...reading }: 
     if (!(error instanceof PrometheusError)) throw error;
     return { prefixes: ofRunning, omission: { failure: describeError(error) } };
   }
-}
-
-/** The result has the keys of `keyOfPod`. @throws PrometheusError */
-async function readPodHours(
-  wanted: ReadonlySet<string>,
-  window: HourRange,
-  { client, scope, refresh }: Reading,
-): Promise<ReadonlyMap<string, NamedHours>> {
-  const workloadsOf = (pod: Pod): boolean => wanted.has(ownerText(pod));
-  // Most of the cluster is read faster without names.
-  const isMost = refresh.pods.filter(workloadsOf).length > refresh.pods.length / 2;
-  const { hoursAtOnce, partsFor } = select(isMost ? 'all' : { workloadsOf }, refresh.pods);
-  const keys = scope.labels.cadvisor;
-  const read = new Map<string, NamedHours>();
-  for (const hours of rangesOf(hoursIn(window), hoursAtOnce)) {
-    const question = { client: forHistory(client), timeMs: refresh.evaluatedAtMs, hours };
-    const answers = partsFor(hoursAtOnce).map((part) =>
-      askPodPeaks({ ...question, scope: scopeOfPart(scope, 'cadvisor', part) }, usageSourceOf(refresh)),
-    );
-    for (const series of (await Promise.all(answers)).flat()) {
-      const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
-      const pod = { cluster: clusterOf(series, keys), namespace, name };
-      const row = valueAt(read, keyOfPod(pod), () => ({ ...pod, hours: listHours(undefined, window) }));
-      for (const [i, hour] of series.hours.entries())
-        row.hours[hour - window.first] = series.values[i] as number;
-    }
-  }
-  return read;
 }
 
 type ReadHistory = Pick<ReadSizes, 'workloads' | 'scaledToZero'> & Pick<ReadPeaks, 'failure'>;

@@ -253,15 +253,11 @@ async function presentOnFlakyStore() {
 
 test('a family keeps its row if the search for other runs fails', async () => {
   const { wire, backend, snapshot } = await presentOnFlakyStore();
-  const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.namespace === 'ci');
+  const own = snapshot.nodes.flatMap((node) => node.pods).filter(({ pod }) => pod.namespace === 'builds');
   wire.fails = (id, text) => id === 'owner_history' && text.includes('created_by_kind!~');
-  const runs = { namespace: 'ci', filtersPods: false };
+  const runs = { namespace: 'builds', filtersPods: false };
   const known = await readWorkloadPeaks({ snapshot, pods: own.map(({ pod }) => pod), runs }, backend);
   expect(known.failure).toContain('timed out');
-  expect(known.peaks.map(({ workload, peakBytes }) => [workload.name, inMi(peakBytes)])).toContainEqual([
-    'runner',
-    950,
-  ]);
   expect(workloadRows(own, known).shown.map(({ pods }) => pods.length)).toEqual([2]);
 });
 

@@ -99,6 +99,40 @@ test('a heavy extra starts after the refresh of a large cluster, and the next re
   expect(await at(1)(extra, fail)).toBe('made');
 });
 
+/** The heavy extras that start after each of four refreshes. Each needs those before it. */
+async function turnsOf({ isLarge = true, hanging = '' } = {}) {
+  const { runner, at } = service(() => nextTurn());
+  const chain: (typeof hourly)[] = [];
+  for (const name of ['cpu', 'plan', 'pools'])
+    chain.push({ ...hourly, name, isHeavy: true, needs: [...chain] });
+  const turns: string[][] = [];
+  let release = () => {};
+  const hang = new Promise<void>((resolve) => (release = resolve));
+  for (const minute of [0, 1, 2, 3]) {
+    const started: string[] = [];
+    const refresh = async () => {
+      const run = at(minute);
+      for (const extra of chain)
+        await run(extra, () => started.push(extra.name) && (extra.name === hanging ? hang : 'made'));
+    };
+    await (isLarge ? withoutHeavyWork(refresh, 1) : refresh());
+    await nextTurn();
+    turns.push(started);
+  }
+  release();
+  await Promise.all(runner.firstRuns());
+  return turns;
+}
+
+test('heavy extras that need each other take turns, but only in a large cluster', async () => {
+  expect(await turnsOf()).toEqual([['cpu'], ['plan'], ['pools'], []]);
+  expect(await turnsOf({ isLarge: false })).toEqual([['cpu', 'plan', 'pools'], [], [], []]);
+});
+
+test('a heavy extra that hangs costs the others two turns', async () => {
+  expect(await turnsOf({ hanging: 'cpu' })).toEqual([['cpu'], [], ['plan', 'pools'], []]);
+});
+
 test('a refresh runs between two pieces of heavy work, even if the first fails', async () => {
   const order: string[] = [];
   const piece = (name: string) =>

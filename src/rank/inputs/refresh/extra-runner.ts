@@ -6,7 +6,8 @@
  * extra. An extra starts if it isn't running yet and is due: it has no result, its interval is over, or its trigger holds. A costly
  * extra also has a cooldown that grows with the cluster, and ends early if an extra that it needs fails or recovers. The refresh
  * waits about five seconds for all extras together. A slower run continues, and a later refresh uses its result. Heavy extras of
- * a large cluster start only after the refresh (base/foundation/heavy-work.ts), which therefore doesn't wait for them.
+ * a large cluster start only after the refresh (base/foundation/heavy-work.ts), which therefore doesn't wait for them. There, a
+ * heavy extra also lets the heavy ones that it needs go first.
  *
  * If a run fails or is late, the extra's state has the error, and its last result is used for `keptMinutes` more, or for two
  * refresh intervals if that is longer. After that it has no result.
@@ -86,6 +87,8 @@ interface Slot {
   result?: KeptResult | undefined;
   failure?: Failure | undefined;
   durationSeconds?: number;
+  /** For how many refreshes it has been due, and has let its needs go first. */
+  skippedTurns?: number;
 }
 
 /** How long one refresh waits for all extras together. What takes longer counts for the next refresh. */
@@ -93,6 +96,8 @@ const extrasWaitMs = 5_000;
 /** If one extra has used up that time, those that follow still get this long. */
 export const minWaitMs = 300;
 const longestCooldownMinutes = 15;
+/** Enough for `cpu` and then `plan` to run before `pools`. A need that hangs holds nothing up for longer. */
+const mostSkippedTurns = 2;
 
 function cooldownMsOf({ cooldownMsPerPod = 0, keptMinutes }: ExtraInfo, pods: number): number {
   return Math.min(pods * cooldownMsPerPod, 60_000 * Math.min(keptMinutes, longestCooldownMinutes));
@@ -131,6 +136,14 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
       return timer?.isDue(timeMs, true) ?? true;
     if (Math.abs(nowMs - result.atMs) < cooldownMsOf(extra, pods)) return false;
     return timer?.isDue(timeMs, extra.isTriggered?.(context, result.value)) ?? true;
+  }
+
+  /** Hourly work is due all at once, and together it could fill the heap. */
+  function skipsTurn({ needs = [] }: ExtraInfo, slot: Slot): boolean {
+    const isNeedRunning = needs.some((need) => need.isHeavy && slots.get(need)?.running !== undefined);
+    const { skippedTurns = 0 } = slot;
+    slot.skippedTurns = isNeedRunning && skippedTurns < mostSkippedTurns ? skippedTurns + 1 : 0;
+    return slot.skippedTurns > 0;
   }
 
   /** No promise holds the context. A slow run would keep the snapshot that it began with in memory. */
@@ -198,7 +211,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
     const hasUnusedResult =
       extra.answersOnce && slot.result && !slot.result.isUsed && !isExpired(extra, slot.result);
     if (!isOverdue && !hasUnusedResult) {
-      if (isDue(extra, slot, question.timeMs, context)) {
+      if (isDue(extra, slot, question.timeMs, context) && !(isDeferred && skipsTurn(extra, slot))) {
         // An extra whose last run missed the deadline will probably miss it again.
         const isSlow = 1000 * (slot.durationSeconds ?? 0) > extrasWaitMs;
         slot.running = start(extra, slot, question, context);

@@ -54,6 +54,8 @@ export async function readPeakHours(
       recordTotal(ledger, 'podPeaks', some, total);
     if (hours.last !== hourAt(target.evaluatedAtMs)) return;
     backlog.sampledUntilMs.peaks = target.sampledUntilMs;
+    // Whole hours don't show which pods are new or have a new peak, so the extras must read all of them.
+    if (ledger.cursors.usage.untilMs < target.evaluatedAtMs) delete backlog.sampledUntilMs.changedPods;
     noteResizes(reading, target);
   });
 }

@@ -172,7 +172,7 @@ function isBeforeFirstUsage({ ledger, isKept }: LedgerReading): boolean {
 }
 
 function isUsageOld({ ledger, backlog, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
-  // After a restart, it is unknown which pods have changed since the window file was written.
+  // After a restart, or after the core has read the open hours whole, it is unknown which pods have changed.
   if (backlog.sampledUntilMs.changedPods === undefined) return true;
   return timeMs - ledger.cursors.usage.untilMs >= usageIntervalMs;
 }

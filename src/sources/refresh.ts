@@ -117,15 +117,16 @@ async function collectSeries(
   }: RefreshParts,
   timeMs: number,
 ): Promise<AuditedInputs> {
-  const collector = node === undefined ? collect : withEvidence((own) => collectNodeInputs(node, own), node);
+  const collector =
+    node === undefined ? collect : withEvidence((collection) => collectNodeInputs(node, collection), node);
   const byName = await collector({ client, scope, timeMs });
   const question = { client, scope: byName.scope, timeMs };
-  const [own, containers] = await Promise.all([
+  const [collected, containers] = await Promise.all([
     withOwnUsage(byName, question),
     askRoles(question, byName.rows.pods.samples),
   ]);
-  const pods = { ...own.rows.pods, containers };
-  return { ...own, rows: { ...own.rows, pods } };
+  const pods = { ...collected.rows.pods, containers };
+  return { ...collected, rows: { ...collected.rows, pods } };
 }
 
 interface Joined {

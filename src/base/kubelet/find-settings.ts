@@ -93,8 +93,8 @@ function foundFlags(place: DocumentPosition, flags: readonly Flag[]): Found[] {
     byNodes.set(nodes, same);
   }
   return [...byNodes].map(([nodes, same]) => {
-    const own = within(place, nodes, ', ');
-    return orInvalid(own, () => foundAt(own, 'flags', settingsOfFlags(same)));
+    const placeOfNodes = within(place, nodes, ', ');
+    return orInvalid(placeOfNodes, () => foundAt(placeOfNodes, 'flags', settingsOfFlags(same)));
   });
 }
 
@@ -220,12 +220,12 @@ function searchEntries(entries: readonly Entry[], place: DocumentPosition): Foun
       else deeper.push(...search(value, within(place, key)));
     }
   }
-  const own = [...variants].map(([variant, fields]) => {
+  const ofVariants = [...variants].map(([variant, fields]) => {
     const at = within(place, variant, ', ');
     return orInvalid(at, () => fragmentOf(fields, others, at));
   });
   return [
-    ...own.filter(({ settings, problems }) => problems !== undefined || hasEvictionField(settings)),
+    ...ofVariants.filter(({ settings, problems }) => problems !== undefined || hasEvictionField(settings)),
     ...foundFlags(place, flags),
     ...deeper,
   ];

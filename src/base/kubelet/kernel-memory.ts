@@ -41,8 +41,8 @@ export function oomScorer(
   // A sidecar must not be killed before the containers it serves (`minRegularContainerMemory`).
   const highestMainScore = Math.max(...spec.containers.map(scoreOf));
   return (container, kind) => {
-    const own = scoreOf(container);
-    return kind === 'sidecar' ? Math.min(own, highestMainScore) : own;
+    const score = scoreOf(container);
+    return kind === 'sidecar' ? Math.min(score, highestMainScore) : score;
   };
 }
 

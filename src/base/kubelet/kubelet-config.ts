@@ -117,11 +117,13 @@ export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRu
   const transitionPeriodMs = attempt('evictionPressureTransitionPeriod', () =>
     parseGoDuration(transitionPeriod),
   );
-  const own = [...hard.values(), ...soft.values()]
+  const configured = [...hard.values(), ...soft.values()]
     .filter((threshold) => threshold !== undefined)
     .map((threshold) => ({ ...threshold, minimumReclaim: reclaims.get(threshold.signal) }));
   const enforced = setting('enforceNodeAllocatable') ?? ['pods'];
-  const thresholds = enforced.includes('pods') ? [...own, ...own.flatMap(copyToAllocatable)] : own;
+  const thresholds = enforced.includes('pods')
+    ? [...configured, ...configured.flatMap(copyToAllocatable)]
+    : configured;
   const config = {
     thresholds,
     maxPodGracePeriodSeconds: setting('evictionMaxPodGracePeriod') ?? 0,
@@ -135,7 +137,7 @@ export function kubeletConfigOf(configuration: KubeletSettings, rules: KubeletRu
     warnings: [
       ...Object.keys(configuration).flatMap(misspelled),
       ...warnOfDropped(droppedDefaults, rules),
-      ...own.flatMap(warnOfByteUnit),
+      ...configured.flatMap(warnOfByteUnit),
       ...enforced.flatMap(warnOfEnforcement),
     ],
   };

@@ -43,7 +43,9 @@ export function computeQosClass(spec: PodSpec): QosClass {
     );
   const [requests, limits] = [sums('requests'), sums('limits')];
   if ([...requests, ...limits].every((sum) => sum === 0n)) return 'BestEffort';
-  const isLimited = deciders.every(({ limits: own }) => QOS_RESOURCES.every((name) => isSet(own?.[name])));
+  const isLimited = deciders.every(({ limits: deciderLimits }) =>
+    QOS_RESOURCES.every((name) => isSet(deciderLimits?.[name])),
+  );
   return isLimited && requests.every((sum, index) => sum === limits[index]) ? 'Guaranteed' : 'Burstable';
 }
 

@@ -58,10 +58,15 @@ function containerLimits(
   return containers.flatMap(({ name, limits }) => {
     const limitBytes = bytesOf(limits?.[RESOURCE]);
     if (limitBytes === 0) return [];
-    const own = stats?.containers.find((one) => one.name === name);
-    const layerBytes = layout === 'single' ? (own?.rootfs?.usedBytes ?? 0) : 0;
+    const containerStats = stats?.containers.find((one) => one.name === name);
+    const layerBytes = layout === 'single' ? (containerStats?.rootfs?.usedBytes ?? 0) : 0;
     return [
-      { kind: 'container', name, limitBytes, usedBytes: own && (own.logs?.usedBytes ?? 0) + layerBytes },
+      {
+        kind: 'container',
+        name,
+        limitBytes,
+        usedBytes: containerStats && (containerStats.logs?.usedBytes ?? 0) + layerBytes,
+      },
     ];
   });
 }

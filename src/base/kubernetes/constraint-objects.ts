@@ -133,7 +133,8 @@ const budgetKind = {
 /** Replicas are listed in a row, and share their labels and rules, which keeps a large cluster small. */
 function podKind(nowMs: number): ObjectKind<z.ZodType<PodRules[]>> {
   let last: PodRules | undefined;
-  const shared = <Part>(own: Part, earlier = own): Part => (isDeepStrictEqual(own, earlier) ? earlier : own);
+  const shared = <Part>(current: Part, earlier = current): Part =>
+    isDeepStrictEqual(current, earlier) ? earlier : current;
   const schema = kinds.pods.schema.transform((object): PodRules[] => {
     const pod = podRulesOf(object, nowMs);
     const hasEnded = object.phase === 'Succeeded' || object.phase === 'Failed';

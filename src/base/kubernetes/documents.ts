@@ -63,8 +63,8 @@ export function parseList<Schema extends z.ZodType>(
   const items = data.items ?? [];
   const objects = items.flatMap((value, index) => {
     // A file may contain both pods and nodes.
-    const { kind: own = kind } = (value ?? {}) as { kind?: unknown };
-    return own === kind ? [parseObject(value, schema, ['items', index])] : [];
+    const { kind: itemKind = kind } = (value ?? {}) as { kind?: unknown };
+    return itemKind === kind ? [parseObject(value, schema, ['items', index])] : [];
   });
   if (objects.length === 0 && items.length > 0) {
     throw new DocumentError(`has no ${kind} objects, expected ${wanted}`);

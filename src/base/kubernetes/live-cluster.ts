@@ -100,7 +100,7 @@ async function chooseNodes(
   const fields = [name && `metadata.name=${name}`, namespace && `metadata.namespace=${namespace}`];
   const selector = fields.filter(Boolean).join(',');
   const { pods } = await readFromApi(api, { pods: [queryOf(kinds.pods.path, { fieldSelector: selector })] });
-  const found = names.filter((one) => pods.some((own) => own.node === one));
+  const found = names.filter((one) => pods.some((pod) => pod.node === one));
   // For a misspelled pod name, all nodes are needed to suggest the right one.
   return found.length === 0 && name ? names : found;
 }

@@ -53,9 +53,9 @@ export function invalidResources(spec: PodSpec): readonly string[] {
     const sumText = formatQuantity({ ...request, nanos: sum.nanos });
     return `the containers request ${sumText} of ${resource}, more than the pod-level request of ${formatQuantity(request)}`;
   });
-  const abovePodLimit = spec.containers.flatMap(({ name, limits: own }) =>
+  const abovePodLimit = spec.containers.flatMap(({ name, limits: containerLimits }) =>
     Object.entries(limits).flatMap(([resource, limit]) =>
-      limit !== undefined && (own?.[resource]?.nanos ?? 0n) > limit.nanos
+      limit !== undefined && (containerLimits?.[resource]?.nanos ?? 0n) > limit.nanos
         ? `container ${name}: the ${resource} limit is above the pod-level limit of ${formatQuantity(limit)}`
         : [],
     ),

@@ -230,16 +230,16 @@ type ControllerFacts = TemplateFacts & Pick<ManifestWorkload, 'replicas' | 'isSu
 
 /** Undefined if there is no pod template. */
 function readController(object: unknown, named: ManifestObject): ControllerFacts | undefined {
-  const { spec: own } = parseObject(object, workload, [named.kind]);
-  const spec = own.jobTemplate?.spec ?? own;
+  const { spec: workloadSpec } = parseObject(object, workload, [named.kind]);
+  const spec = workloadSpec.jobTemplate?.spec ?? workloadSpec;
   if (spec.template === undefined) return undefined;
   const { uncheckedRules, ...facts } = readTemplate(spec.template, named);
   const claims = spec.volumeClaimTemplates.length > 0 ? ['volume claims'] : [];
   const { parallelism, completions } = spec;
   const atOnce = completions === 0 ? 0 : parallelism && Math.min(parallelism, completions ?? parallelism);
-  const isQueued = [object, own.jobTemplate].some((one) => queued.safeParse(one).success);
+  const isQueued = [object, workloadSpec.jobTemplate].some((one) => queued.safeParse(one).success);
   const isSuspended =
-    (named.kind === 'CronJob' && own.suspend === true) ||
+    (named.kind === 'CronJob' && workloadSpec.suspend === true) ||
     (named.kind.endsWith('Job') && spec.suspend === true && !isQueued);
   return {
     ...facts,

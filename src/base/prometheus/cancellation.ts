@@ -7,21 +7,21 @@ export const unwanted = 'unwanted';
 /** A client whose queries are all canceled by `shared`, in addition to their own signals. */
 export function canceledBy(shared: AbortSignal, client: PrometheusClient): PrometheusClient {
   async function withBoth<Result>(
-    own: AbortSignal | undefined,
+    querySignal: AbortSignal | undefined,
     send: (signal: AbortSignal) => Promise<Result>,
   ): Promise<Result> {
-    if (own === undefined) return send(shared);
+    if (querySignal === undefined) return send(shared);
     // Not `AbortSignal.any`: Node 20 can collect a timeout signal that only it refers to.
     const both = new AbortController();
-    const cancel = (): void => both.abort(shared.aborted ? shared.reason : own.reason);
-    if (shared.aborted || own.aborted) cancel();
-    // Each query would add a listener to `own`, and Node warns about more than ten.
-    setMaxListeners(0, own);
-    for (const signal of [shared, own]) signal.addEventListener('abort', cancel);
+    const cancel = (): void => both.abort(shared.aborted ? shared.reason : querySignal.reason);
+    if (shared.aborted || querySignal.aborted) cancel();
+    // Each query would add a listener to `querySignal`, and Node warns about more than ten.
+    setMaxListeners(0, querySignal);
+    for (const signal of [shared, querySignal]) signal.addEventListener('abort', cancel);
     try {
       return await send(both.signal);
     } finally {
-      for (const signal of [shared, own]) signal.removeEventListener('abort', cancel);
+      for (const signal of [shared, querySignal]) signal.removeEventListener('abort', cancel);
     }
   }
   return {

@@ -132,9 +132,9 @@ function createClient(
       return answer;
     } catch (error) {
       if (call.signal?.reason !== unwanted) report('failed');
-      const { kind, message, remedy: own } = requestFailure(error);
+      const { kind, message, remedy: generalRemedy } = requestFailure(error);
       if (kind === 'rate_limited') isThrottled = true;
-      const remedy = kind === 'unauthorized' ? deniedRemedy(settings) : own;
+      const remedy = kind === 'unauthorized' ? deniedRemedy(settings) : generalRemedy;
       throw new PrometheusError({ kind, message, remedy }, { id: call.id, url: shownAs ?? prefix });
     } finally {
       clearTimeout(timer);

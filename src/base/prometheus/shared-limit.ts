@@ -7,10 +7,10 @@ type LimitClient = (client: PrometheusClient) => PrometheusClient;
 export function sharedLimit(each: number, total: number): LimitClient {
   const shared = pLimit(total);
   return (client) => {
-    const own = pLimit(each);
+    const clientLimit = pLimit(each);
     return {
-      instant: (query) => own(() => shared(() => client.instant(query))),
-      range: (query) => own(() => shared(() => client.range(query))),
+      instant: (query) => clientLimit(() => shared(() => client.instant(query))),
+      range: (query) => clientLimit(() => shared(() => client.range(query))),
     };
   };
 }

@@ -9,7 +9,7 @@ const maxCharacters = 12_000;
 const partLabel = 'evictrank_part';
 
 interface Waiting<Query, Row> {
-  readonly asked: Query;
+  readonly original: Query;
   resolve(answer: Promise<Answer<Row>>): void;
 }
 
@@ -39,14 +39,16 @@ function joining<Query extends InstantQuery | RangeQuery, Row extends { readonly
   function sendBatch(batch: readonly Waiting<Query, Row>[]): void {
     const [first, second] = batch;
     if (first === undefined || second === undefined) {
-      first?.resolve(send(first.asked));
+      first?.resolve(send(first.original));
       return;
     }
-    const query = batch.map(({ asked }, i) => withLabel(partLabel, String(i), asked.query)).join(' or ');
-    const joined = send({ ...first.asked, query });
-    for (const [i, { asked, resolve }] of batch.entries()) {
+    const query = batch
+      .map(({ original }, i) => withLabel(partLabel, String(i), original.query))
+      .join(' or ');
+    const joined = send({ ...first.original, query });
+    for (const [i, { original, resolve }] of batch.entries()) {
       const alone = (error: unknown): Promise<Answer<Row>> =>
-        isTooLarge(error) ? send(asked) : Promise.reject(error);
+        isTooLarge(error) ? send(original) : Promise.reject(error);
       resolve(joined.then((answer) => ({ ...answer, rows: rowsOfPart(answer.rows, String(i)) }), alone));
     }
   }
@@ -56,22 +58,23 @@ function joining<Query extends InstantQuery | RangeQuery, Row extends { readonly
     batches.clear();
   }
 
-  return (asked) =>
+  return (original) =>
     new Promise((resolve) => {
       // Joining a joined query again would overwrite the label of its parts.
-      if (asked.query.includes(partLabel)) return resolve(send(asked));
+      if (original.query.includes(partLabel)) return resolve(send(original));
       if (batches.size === 0) setImmediate(sendAll);
-      const own = valueAt(batches, JSON.stringify({ ...asked, query: '' }), () => []);
-      const last = own.at(-1);
-      const length = last?.reduce((sum, one) => sum + one.asked.query.length, asked.query.length) ?? Infinity;
-      if (length > maxCharacters) own.push([]);
-      own.at(-1)?.push({ asked, resolve });
+      const sameTimeBatches = valueAt(batches, JSON.stringify({ ...original, query: '' }), () => []);
+      const last = sameTimeBatches.at(-1);
+      const length =
+        last?.reduce((sum, one) => sum + one.original.query.length, original.query.length) ?? Infinity;
+      if (length > maxCharacters) sameTimeBatches.push([]);
+      sameTimeBatches.at(-1)?.push({ original, resolve });
     });
 }
 
 function rowsOfPart<Row extends { readonly labels: Labels }>(rows: readonly Row[], part: string): Row[] {
   return rows.flatMap((row) => {
-    const { [partLabel]: own, ...labels } = row.labels;
-    return own === part ? { ...row, labels } : [];
+    const { [partLabel]: rowPart, ...labels } = row.labels;
+    return rowPart === part ? { ...row, labels } : [];
   });
 }

@@ -24,18 +24,18 @@ export function incompleteAnswer(id: string): PrometheusError {
 export function withWitness(client: PrometheusClient, witness: Witness): PrometheusClient {
   async function ask<Query extends InstantQuery | RangeQuery, Row extends { readonly labels: Labels }>(
     send: (query: Query) => Promise<Answer<Row>>,
-    asked: Query,
+    original: Query,
     endMs: number,
   ): Promise<Answer<Row>> {
-    if (endMs < witness.atMs) return send(asked);
-    const query = `${asked.query} or ${withLabel(witnessLabel, 'true', witness.query)}`;
-    const answer = await send({ ...asked, query });
+    if (endMs < witness.atMs) return send(original);
+    const query = `${original.query} or ${withLabel(witnessLabel, 'true', witness.query)}`;
+    const answer = await send({ ...original, query });
     const rows = answer.rows.filter(({ labels }) => labels[witnessLabel] === undefined);
-    if (rows.length === answer.rows.length) throw incompleteAnswer(asked.id);
+    if (rows.length === answer.rows.length) throw incompleteAnswer(original.id);
     return { ...answer, rows };
   }
   return {
-    instant: (query) => ask((own) => client.instant(own), query, query.timeMs),
-    range: (query) => ask((own) => client.range(own), query, query.endMs),
+    instant: (query) => ask((witnessed) => client.instant(witnessed), query, query.timeMs),
+    range: (query) => ask((witnessed) => client.range(witnessed), query, query.endMs),
   };
 }

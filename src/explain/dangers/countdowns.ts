@@ -95,6 +95,6 @@ function wasKilled({ cluster, namespace, pod, sinceMs }: Countdown, kills: reado
 }
 
 function podOf({ cluster, namespace, pod: name, node }: Countdown, { nodes }: Snapshot): Pod | undefined {
-  const own = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
-  return own?.pods.find(({ pod }) => pod.name === name && pod.namespace === namespace)?.pod;
+  const rankedNode = nodes.find((one) => one.node.name === node && one.node.cluster === cluster);
+  return rankedNode?.pods.find(({ pod }) => pod.name === name && pod.namespace === namespace)?.pod;
 }

@@ -58,7 +58,7 @@ export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: 
     // Skip a kill without an earlier scrape, which may be of any age, or without a workload, which would get the wrong series.
     if (end.afterMs === undefined || end.workload === undefined) continue;
     const subject = { workload: workloadOf(end), container };
-    const own = counts.get(keyOf(subject)) ?? {
+    const earlierCount = counts.get(keyOf(subject)) ?? {
       ...subject,
       byCause: noKills,
       lastHour: noKills,
@@ -70,14 +70,14 @@ export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: 
     seen.set(minute, (seen.get(minute) ?? 0) + 1);
     const key = joinKey(minute, String(seen.get(minute)));
     const isOwn = atMs + settleMs > startMs && !counted.has(key);
-    const isDue = isOwn && nowMs >= Math.max(atMs + settleMs, own.sinceMs + zeroMs);
+    const isDue = isOwn && nowMs >= Math.max(atMs + settleMs, earlierCount.sinceMs + zeroMs);
     if (isDue) counted.set(key, atMs);
     const cause = killCause(kill);
     counts.set(keyOf(subject), {
-      ...own,
-      byCause: { ...own.byCause, [cause]: own.byCause[cause] + Number(isDue) },
-      lastHour: { ...own.lastHour, [cause]: own.lastHour[cause] + 1 },
-      killedAtMs: Math.max(own.killedAtMs, atMs),
+      ...earlierCount,
+      byCause: { ...earlierCount.byCause, [cause]: earlierCount.byCause[cause] + Number(isDue) },
+      lastHour: { ...earlierCount.lastHour, [cause]: earlierCount.lastHour[cause] + 1 },
+      killedAtMs: Math.max(earlierCount.killedAtMs, atMs),
     });
   }
   return { startMs, counts: [...counts.values()], counted };

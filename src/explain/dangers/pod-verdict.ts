@@ -105,12 +105,12 @@ function inDanger(danger: Danger, pod: Pod): PodVerdict {
 
 /** Why growth toward the pod's limit could go unnoticed; undefined if it would be seen. */
 function doubtAbout(pod: Pod, { problems, storeLagSeconds, extras }: WatchedSnapshot): string | undefined {
-  const own = problems.filter(({ cluster = pod.cluster }) => cluster === pod.cluster);
-  if (storeLagSeconds !== undefined && own.some(({ kind }) => kind === 'store_lags'))
+  const clusterProblems = problems.filter(({ cluster = pod.cluster }) => cluster === pod.cluster);
+  if (storeLagSeconds !== undefined && clusterProblems.some(({ kind }) => kind === 'store_lags'))
     return 'its newest samples are several minutes old. Run evictrank check.';
   if (extras !== undefined && !(hasResult(extras, 'limits') && hasResult(extras, 'details')))
     return 'its limits were not read.';
-  return own.some(({ kind, subject }) => kind === 'input_failed' && subject === limitsSubject)
+  return clusterProblems.some(({ kind, subject }) => kind === 'input_failed' && subject === limitsSubject)
     ? 'the query for its limits failed.'
     : undefined;
 }

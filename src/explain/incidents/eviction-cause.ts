@@ -37,10 +37,11 @@ export function findCause(
   const slow = causeInHour(hour, moments);
   const lasting = lastRise(moments.eviction, incident, moments.node);
   if (lasting !== undefined && lasting.bytes > (slow?.bytes ?? 0)) return lasting;
-  const close = closeRise(moments);
+  const recentRise = closeRise(moments);
   const isBetter =
-    close !== undefined && (slow === undefined || (close.pod !== slow.pod && close.bytes > slow.bytes));
-  return isBetter ? close : (slow ?? inferredRise(moments));
+    recentRise !== undefined &&
+    (slow === undefined || (recentRise.pod !== slow.pod && recentRise.bytes > slow.bytes));
+  return isBetter ? recentRise : (slow ?? inferredRise(moments));
 }
 
 function causeInHour(hour: HourOfNode, moments: LastMoments): EvictionCause | undefined {

@@ -41,9 +41,9 @@ export function killsInSteps(steps: readonly KillStep[]): ScrapedKill[] {
 
 /** The kills in a ledger after a time, newest first. The last of each container, and recent ones, have their evidence. */
 export function describeKills(ledger: Ledger, afterMs: number): ScrapedKill[] {
-  const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, own]) => {
+  const kills = [...killsByTemplate(ledger, afterMs)].flatMap(([template, templateKills]) => {
     const owner = template && ownerOfTemplate(ledger, template);
-    return singleKills(own).map((kill) =>
+    return singleKills(templateKills).map((kill) =>
       Object.assign(endOf(kill), {
         node: nodeOfKill(ledger, kill),
         workload: owner && { kind: owner.kind, name: owner.name },

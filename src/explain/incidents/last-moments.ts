@@ -98,8 +98,10 @@ const stoppedShare = 0.01;
 export function hadSettled(pod: PodIdentity, grownBytes: number, moments: LastMoments): boolean {
   const { eviction, node } = moments;
   if (headroomBytesOf(node) < Math.max(notableBytes, grownBytes / 4)) return false;
-  const own = samplesOf(pod, moments, recentMs + settledMs).filter(({ atMs }) => atMs <= eviction.beforeMs);
-  const earlier = own.findLast(({ atMs }) => atMs <= (own.at(-1)?.atMs ?? 0) - settledMs);
+  const podSamples = samplesOf(pod, moments, recentMs + settledMs).filter(
+    ({ atMs }) => atMs <= eviction.beforeMs,
+  );
+  const earlier = podSamples.findLast(({ atMs }) => atMs <= (podSamples.at(-1)?.atMs ?? 0) - settledMs);
   const usedBytes = lastGrowth(pod, moments)?.usedBytes ?? Infinity;
   return earlier !== undefined && usedBytes - earlier.bytes < stoppedShare * grownBytes;
 }
@@ -110,8 +112,11 @@ function outsideSamples(moments: LastMoments): readonly UsageSample[] {
   const ofPods = [eviction, ...neighborsOf(moments)].map((pod) => samplesOf(pod, moments));
   return samples.node.flatMap(({ atMs, bytes }) => {
     let restBytes = bytes;
-    for (const own of ofPods) {
-      const [before, after] = [own.findLast((one) => one.atMs <= atMs), own.find((one) => one.atMs >= atMs)];
+    for (const podSamples of ofPods) {
+      const [before, after] = [
+        podSamples.findLast((one) => one.atMs <= atMs),
+        podSamples.find((one) => one.atMs >= atMs),
+      ];
       if (before === undefined || after === undefined) return [];
       // A new pod may have any usage, and the name of an old one.
       if (podsCreatedMs.some((ms) => ms > atMs - recentMs && ms <= after.atMs)) return [];
@@ -164,10 +169,10 @@ export function inferredRise(moments: LastMoments): Rise | undefined {
     return undefined;
   let swingBytes = 0;
   for (const pod of neighborsOf(moments).filter((one) => !isPredecessor(one, moments))) {
-    const own = samplesOf(pod, moments);
-    const next = own.findIndex(({ atMs }) => atMs >= eviction.beforeMs);
+    const podSamples = samplesOf(pod, moments);
+    const next = podSamples.findIndex(({ atMs }) => atMs >= eviction.beforeMs);
     if (next < 1) return undefined;
-    const amounts = own.slice(0, next + 1).map((one) => one.bytes);
+    const amounts = podSamples.slice(0, next + 1).map((one) => one.bytes);
     swingBytes += Math.max(...amounts) - Math.min(...amounts);
   }
   if (swingBytes >= notableBytes / 2) return undefined;

@@ -6,16 +6,18 @@ export function describeRepeats(
   { cluster, namespace, workload }: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
 ): string | undefined {
-  const own = evictions.filter(
+  const workloadEvictions = evictions.filter(
     (one) =>
       one.cluster === cluster &&
       one.namespace === namespace &&
       one.workload.kind === workload.kind &&
       one.workload.name === workload.name,
   );
-  if (own.length < 2) return undefined;
-  const nodes = [...new Set(own.map(({ node }) => node))];
-  const first = new Date(own.reduce((least, one) => Math.min(least, one.beforeMs), Infinity)).toISOString();
+  if (workloadEvictions.length < 2) return undefined;
+  const nodes = [...new Set(workloadEvictions.map(({ node }) => node))];
+  const first = new Date(
+    workloadEvictions.reduce((least, one) => Math.min(least, one.beforeMs), Infinity),
+  ).toISOString();
   const where = nodes.length === 1 ? `always from ${nodes[0]}` : `from ${nodes.length} nodes`;
-  return `${workload.kind} ${namespace}/${workload.name} was evicted ${own.length} times since ${periodText({ after: first, before: first })} UTC, ${where}.`;
+  return `${workload.kind} ${namespace}/${workload.name} was evicted ${workloadEvictions.length} times since ${periodText({ after: first, before: first })} UTC, ${where}.`;
 }

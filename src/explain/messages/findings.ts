@@ -124,9 +124,12 @@ function replicaKey({ pod = '' }: AboutPod, { name, request }: NamedUsage): stri
 
 /** The request of a container is bounded by its own limit, or else by that of its pod. */
 function limitOf({ what, name }: NamedUsage, pod: PodFacts | undefined): Omit<UsageFacts, 'peakBytes'> {
-  const own = pod?.containers.find((one) => what === 'container' && (one.name ?? name) === name);
-  const limit = own?.memoryLimit ?? pod?.memoryLimit;
-  return { memoryLimit: limit === noLimit ? undefined : limit, isPodLimit: own?.memoryLimit === undefined };
+  const container = pod?.containers.find((one) => what === 'container' && (one.name ?? name) === name);
+  const limit = container?.memoryLimit ?? pod?.memoryLimit;
+  return {
+    memoryLimit: limit === noLimit ? undefined : limit,
+    isPodLimit: container?.memoryLimit === undefined,
+  };
 }
 
 function explainMessages(messages: readonly PodMessage[], passages: readonly PodPassage[]): Finding[] {

@@ -193,8 +193,8 @@ const signs = compiled([
     pattern:
       /enough resource: (?<resource>[\w./-]{1,100}), requested: (?<requested>\d{1,18}), used: (?<used>\d{1,18}),/,
     summary: ({ resource = '', requested = '0', used = '0' }) => {
-      const [own, others] = amountsOf(resource, requested, used);
-      return `Never started: the kubelet rejected the pod because its request for ${resource} (${own}) did not fit on the node, where other pods requested ${others}.`;
+      const [requestText, others] = amountsOf(resource, requested, used);
+      return `Never started: the kubelet rejected the pod because its request for ${resource} (${requestText}) did not fit on the node, where other pods requested ${others}.`;
     },
     remedy: 'Lower that request or add nodes. If the pod sets nodeName, let the scheduler place it instead.',
   },

@@ -187,8 +187,8 @@ function outcomesByWorkload(
   const outcomes = new Map<string, HostOutcome[]>();
   for (const host of hosts) {
     const outcomeFor = simulateArrivals(host, isReplaced);
-    for (const [name, own] of groupBy(host.arrived, ownerOf))
-      valueAt(outcomes, name, () => []).push(outcomeFor(own));
+    for (const [name, arrivedPods] of groupBy(host.arrived, ownerOf))
+      valueAt(outcomes, name, () => []).push(outcomeFor(arrivedPods));
   }
   return outcomes;
 }

@@ -64,17 +64,19 @@ export function* failureRemedies(
     : plannedSpares;
   const keyOf = ownerTextLookup();
   /** A copy of the largest node can take the pods of any other, unless waiting pods, raises or the busiest time fill it first. */
-  function isOneNodeEnough({ nodes: own, inherited, past, now }: Pool): boolean {
+  function isOneNodeEnough({ nodes: poolNodes, inherited, past, now }: Pool): boolean {
     if (!waiting?.every(({ lacks }) => lacks === 'larger_node')) return false;
-    const pods = own.flatMap((node) => node.pods).map(({ pod }) => ({ pod, entry: plan.get(keyOf(pod)) }));
+    const pods = poolNodes
+      .flatMap((node) => node.pods)
+      .map(({ pod }) => ({ pod, entry: plan.get(keyOf(pod)) }));
     if (pods.some(({ entry }) => entry?.lacksRoomIn !== undefined)) return false;
     const plannedBytes = total(
       pods,
       ({ pod, entry }) => (entry && patchedBytes(entry)) ?? pod.requestBytes ?? 0,
     );
-    const largest = sortBy(own, ({ node }) => -(node.allocatableBytes ?? 0)).slice(0, 1);
-    const demand = { past: [...inherited, ...past], now, addedBytes: plannedBytes - requestsOf(own) };
-    return spareBySums(own, demand, largest).count !== 0;
+    const largest = sortBy(poolNodes, ({ node }) => -(node.allocatableBytes ?? 0)).slice(0, 1);
+    const demand = { past: [...inherited, ...past], now, addedBytes: plannedBytes - requestsOf(poolNodes) };
+    return spareBySums(poolNodes, demand, largest).count !== 0;
   }
   function remedyFor(pool: Pool): FailureRemedy {
     const { now, always } = plannedSpares.ofPools.get(pool) ?? plannedSpares;

@@ -57,11 +57,11 @@ export function simulateArrivals(
     .filter(({ candidate }) => !evictedAnyway.has(remaining.pods[candidate.index]))
     .map(({ candidate }) => summarize(candidate));
   return (some) => {
-    const own = new Set<Pod | undefined>(some);
+    const placedPods = new Set<Pod | undefined>(some);
     return {
       node: node.node.name,
       arrived: some.length,
-      rank: order.find(({ candidate }) => own.has(pods[candidate.index]?.pod))?.standing.rank,
+      rank: order.find(({ candidate }) => placedPods.has(pods[candidate.index]?.pod))?.standing.rank,
       headroomBytes: run.nearest.bytes,
       isOutOfMemory: run.thresholdBytes === 0 && run.nearest.bytes < 0,
       evicted,

@@ -120,25 +120,25 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
 
 /** Required anti-affinity and host ports work both ways. One pod stands for all replicas. */
 function markAntiAffinity(all: readonly Replicas[]): void {
-  function keepApart(own: Replicas, other: Replicas, label: string): void {
-    if (label === hostLabel) own.conflicts = (own.conflicts ?? new Set()).add(other.key);
-    else own.domains = (own.domains ?? new Set()).add(label);
+  function keepApart(subject: Replicas, other: Replicas, label: string): void {
+    if (label === hostLabel) subject.conflicts = (subject.conflicts ?? new Set()).add(other.key);
+    else subject.domains = (subject.domains ?? new Set()).add(label);
   }
   const withRules = all.filter(({ scheduling }) => scheduling.rules);
   const byNamespace = groupBy(withRules, ({ namespace }) => namespace);
   const withPorts = withRules.filter(({ scheduling }) => scheduling.rules?.hostPorts?.length);
-  for (const own of withRules) {
-    const { antiAffinity = [], hostPorts = [] } = own.scheduling.rules ?? {};
+  for (const subject of withRules) {
+    const { antiAffinity = [], hostPorts = [] } = subject.scheduling.rules ?? {};
     for (const port of hostPorts)
       for (const other of withPorts)
         if (other.scheduling.rules?.hostPorts?.some((taken) => arePortsInConflict(port, taken)))
-          keepApart(own, other, hostLabel);
+          keepApart(subject, other, hostLabel);
     if (antiAffinity.length === 0) continue;
     const isLocal = antiAffinity.every((term) => !term.namespaces?.length && !term.namespaceSelector);
-    for (const other of isLocal ? (byNamespace.get(own.namespace) ?? []) : withRules)
-      for (const { topologyKey } of termsAgainst(own, other)) {
-        keepApart(own, other, topologyKey);
-        keepApart(other, own, topologyKey);
+    for (const other of isLocal ? (byNamespace.get(subject.namespace) ?? []) : withRules)
+      for (const { topologyKey } of termsAgainst(subject, other)) {
+        keepApart(subject, other, topologyKey);
+        keepApart(other, subject, topologyKey);
       }
   }
 }

@@ -44,17 +44,17 @@ export function estimateNodes(
   }
 
   const recommended = new Map(
-    workloads.flatMap(({ pods: own, recommendation: { requestBytes } }) =>
-      requestBytes === undefined ? [] : own.map(({ pod }) => [pod, requestBytes] as const),
+    workloads.flatMap(({ pods: replicas, recommendation: { requestBytes } }) =>
+      requestBytes === undefined ? [] : replicas.map(({ pod }) => [pod, requestBytes] as const),
     ),
   );
-  const members = taintGroups(nodes).flatMap(({ nodes: own, reaches }, pool) =>
-    own.map((ranked) => ({ ...ranked, pool, reaches })),
+  const members = taintGroups(nodes).flatMap(({ nodes: groupNodes, reaches }, pool) =>
+    groupNodes.map((ranked) => ({ ...ranked, pool, reaches })),
   );
   const pack = (bytesOf: (pod: Pod) => number | undefined): Packing => {
     const demandOf = (pod: Pod) => ({ memoryBytes: bytesOf(pod) ?? 0, cpuCores: coresOf(pod) ?? 0 });
-    const rooms = members.map(({ node, pods: own, pool }) => {
-      const taken = own.filter(({ pod }) => isOfNode(pod)).map(({ pod }) => demandOf(pod));
+    const rooms = members.map(({ node, pods: nodePods, pool }) => {
+      const taken = nodePods.filter(({ pod }) => isOfNode(pod)).map(({ pod }) => demandOf(pod));
       return {
         pool,
         pods: (node.restrictions?.maxPods ?? Infinity) - taken.length,
@@ -62,14 +62,14 @@ export function estimateNodes(
         cpuCores: taken.reduce((left, { cpuCores }) => left - cpuCores, facts.nodeCpuCores(node) ?? 0),
       };
     });
-    const demands = members.flatMap(({ pods: own, reaches }) =>
-      own.flatMap(({ pod }) => (isOfNode(pod) ? [] : { ...demandOf(pod), reaches })),
+    const demands = members.flatMap(({ pods: nodePods, reaches }) =>
+      nodePods.flatMap(({ pod }) => (isOfNode(pod) ? [] : { ...demandOf(pod), reaches })),
     );
     return packFirstFit(demands, rooms);
   };
   // Virtual nodes report a size that no machine has.
   const machines = taintGroups(nodes)
-    .flatMap(({ nodes: own }) => (own.every(isReserved) ? [] : own))
+    .flatMap(({ nodes: groupNodes }) => (groupNodes.every(isReserved) ? [] : groupNodes))
     .filter(({ node }) => node.platform !== 'virtual');
   const hosted = machines.flatMap((node) => node.pods.map(({ pod }) => pod));
   const allocatableBytes = total(machines.map(({ node }) => node.allocatableBytes));
@@ -99,16 +99,16 @@ function cpuLookup(
   pods: readonly Pod[],
   { specOf }: Pick<WorkloadFacts, 'specOf'>,
 ): (pod: Pod) => number | undefined {
-  const own = new Map<Pod, number>();
+  const coresByPod = new Map<Pod, number>();
   const ofWorkload = new Map<string, number>();
   for (const pod of pods) {
     const spec = specOf(pod);
     if (spec === undefined) continue;
     const cores = quantityToNumber(cgroupRequest(spec, 'cpu'));
-    own.set(pod, cores);
+    coresByPod.set(pod, cores);
     ofWorkload.set(ownerText(pod), Math.max(cores, ofWorkload.get(ownerText(pod)) ?? 0));
   }
-  return (pod) => own.get(pod) ?? ofWorkload.get(ownerText(pod));
+  return (pod) => coresByPod.get(pod) ?? ofWorkload.get(ownerText(pod));
 }
 
 /** What a pod requests, or what a node has left. */

@@ -203,8 +203,8 @@ function hostObstacle(host: Host, one: NewPod): string | undefined {
   if ((one.needsWindows ?? false) !== (platform === 'windows')) return 'operating system';
   if (one.poolTaints && one.poolTaints !== host.poolTaints) return 'other pool';
   if (host.seemsReserved && one.nodeName === undefined) return 'assumed taint';
-  const taken = one.scheduling.rules?.hostPorts?.find((own) =>
-    host.takenPorts.some((other) => arePortsInConflict(own, other)),
+  const taken = one.scheduling.rules?.hostPorts?.find((port) =>
+    host.takenPorts.some((other) => arePortsInConflict(port, other)),
   );
   if (taken !== undefined) return `host port ${taken.port}`;
   return host.isKnown ? resourceObstacle(host, one) : 'missing memory data';

@@ -178,12 +178,12 @@ export function hourlyWeek(
   const known = new Set(ofCluster.map(({ atMs }) => hourOf(atMs)));
   const first = hourOf(startMs) + 1;
   const hours = Array.from({ length: hourOf(endMs) - first + 1 }, (_, i) => {
-    const own = byHour.get(String(first + i)) ?? [];
+    const hourMoments = byHour.get(String(first + i)) ?? [];
     return (
       highestBy(
-        own.filter(({ requests }) => requests),
+        hourMoments.filter(({ requests }) => requests),
         loadOf,
-      ) ?? highestBy(own, loadOf)
+      ) ?? highestBy(hourMoments, loadOf)
     );
   });
   const column = (amountOf: (moment: Moment) => number | null): (number | null)[] =>

@@ -94,15 +94,15 @@ export function spareBySums(
   others: readonly RankedNode[] = [],
 ): Spare {
   const isRoom = (ranked: RankedNode): boolean => !isCordoned(ranked) && ranked.node.notReady === undefined;
-  const [own, around] = [nodes.filter(isRoom), others.filter(isRoom)];
+  const [poolNodes, around] = [nodes.filter(isRoom), others.filter(isRoom)];
   const lasting = lastingMoments(withoutGoneDaemons(past, now, nodes));
   function countBy(resource: string, limit: SpareLimit, needOf: (moment: Moment) => number): Spare | [] {
     const worst = lasting.reduce((most, moment) => (needOf(moment) > needOf(most) ? moment : most), now);
     const sizeOf = (node: RankedNode): number => allocatableOf(node, resource) ?? Number.NaN;
-    let free = total([...own, ...around], sizeOf) - needOf(worst) * (1 - roundingRatio);
+    let free = total([...poolNodes, ...around], sizeOf) - needOf(worst) * (1 - roundingRatio);
     if (Number.isNaN(free)) return [];
     let count = 0;
-    for (const size of own
+    for (const size of poolNodes
       .map(sizeOf)
       .sort((a, b) => b - a)
       .slice(0, maxSpareNodes)) {
@@ -117,7 +117,7 @@ export function spareBySums(
   const planned = (bytes: number): number =>
     bytes + Math.max(addedBytes, (addedBytes * bytes) / (now.requests?.memory || Infinity));
   return fewest([
-    mostOf(own.length),
+    mostOf(poolNodes.length),
     ...[...resources].flatMap((resource) =>
       countBy(resource, limitOfResource(resource), ({ requests }) =>
         resource === 'memory' ? planned(requests?.memory ?? 0) : (requests?.[resource] ?? 0),

@@ -20,14 +20,18 @@ export const classFindings = {
       const containers = spec.containers.filter(isOwn);
       const injected = [...spec.containers, ...spec.initContainers].filter((one) => !isOwn(one));
       if (containers.length === 0 || injected.length === 0) return undefined;
-      const own = computeQosClass({ ...spec, containers, initContainers: spec.initContainers.filter(isOwn) });
+      const declaredClass = computeQosClass({
+        ...spec,
+        containers,
+        initContainers: spec.initContainers.filter(isOwn),
+      });
       const actual = computeQosClass(spec);
       const names = injected.map(({ name }) => name);
       return (
-        own !== actual && {
-          numbers: `${own} by its own containers, ${actual} with ${names.join(', ')}`,
+        declaredClass !== actual && {
+          numbers: `${declaredClass} by its own containers, ${actual} with ${names.join(', ')}`,
           remedy:
-            own === 'Guaranteed'
+            declaredClass === 'Guaranteed'
               ? `for Guaranteed, set requests equal to limits in ${[...new Set(names.map(injectorOf))].join(', ')}; their CPU limits can then throttle them`
               : 'set requests for its own containers, which have none',
         }

@@ -70,10 +70,12 @@ function sharedSidecars(all: readonly SizedWorkload[]): ReadonlySet<string> {
   const uses = all.flatMap((subject) =>
     sidecarsOf(subject).map((one) => ({ ...subject.workload, key: sidecarKey(subject.workload, one) })),
   );
-  const isShared = (own: readonly WorkloadKey[]): boolean =>
-    new Set(own.map(({ name }) => name)).size >= minSharingWorkloads &&
-    new Set(own.map(({ namespace }) => namespace)).size > 1;
-  return new Set([...groupBy(uses, ({ key }) => key)].flatMap(([key, own]) => (isShared(own) ? key : [])));
+  const isShared = (users: readonly WorkloadKey[]): boolean =>
+    new Set(users.map(({ name }) => name)).size >= minSharingWorkloads &&
+    new Set(users.map(({ namespace }) => namespace)).size > 1;
+  return new Set(
+    [...groupBy(uses, ({ key }) => key)].flatMap(([key, users]) => (isShared(users) ? key : [])),
+  );
 }
 
 /** All containers but the application: the one with the workload's name, or else the one that uses the most. */

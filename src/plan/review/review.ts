@@ -184,10 +184,10 @@ export function* reviewInSteps(
     pools: snapshot,
     boundsOf: facts.boundsOf,
     nodes: nodes.map((node, i) => {
-      const own = memories[i] ?? memoryOfNode(node);
+      const nodeMemory = memories[i] ?? memoryOfNode(node);
       const { cluster, name } = node.node;
-      const findings = findAll(nodeFindings, { ...own, outsideBytes: outside[i] });
-      return { ...own, cluster, name, pods: node.pods.length, findings };
+      const findings = findAll(nodeFindings, { ...nodeMemory, outsideBytes: outside[i] });
+      return { ...nodeMemory, cluster, name, pods: node.pods.length, findings };
     }),
     cluster: {
       memory,

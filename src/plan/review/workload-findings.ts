@@ -119,8 +119,11 @@ export const workloadFindings = {
     find: ({ nodeSizes, margin, hourly }) => {
       const needs = nodeSizes.map(({ peakBytes }) => {
         // Assume that each pool has the same ratio of median to peak as the whole workload.
-        const own = hourly && { ...hourly, medianBytes: (hourly.medianBytes * peakBytes) / hourly.peakBytes };
-        return withMargin(peakBytes, margin, own);
+        const scaledHours = hourly && {
+          ...hourly,
+          medianBytes: (hourly.medianBytes * peakBytes) / hourly.peakBytes,
+        };
+        return withMargin(peakBytes, margin, scaledHours);
       });
       const spareBytes = nodeSizes.reduce(
         (sum, { pods }, i) => sum + ((needs[0] ?? 0) - (needs[i] ?? 0)) * pods,
@@ -260,19 +263,19 @@ const apartRatio = 1.5;
  */
 export function needsByNodeSize(pods: readonly RankedPod[], capacityOf: (pod: Pod) => number | undefined) {
   const sizes = groupBy(pods, ({ pod }) => String(Math.round((capacityOf(pod) ?? 0) / 2 ** 30)));
-  const needs = [...sizes].map(([size, own]) => {
-    const peaks = own.map(({ peak }) => peak.usageBytes ?? Number.NaN);
+  const needs = [...sizes].map(([size, podsOfSize]) => {
+    const peaks = podsOfSize.map(({ peak }) => peak.usageBytes ?? Number.NaN);
     return {
       capacityBytes: Number(size) * 2 ** 30,
-      pods: own.length,
+      pods: podsOfSize.length,
       lowestBytes: peaks.reduce((a, b) => Math.min(a, b)),
       peakBytes: peaks.reduce((a, b) => Math.max(a, b)),
     };
   });
   needs.sort((a, b) => b.peakBytes - a.peakBytes);
   const isApart = needs.every(
-    ({ capacityBytes, pods: own, lowestBytes }, i) =>
-      capacityBytes > 0 && own > 1 && lowestBytes >= (needs[i + 1]?.peakBytes ?? 0) * apartRatio,
+    ({ capacityBytes, pods: podCount, lowestBytes }, i) =>
+      capacityBytes > 0 && podCount > 1 && lowestBytes >= (needs[i + 1]?.peakBytes ?? 0) * apartRatio,
   );
   return needs.length > 1 && isApart ? needs : [];
 }

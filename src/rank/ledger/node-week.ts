@@ -87,15 +87,15 @@ export type HourValues = Pick<NodeHour, 'ids' | 'columns'>;
 
 export function packHour(week: NodeWeek, hour: number, all: readonly NodeSeries[]): HourValues {
   const [startMs, endMs] = [(hour - 1) * hourMs, hour * hourMs];
-  const own = all.flatMap((series) => {
+  const inHour = all.flatMap((series) => {
     const from = series.timesMs.findIndex((timeMs) => timeMs > startMs);
     const isInHour = (series.timesMs[from] ?? Infinity) <= endMs;
     return isInHour ? { series, from, id: noteNode(week, series.key, hour).id } : [];
   });
-  const ids = Float32Array.from(new Set(own.map(({ id }) => id))).sort();
+  const ids = Float32Array.from(new Set(inHour.map(({ id }) => id))).sort();
   const places = new Map(Array.from(ids, (id, place) => [id, place]));
   const columns = new Map<string, Float32Array>();
-  for (const { series, from, id } of own) {
+  for (const { series, from, id } of inHour) {
     const { column, stepMs, timesMs, values } = series;
     const steps = hourMs / stepMs;
     const slots = valueAt(columns, column, () => new Float32Array(ids.length * steps).fill(Number.NaN));
@@ -120,8 +120,10 @@ export function recordHour(hours: Map<number, NodeHour>, hour: number, found: No
   const { ids, columns } = known && measuredNodeHours(known) > measuredNodeHours(found) ? known : found;
   // Nodes and their sizes rarely change, so hours share equal arrays.
   const before = hours.get(hour - 1);
-  const shared = (own: Float32Array, other: Float32Array | undefined): Float32Array =>
-    other?.length === own.length && own.every((value, i) => Object.is(value, other[i])) ? other : own;
+  const shared = (current: Float32Array, other: Float32Array | undefined): Float32Array =>
+    other?.length === current.length && current.every((value, i) => Object.is(value, other[i]))
+      ? other
+      : current;
   hours.set(hour, {
     ...found,
     ids: shared(ids, before?.ids),

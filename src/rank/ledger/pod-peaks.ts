@@ -67,14 +67,14 @@ function splitAtCreation(named: NamedPods, row: HourRow, pod: RunningPod, window
   const around = pod.createdAtMs === undefined ? [] : hoursAroundCreation(pod.createdAtMs);
   if (around.every((hour) => hour < window.first)) return { first: [], later: window };
   const life = findLife(named, pod.uid);
-  const own = life?.createdAtMs === pod.createdAtMs ? life?.firstPeaks : undefined;
+  const lifePeaks = life?.createdAtMs === pod.createdAtMs ? life?.firstPeaks : undefined;
   const from = Math.max(window.first, Math.min(...around));
   const to = Math.min(window.last, Math.max(...around));
   const before = { first: window.first, last: Math.min(window.last, from - 1) };
   const hasPredecessor = countHours(row, before, Infinity).observedHours > 0;
   const first: number[] = [];
   for (let hour = from; hour <= to; hour++)
-    first.push(own?.[hour] ?? (hasPredecessor ? Number.NaN : peakAt(row, hour)));
+    first.push(lifePeaks?.[hour] ?? (hasPredecessor ? Number.NaN : peakAt(row, hour)));
   return { first, later: { first: to + 1, last: window.last } };
 }
 

@@ -112,10 +112,10 @@ export function* poolWeekOf(
   for (const [hour, values] of [...week.hours.moments].sort(([a], [b]) => a - b)) {
     yield;
     const steps = (values.columns.get(momentColumns.allocatable)?.length ?? 0) / values.ids.length;
-    const own = Array.from(values.ids, (id) => members.get(id));
+    const hourMembers = Array.from(values.ids, (id) => members.get(id));
     for (let step = 1; step <= steps; step++) {
       const timeMs = (hour - 1) * hourMs + (step * hourMs) / steps;
-      if (timeMs > startMs && timeMs <= endMs) addMoment(values, own, timeMs);
+      if (timeMs > startMs && timeMs <= endMs) addMoment(values, hourMembers, timeMs);
     }
   }
   return { startMs, endMs, pools, poolOfNode, sampling: samplingOf(week.hours.moments) };

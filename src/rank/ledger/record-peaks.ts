@@ -146,12 +146,12 @@ export function* recordPeaks(
       named.peaks = ledger.rows.take();
     if (container === undefined && hasSpecs && named.lives.every(({ specs }) => specs.length === 0))
       noteUnlisted(ledger, key, series, keys);
-    const own = sliced.get(labels[keys.pod] ?? '');
+    const podSlices = sliced.get(labels[keys.pod] ?? '');
     for (let i = 0; i < hours.length; i++) {
       const hour = hours[i] as number;
       const bytes = values[i] ?? Number.NaN;
       if (container === undefined && named.peaks !== undefined) raise(named.peaks, hour, bytes);
-      if (own?.some(({ slice }) => slice.hour === hour && named.lives.includes(slice.life))) continue;
+      if (podSlices?.some(({ slice }) => slice.hour === hour && named.lives.includes(slice.life))) continue;
       for (const life of livesIn(named, hour)) raiseTemplate(ledger, life, container, hour, bytes);
     }
   }
@@ -238,6 +238,8 @@ export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): st
     if (template && !isService(template)) valueAt(byTemplate, template, () => []).push(series);
   }
   return [...byTemplate.values()]
-    .flatMap((own) => own.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, maxShortRuns))
+    .flatMap((templateRuns) =>
+      templateRuns.sort((a, b) => (b.hours[0] ?? 0) - (a.hours[0] ?? 0)).slice(0, maxShortRuns),
+    )
     .map(({ labels }) => labels[keys.pod] ?? '');
 }

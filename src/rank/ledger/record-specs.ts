@@ -90,32 +90,37 @@ export function* recordSpecs(ledger: Ledger, answers: SpecAnswers): Steps<void> 
       const named = podsNamed(ledger, key);
       const life = lifeOf(named, uid || undefined);
       const isOwn = ({ labels }: Labelled): boolean => uid === '' || (labels[keys.uid] ?? uid) === uid;
-      const own = ofName.concat(loweredByPod.get(key) ?? []).filter(isOwn);
-      recordLife(ledger, life, { own, infos }, answers);
+      const specSeries = ofName.concat(loweredByPod.get(key) ?? []).filter(isOwn);
+      recordLife(ledger, life, { specSeries, infos }, answers);
       named.mayReturn ||= life.specs.some(({ template }) => mayNameReturn(template.spec.creator.kind));
     }
   }
 }
 
 interface LifeSeries {
-  readonly own: readonly HourlySeries[];
+  readonly specSeries: readonly HourlySeries[];
   /** Those of `kube_pod_info`. */
   readonly infos: readonly HourlySeries[];
 }
 
-function recordLife(ledger: Ledger, life: Life, { own, infos }: LifeSeries, answers: SpecAnswers): void {
+function recordLife(
+  ledger: Ledger,
+  life: Life,
+  { specSeries, infos }: LifeSeries,
+  answers: SpecAnswers,
+): void {
   const { keys, hours, lowered } = answers;
   const lastHour = Math.max(...infos.map((series) => series.hours.at(-1) ?? 0));
   // A lowered request or limit applies from the next hour on.
   const isListed = (hour: number): boolean =>
-    (hour > hours.last ? own : infos).some((series) => series.hours.includes(hour));
+    (hour > hours.last ? specSeries : infos).some((series) => series.hours.includes(hour));
   // The overhead is that of the pod. Its series may have the container of the exporter as a target label.
-  const parts = groupBy(own, ({ labels }) =>
+  const parts = groupBy(specSeries, ({ labels }) =>
     labels.spec_part === 'overhead' ? 'overhead ' : `${labels.spec_part} ${labels[keys.container] ?? ''}`,
   );
-  const isSteady = life.uid !== undefined && parts.size === own.length && own.every(isConstant);
-  const changes = isSteady ? (infos[0]?.hours.slice(0, 1) ?? []) : changingHours(own).filter(isListed);
-  const names = own.map(({ labels }) => labels[keys.container]).filter((name) => name !== undefined);
+  const isSteady = life.uid !== undefined && parts.size === specSeries.length && specSeries.every(isConstant);
+  const changes = isSteady ? (infos[0]?.hours.slice(0, 1) ?? []) : changingHours(specSeries).filter(isListed);
+  const names = specSeries.map(({ labels }) => labels[keys.container]).filter((name) => name !== undefined);
   const read = changes.map((fromHour, i) => {
     const pointOf: PointOf = (part, container = '') => {
       const point = pointAt(parts.get(`${part} ${container}`) ?? [], fromHour);

@@ -49,7 +49,8 @@ export function unattributedPeaks(
   }
   return ({ cluster, namespace, kind, name }) => {
     if (peaks.size === 0) return 0;
-    const of = (own: string): number => peaks.get(joinKey(cluster, namespace, own, ownerNameOf(name))) ?? 0;
+    const of = (ownerKind: string): number =>
+      peaks.get(joinKey(cluster, namespace, ownerKind, ownerNameOf(name))) ?? 0;
     return Math.max(of(anyKind), of(kind));
   };
 }

@@ -29,8 +29,8 @@ export function ownerOfTemplate(
   { owners }: Ledger,
   { spec: { cluster, namespace, creator } }: Template,
 ): WorkloadKey {
-  const own = { cluster, namespace, ...creator };
-  return { ...own, ...owners.get(workloadText(own)) };
+  const directOwner = { cluster, namespace, ...creator };
+  return { ...directOwner, ...owners.get(workloadText(directOwner)) };
 }
 
 export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex {
@@ -73,11 +73,11 @@ const maxRolloutHours = 2;
  * role; one that only overlapped it during a rollout is the same role, renamed.
  */
 function withoutOtherRoles(owned: Template[], current: readonly Template[], window: HourRange): Template[] {
-  const [own] = current;
-  if (own?.spec.stem === undefined) return owned;
+  const [currentTemplate] = current;
+  if (currentTemplate?.spec.stem === undefined) return owned;
   const differs = (other: Template): boolean =>
     rolesOfSiblings(
-      [own, other].map(({ spec }, i) => ({
+      [currentTemplate, other].map(({ spec }, i) => ({
         key: String(i),
         workload: '',
         stem: spec.stem ?? '',

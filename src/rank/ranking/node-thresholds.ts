@@ -15,10 +15,10 @@ export type ThresholdOf = (
 /** Node names repeat across clusters, so the setting may name `cluster/node`. The first matching exception applies. */
 export function thresholdLookup(setting: MemoryThreshold, kubelets?: KubeletThresholds): ThresholdOf {
   return ({ cluster, name, platform, withheldBytes }) => {
-    const own = kubelets?.values.get(name);
+    const ofKubelet = kubelets?.values.get(name);
     if (platform !== undefined)
-      return { ...own, threshold: undefined, soft: undefined, thresholdSource: undefined };
-    if (own?.threshold !== undefined) return { ...own, thresholdSource: 'kubelet' };
+      return { ...ofKubelet, threshold: undefined, soft: undefined, thresholdSource: undefined };
+    if (ofKubelet?.threshold !== undefined) return { ...ofKubelet, thresholdSource: 'kubelet' };
     const exception = setting.exceptions?.find(
       ({ nodes }) => nodes.test(name) || nodes.test(`${cluster}/${name}`),
     );
@@ -27,9 +27,9 @@ export function thresholdLookup(setting: MemoryThreshold, kubelets?: KubeletThre
     }
     // The kubelet subtracts its threshold from the allocatable memory, so it has none if nothing is subtracted.
     if (withheldBytes === 0) return { threshold: switchedOff, thresholdSource: 'allocatable' };
-    return own === undefined
+    return ofKubelet === undefined
       ? { threshold: setting, thresholdSource: 'default' }
-      : { ...own, thresholdSource: undefined };
+      : { ...ofKubelet, thresholdSource: undefined };
   };
 }
 

@@ -58,8 +58,8 @@ function externalUrlOf({ externalUrl, ingress, httpRoute }: ChartValues): string
 }
 
 function setFlags(prefix: string, alerts: AlertValues): string[] {
-  return Object.entries(alerts ?? {}).flatMap(([alert, own]) =>
-    Object.entries(own).map(([key, value]) => `${prefix}${alert}.${key}=${value}`),
+  return Object.entries(alerts ?? {}).flatMap(([alert, alertSettings]) =>
+    Object.entries(alertSettings).map(([key, value]) => `${prefix}${alert}.${key}=${value}`),
   );
 }
 

@@ -162,12 +162,12 @@ export function previewAlerts(snapshot: Snapshot, settings: RuleSettings, tuning
     ({ alert }) => alert === overRequestAlert || alert === belowRequestAlert,
   );
   function judge(
-    own: readonly TeamCandidate[],
+    judged: readonly TeamCandidate[],
     more: Overrides = {},
   ): Pick<TeamPreview, 'alerts' | 'notAlerted'> {
     const firing: PreviewedAlert[] = [];
     const silent: SilentWorkload[] = [];
-    for (const candidate of own) {
+    for (const candidate of judged) {
       const ofTeam = tuning.teams.find(({ name }) => name === candidate.team)?.overrides ?? {};
       for (const alert of alerts) {
         const rule = applied(alert, [tuning.overrides, ofTeam, more]);
@@ -185,13 +185,13 @@ export function previewAlerts(snapshot: Snapshot, settings: RuleSettings, tuning
     candidatesOf(snapshot, settings, tuning),
     ({ team }) => team ?? settings.labels.team ?? '',
   );
-  const teams = [...byTeam].map(([team, own]) => ({
+  const teams = [...byTeam].map(([team, teamCandidates]) => ({
     team: team || undefined,
-    workloads: own.length,
-    ...judge(own),
+    workloads: teamCandidates.length,
+    ...judge(teamCandidates),
     atOtherRatios: otherRatios.map((ratio) => ({
       ratio,
-      alerts: judge(own, { [overRequestAlert]: { ratio: String(ratio) } }).alerts.filter(
+      alerts: judge(teamCandidates, { [overRequestAlert]: { ratio: String(ratio) } }).alerts.filter(
         ({ alert }) => alert === overRequestAlert,
       ).length,
     })),

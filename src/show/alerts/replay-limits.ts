@@ -81,10 +81,10 @@ export async function replayLimitAlert(
     const pods = podNames(await askCandidates(suspects, scope, (query) => ask(query, searchStepMs)), scope);
     const runs = await readRuns(pods, question, startMs);
     for (const row of await askByName(pods, (some) => ask(limitsQuery(scope, some), minuteMs))) {
-      const own = runs.get(containerKey(row, keys));
+      const containerRuns = runs.get(containerKey(row, keys));
       const levels = new Map<number, number | undefined>();
       for (const [i, atMs] of row.timesMs.entries()) {
-        const growth = growthAt(own, atMs, row.values[i] as number);
+        const growth = growthAt(containerRuns, atMs, row.values[i] as number);
         if (growth === undefined) continue;
         const { sinceMs: startedMs, secondsLeft } = growth;
         if (!levels.has(startedMs))

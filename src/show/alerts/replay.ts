@@ -50,8 +50,8 @@ export async function replayAlert(
   /** How much larger the node was at each time than at `timeMs`. A node may return under its name with another size. */
   async function growth(size: 'capacity' | 'allocatable', bytes: number | undefined): Promise<string> {
     if (bytes === undefined) return '0';
-    const own = labelMatcher(scope.labels.ksm.node, '=', node.name);
-    const difference = `max(${series(inCluster(scope, node.cluster), `kube_node_status_${size}`, own, 'resource="memory"')}) - ${bytes}`;
+    const ofNode = labelMatcher(scope.labels.ksm.node, '=', node.name);
+    const difference = `max(${series(inCluster(scope, node.cluster), `kube_node_status_${size}`, ofNode, 'resource="memory"')}) - ${bytes}`;
     const changed = await askSamples(
       'backtest',
       `count_over_time((${difference} != 0)[${range}:5m])`,

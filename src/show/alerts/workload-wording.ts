@@ -5,7 +5,7 @@ import { workloadKey } from './promql.ts';
 import { bytes, gibibytes, lookUp, manyBytes, nameIn, run, subjectBy } from './wording.ts';
 
 const subject = '{{ $labels.namespace }}/{{ $labels.workload }}';
-const own = ({ name }: MetricFamily): string => `${name}{%s}`;
+const seriesOfAlert = ({ name }: MetricFamily): string => `${name}{%s}`;
 /** `urlquery` would spoil the names of roles and groups. */
 const explain = run(
   `kubectl evictrank ${nameIn('namespace')}/{{ reReplaceAll "[^\\\\w.:=+-]" "" $labels.workload }}`,
@@ -18,16 +18,16 @@ const inGibibytesFrom = (mebibytes: number): string =>
 const amountTemplate = `{{ define "size" }}${inGibibytesFrom(largeMebibytes)}{{ end }}`;
 const amount = '{{ template "size" . }}';
 const inMebibytes = (metric: MetricFamily, text: string): string =>
-  lookUp(`round(${own(metric)} / 2^20)`, text);
+  lookUp(`round(${seriesOfAlert(metric)} / 2^20)`, text);
 
 const request = `${metrics.workloadMemoryRequest.name}{%[1]s}`;
 const amounts = `${inMebibytes(metrics.workloadMemoryPeak, amount)}${inMebibytes(metrics.workloadMemoryRequest, ` of ${amount}`)}`;
 const duration = lookUp(
-  `round(100 * ${own(metrics.workloadExcessTime)})`,
+  `round(100 * ${seriesOfAlert(metrics.workloadExcessTime)})`,
   ', and was over it {{ or .Value "<1" }}% of the time',
 );
 
-const ratio = `round(100 * ${own(metrics.workloadMemoryPeak)} / (${request} > 0))`;
+const ratio = `round(100 * ${seriesOfAlert(metrics.workloadMemoryPeak)} / (${request} > 0))`;
 const peaked = ` peaked at {{ .Value }}% of its request (${amounts})`;
 
 export const overRequestText = [
@@ -35,21 +35,24 @@ export const overRequestText = [
   subjectBy(workloadKey),
   subject,
   lookUp(ratio, `${peaked}${duration}.`, ` was up to ${bytes} over its request.`),
-  lookUp(`${own(metrics.workloadExcessPriority)} >= @priority@`, ' It risks eviction despite its priority.'),
+  lookUp(
+    `${seriesOfAlert(metrics.workloadExcessPriority)} >= @priority@`,
+    ' It risks eviction despite its priority.',
+  ),
   inMebibytes(
     metrics.workloadNodeHeadroom,
     ` Evicted {{ .Labels.place }} if its fullest node runs out of memory (${inGibibytesFrom(1024)} left).`,
   ),
   // This amount is pasted into a manifest, so it keeps its unit.
   inMebibytes(metrics.workloadAdvisedRequest, ' Raise the request to {{ .Value }}Mi.'),
-  lookUp(own(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
+  lookUp(seriesOfAlert(metrics.workloadExcessNote), ' {{ .Labels.note }}'),
   explain,
 ].join('');
 
 export const belowRequestText = [
   `${subject} could free ${manyBytes}.`,
   subjectBy(workloadKey),
-  lookUp(own(metrics.workloadCutNote), ' {{ .Labels.note }}'),
+  lookUp(seriesOfAlert(metrics.workloadCutNote), ' {{ .Labels.note }}'),
   explain,
 ].join('');
 
@@ -57,7 +60,7 @@ export const killedText = [
   `${subject} was OOM-killed`,
   subjectBy(workloadKey),
   lookUp(
-    own(metrics.workloadRecentKills),
+    seriesOfAlert(metrics.workloadRecentKills),
     `: {{ with .Labels.container }}container {{ . }} of {{ end }}pod {{ .Labels.pod }}. Cause: {{ .Labels.cause }}. {{ .Labels.fix }}{{ with .Labels.step }}${run('{{ . }}')}{{ end }}`,
     `.${run(`kubectl evictrank evictions --kills -n ${nameIn('namespace')}`)}`,
   ),

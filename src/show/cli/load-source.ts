@@ -129,8 +129,8 @@ export function noteProblems(
   );
   const isListed = source.kind === 'prometheus';
   // A problem with these pods or nodes says more than one with the whole cluster.
-  const isGeneral = ({ subject, nodes: own }: InputProblem): number =>
-    Number(own === undefined && !names.has(subject));
+  const isGeneral = ({ subject, nodes: problemNodes }: InputProblem): number =>
+    Number(problemNodes === undefined && !names.has(subject));
   const specificFirst = sortBy(telling, (one) =>
     isListed && one.kind !== 'priority_class_unmapped' ? isGeneral(one) : 0,
   );
@@ -152,11 +152,11 @@ export function noteProblems(
 function problemsOf(nodes: readonly RankedNode[], snapshot: Snapshot): Snapshot['problems'] {
   const subjectsOf = (some: readonly RankedNode[]) =>
     new Set(some.flatMap(({ node, pods }) => [node.name, ...pods.map(({ pod }) => pod.priorityClass)]));
-  const [all, own] = [subjectsOf(snapshot.nodes), subjectsOf(nodes)];
+  const [all, selected] = [subjectsOf(snapshot.nodes), subjectsOf(nodes)];
   // The note about --at has the facts of today.
   return snapshot.problems.filter(
     ({ kind, subject, nodes = [subject] }) =>
-      kind !== 'facts_of_today' && nodes.some((name) => own.has(name) || !all.has(name)),
+      kind !== 'facts_of_today' && nodes.some((name) => selected.has(name) || !all.has(name)),
   );
 }
 

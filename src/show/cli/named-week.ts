@@ -32,7 +32,7 @@ export function requireWeek(snapshot: Snapshot): void {
 export interface NamedDangers {
   readonly all: readonly Danger[];
   /** Those that the workload causes, and its OOM kills. */
-  readonly own: readonly Danger[];
+  readonly ofWorkload: readonly Danger[];
 }
 
 type NamedPod = Danger['hit'][number];
@@ -52,7 +52,7 @@ export function namedDangers(pod: Pod, isOfWorkload: boolean, present: Loaded): 
   const listed = findDangers({ ...snapshot, recentEnds }).filter(({ when }) => when !== 'steady');
   return {
     all: listed.filter((one) => isKill(one) || isNamed(one.cause.pod) || isNamed(one.hit[0])),
-    own: listed.filter((one) => isKill(one) || isReplica(one.cause.pod)),
+    ofWorkload: listed.filter((one) => isKill(one) || isReplica(one.cause.pod)),
   };
 }
 
@@ -78,8 +78,8 @@ export function withPresentFacts(
   const newKills = countNewKills(pod, week, present);
   const withholdsCut =
     recommendedRequestBytes < requestBytes &&
-    (dangers.own.length > 0 || usageBytes > recommendedRequestBytes);
-  const endangersNode = dangers.own.some(({ workload }) => workload === undefined);
+    (dangers.ofWorkload.length > 0 || usageBytes > recommendedRequestBytes);
+  const endangersNode = dangers.ofWorkload.some(({ workload }) => workload === undefined);
   const isOvertaken = withholdsCut || endangersNode || (newKills > 0 && oomKills === 0);
   const revised: WorkloadSummary = {
     ...(isOvertaken ? withPeakOf(summary, usageBytes) : summary),

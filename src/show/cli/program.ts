@@ -95,8 +95,8 @@ function withCommand(words: readonly string[], isOutputTerminal: boolean): reado
     const isAsked = isOutputTerminal && !words.some((word) => listOption.test(word));
     return [isAsked ? 'why' : 'pods', name, ...options, ...more];
   }
-  const [, kind, own] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
-  if (kind !== undefined && own !== undefined) return [kind, own, ...options, ...more];
+  const [, kind, objectName] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
+  if (kind !== undefined && objectName !== undefined) return [kind, objectName, ...options, ...more];
   if (!isCommand(name)) return ['why', name, ...options, ...more];
   return [kind !== undefined && hasName(more) ? kind : name, ...options, ...more];
 }

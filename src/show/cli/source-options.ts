@@ -185,15 +185,16 @@ export function chooseSource(
       ? prometheusSource(given, context)
       : remoteSource(given, context);
   }
-  const own = hasFiles ? '--pods' : '--snapshot';
+  const sourceFlag = hasFiles ? '--pods' : '--snapshot';
   requireOneSource([
-    own,
+    sourceFlag,
     hasFiles && given.snapshot !== undefined && '--snapshot',
     given['prometheus.url'] !== undefined && '--prometheus.url',
     asksForService(given) && `--${serviceFlag}`,
     flags[0],
   ]);
-  if (given.at !== undefined) throw new UsageError(`--at needs --prometheus.url: ${own} has no history`);
+  if (given.at !== undefined)
+    throw new UsageError(`--at needs --prometheus.url: ${sourceFlag} has no history`);
   noteUnusedSettings({ flags: settingFlags(given), environment: {} }, context);
   const { sources, priorityClassFiles } = splitPriorityClasses(given, context.terminal.environment);
   if (given.snapshot !== undefined) {

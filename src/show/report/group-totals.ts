@@ -93,16 +93,16 @@ export function groupTotals(
   const members = groupBy(matching, ({ workload }) => groupOf(workload));
   const evicted = groupBy(ownEvictions(report), (one) => groupOf(workloadOf(one)));
   const rowOf = (name: string, groups: readonly string[]): GroupTotals => {
-    const own: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
-    const totals = totalsOf(own.map(amountsOf));
+    const reviews: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
+    const totals = totalsOf(reviews.map(amountsOf));
     const evictions = groups.reduce((sum, group) => sum + (evicted.get(group)?.length ?? 0), 0);
     return {
       name: name || null,
       ...totals,
       evictions: tallyOf(evictions, mayMissEvictions(report)).count,
-      oomKills: killTally(own).count,
+      oomKills: killTally(reviews).count,
       costs: price === undefined ? null : costsOf(totals, price, report),
-      plan: plannedAmounts(report, own),
+      plan: plannedAmounts(report, reviews),
     };
   };
   const names = [...new Set([...members.keys(), ...evicted.keys()])].sort(compareText);

@@ -148,8 +148,8 @@ function heldNotes({ held, offers }: PatchSet): readonly string[] {
   return sentences(
     higher.length > 0 && `Held back by their limits (--raise-limits raises them): ${listOf(higher)}`,
     ...[...groupBy(offers, ({ flag }) => flag)].map(
-      ([flag, own]) =>
-        `Held back by their limits (${flag} frees ${sumsOf(own.map(({ change }) => change.changeBytes)).freed}): ${listOf(own.map(({ change }) => change.review))}`,
+      ([flag, flagOffers]) =>
+        `Held back by their limits (${flag} frees ${sumsOf(flagOffers.map(({ change }) => change.changeBytes)).freed}): ${listOf(flagOffers.map(({ change }) => change.review))}`,
     ),
     lower.length > 0 && `Held back by their limits (a request that equals its limit stays): ${listOf(lower)}`,
   );

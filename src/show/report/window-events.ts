@@ -90,7 +90,9 @@ export function windowEventsOf(report: Report): WindowEvents {
       ...tallyOf(evicted.length, mayMissEvictions(report) || unattributed.length > 0),
       notForMemory: evicted.filter((one) => !isForMemory(one)).length,
       unattributed: unattributed.reduce((sum, row) => sum + row.count, 0),
-      workloads: mostFirst([...byWorkload].map(([name, own]) => ({ name, count: own.length }))),
+      workloads: mostFirst(
+        [...byWorkload].map(([name, workloadEvents]) => ({ name, count: workloadEvents.length })),
+      ),
     },
     oomKills: {
       ...killTally(matching),

@@ -44,8 +44,8 @@ export async function answerApi(
   try {
     const { operation, names } = findOperation(path);
     requireMethod(operation, request.method);
-    const asked = parseQuery(query);
-    const isOfSnapshotAlone = operation.isOfSnapshotAlone === true && asked.at === undefined;
+    const queryFields = parseQuery(query);
+    const isOfSnapshotAlone = operation.isOfSnapshotAlone === true && queryFields.at === undefined;
     const tag = isOfSnapshotAlone ? snapshotTag(deps) : undefined;
     const tagHeaders = headersOf(tag);
     if (tag !== undefined && request.ifNoneMatch?.includes(tag)) return answerOf(304, tagHeaders, '');
@@ -53,7 +53,7 @@ export async function answerApi(
     const known = latest?.get(request.url);
     if (known !== undefined) return copyOf(known);
     const given = {
-      ...parse('query', operation.query, asked),
+      ...parse('query', operation.query, queryFields),
       ...parse('query', operation.pathParameters, names),
       ...(operation.body === undefined ? {} : parse('body', operation.body, readJson(request.body))),
     };

@@ -109,13 +109,17 @@ export function startRefreshThread({ config, version, logger, onRefresh }: Refre
   /** @throws HttpProblem 503 */
   function post(request: ApiRequest): PostedRequest {
     if (worker === undefined) throw threadEnded();
-    const { port1: own, port2: port } = new MessageChannel();
+    const { port1: replyPort, port2: port } = new MessageChannel();
     worker.postMessage({ request, port } satisfies ApiQuestion, [port]);
     const answer = new Promise<ApiAnswer>((resolve, reject) => {
-      own.on('message', (reply: ApiReply) => reply !== 'waiting' && resolve(reply));
-      own.on('close', () => reject(threadEnded()));
+      replyPort.on('message', (reply: ApiReply) => reply !== 'waiting' && resolve(reply));
+      replyPort.on('close', () => reject(threadEnded()));
     });
-    return { answer, firstReply: Promise.race([once(own, 'message'), answer]), close: () => own.close() };
+    return {
+      answer,
+      firstReply: Promise.race([once(replyPort, 'message'), answer]),
+      close: () => replyPort.close(),
+    };
   }
 
   function threadEnded(): HttpProblem {

@@ -92,13 +92,13 @@ function apiRoute(ask: WebDeps['ask'], hold: HoldAnswer): RequestHandler {
     const leave = (): void => client.abort(clientLeft());
     // Listen on the socket, not the response: a pipelined request's response gets no event until it is first in line.
     request.socket.setMaxListeners(0).once('close', leave);
-    const asked = {
+    const apiRequest = {
       method: request.method,
       url: request.originalUrl,
       ifNoneMatch: request.headers['if-none-match'],
       body: text,
     };
-    const { status, headers, body } = await ask(asked, client.signal).finally(() =>
+    const { status, headers, body } = await ask(apiRequest, client.signal).finally(() =>
       request.socket.off('close', leave),
     );
     if (client.signal.aborted) return;

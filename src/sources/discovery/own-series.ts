@@ -47,10 +47,10 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   const namesakes = await askNamesakes(identity.pods, question);
   // Without UIDs, a pod of another cluster may match by chance.
   const clusters = groupBy(namesakes.own, ({ labels }) => clusterLabels.map((name) => labels[name]).join());
-  const [own] = [...clusters.values()].sort((a, b) => b.length - a.length);
-  if (own === undefined) throw await whyMissing(question);
+  const [clusterSamples] = [...clusters.values()].sort((a, b) => b.length - a.length);
+  if (clusterSamples === undefined) throw await whyMissing(question);
 
-  const shared = await askSharedLabels(own, clusterLabels, question);
+  const shared = await askSharedLabels(clusterSamples, clusterLabels, question);
   const nodeQuery = countBy(
     [keys.node, 'instance', ...shared.map(([name]) => name)],
     series(scope, 'kube_node_info'),
@@ -138,19 +138,19 @@ async function askNamesakes(pods: readonly KnownPod[], question: Question): Prom
 
 /** The labels that these pods all have, also in their usage. Only such labels can be added to every query. */
 async function askSharedLabels(
-  own: readonly Sample[],
+  clusterSamples: readonly Sample[],
   clusterLabels: readonly string[],
   question: Question,
 ): Promise<readonly Label[]> {
   const { scope } = question;
   const { ksm, cadvisor } = scope.labels;
-  const first = own[0]?.labels ?? {};
+  const first = clusterSamples[0]?.labels ?? {};
   const objectLabels = [ksm.namespace, ksm.pod, ksm.node, ksm.uid];
   const others = Object.keys(first).filter((name) => !targetLabel.test(name) && !objectLabels.includes(name));
   const common = [...new Set([...clusterLabels, ...others])]
     .map((name): Label => [name, first[name] ?? ''])
-    .filter((label) => own.every(has(label)));
-  const names = oneOf(cadvisor.pod, [...new Set(own.map(({ labels }) => labels[ksm.pod] ?? ''))]);
+    .filter((label) => clusterSamples.every(has(label)));
+  const names = oneOf(cadvisor.pod, [...new Set(clusterSamples.map(({ labels }) => labels[ksm.pod] ?? ''))]);
   const by = [cadvisor.pod, ...common.map(([name]) => name)];
   const ownName = common.filter(([name]) => clusterLabels.includes(name));
   const mayBeOwn = ({ labels }: Sample): boolean =>

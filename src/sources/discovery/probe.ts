@@ -57,10 +57,10 @@ export function startProbe(candidate: Candidate, settings: ProbeSettings): Probe
   async function examine(): Promise<Usable | Rejected> {
     const scope = queryScope(config);
     try {
-      const own = await findOwnSeries(identity, { client, scope, timeMs: presentMs });
-      if (settings.isOnlyCandidate) return { candidate, ...own, historyRatio: 0 };
-      const history = { client, scope: narrow(scope, own.matchers), timeMs: atMs };
-      return { candidate, ...own, historyRatio: await askHistoryRatio(history, config.windowMs) };
+      const clusterSeries = await findOwnSeries(identity, { client, scope, timeMs: presentMs });
+      if (settings.isOnlyCandidate) return { candidate, ...clusterSeries, historyRatio: 0 };
+      const history = { client, scope: narrow(scope, clusterSeries.matchers), timeMs: atMs };
+      return { candidate, ...clusterSeries, historyRatio: await askHistoryRatio(history, config.windowMs) };
     } catch (error) {
       if (error instanceof PrometheusError)
         return { candidate, reason: reasonOf(error, candidate, limitMs), isDown: !(error.kind in remedies) };

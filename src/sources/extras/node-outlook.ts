@@ -165,9 +165,9 @@ export const nodeDays: SnapshotExtra<DailyPeaks> = {
   interval: every(5, 'Peaks of nodes in new hours'),
   isReady: ({ phase }) => phase !== 'peaks',
   async run(question, context) {
-    const { nodes, ...own } = aboutNodes(question, context);
+    const { nodes, ...common } = aboutNodes(question, context);
     const week = await context.ledger.nodeWeek();
-    return readDailyPeaks({ ...own, week, windowMs: 1000 * context.snapshot.windowSeconds }, nodes);
+    return readDailyPeaks({ ...common, week, windowMs: 1000 * context.snapshot.windowSeconds }, nodes);
   },
   apply: (snapshot, days) => withNodes(snapshot, (ranked) => withDays(ranked, days, snapshot.evaluatedAtMs)),
 };

@@ -113,7 +113,9 @@ async function clustersWithoutLimits(
   question: Question,
 ): Promise<ReadonlySet<string>> {
   const byCluster = groupBy(workloads, ({ workload }) => workload.cluster ?? '');
-  const doubted = [...byCluster].flatMap(([cluster, own]) => (mayLackLimits(own) ? [cluster] : []));
+  const doubted = [...byCluster].flatMap(([cluster, clusterWorkloads]) =>
+    mayLackLimits(clusterWorkloads) ? [cluster] : [],
+  );
   if (doubted.length === 0) return new Set();
   const known = await clustersWithLimits('any_limit', question);
   return new Set(doubted.filter((cluster) => !known.has(cluster)));

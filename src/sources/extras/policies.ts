@@ -19,9 +19,9 @@ export interface Policies extends Pick<ReviewFacts, 'boundsOf' | 'setterOf'> {
 /** Policies that vanished in the last 20 minutes still count, because their shard of kube-state-metrics may be down. */
 function withVanished(client: PrometheusClient): PrometheusClient {
   return {
-    range: (asked) => client.range(asked),
-    instant: (asked) =>
-      client.instant({ ...asked, query: `(${asked.query}) or last_over_time((${asked.query})[20m:1m])` }),
+    range: (query) => client.range(query),
+    instant: (query) =>
+      client.instant({ ...query, query: `(${query.query}) or last_over_time((${query.query})[20m:1m])` }),
   };
 }
 

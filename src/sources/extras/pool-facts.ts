@@ -62,10 +62,10 @@ export const poolWeek: SnapshotExtra<PoolWeek, Partial<Pick<CoreFacts, 'ledger'>
   isReady: canReadWeek,
   async run(question, { snapshot, runner, ledger }) {
     const week = (await ledger?.nodeWeek()) ?? createNodeWeek();
-    const own = { ...question, week, windowMs: 1000 * snapshot.windowSeconds };
+    const weekQuestion = { ...question, week, windowMs: 1000 * snapshot.windowSeconds };
     const pods = snapshot.nodes.reduce((sum, node) => sum + node.pods.length, 0);
     return readPoolWeek(
-      own,
+      weekQuestion,
       { nodes: snapshot.nodes.length, pods },
       runner.resultOf(poolNames)?.traits ?? new Map(),
     );

@@ -68,16 +68,16 @@ export async function findNamedEnd(
   return end.cause === 'oom_killed' ? { end, killed: reportedKills(kills, search) } : { end };
 }
 
-/** @param own the ends in pods and events, if those are the chosen source. Their report is then the explanation. */
+/** @param knownEnds the ends in pods and events, if those are the chosen source. Their report is then the explanation. */
 function findInBoth(
   prometheus: PrometheusSource,
   search: NamedSearch,
   context: SourceContext,
-  own?: ReportedEnds,
+  knownEnds?: ReportedEnds,
 ): Promise<NamedEnd> {
   const { namespace, name, nowMs } = search;
   return withPrometheus(prometheus, context, async (backend) => {
-    const reported = own ?? (await readObjectsBehind(prometheus, search, context));
+    const reported = knownEnds ?? (await readObjectsBehind(prometheus, search, context));
     for (const gap of reported.gaps) context.note(gap);
     const { ends, evictions } = await findEndHistory(backend, search, reported.ends);
     const end =
@@ -92,7 +92,7 @@ function findInBoth(
       await requireStoredPods(backend, search);
       throw noEvictionError(search);
     }
-    if (!isScrapedEviction(end) || (own !== undefined && end.report !== undefined)) return { end };
+    if (!isScrapedEviction(end) || (knownEnds !== undefined && end.report !== undefined)) return { end };
     const parts = await refreshParts(prometheus, backend);
     return { end, explained: await explainPastEviction(end, evictions, parts, nowMs, search.readSizing) };
   });

@@ -38,7 +38,9 @@ export async function readRecentKills(backend: Backend, nowMs: number): Promise<
   const ofWorkloads = groupBy(kills, (one) =>
     joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
   );
-  const lasts = [...ofWorkloads.values()].flatMap((own) => own.slice(0, 1)).slice(0, maxExaminedWorkloads);
+  const lasts = [...ofWorkloads.values()]
+    .flatMap((workloadEnds) => workloadEnds.slice(0, 1))
+    .slice(0, maxExaminedWorkloads);
   const examined = await createShortageReader(backend)(await examineKills(backend, lasts, search));
   return [...examined, ...kills.filter((one) => !lasts.includes(one))];
 }

@@ -74,7 +74,7 @@ export async function examineKills(
 ): Promise<ScrapedKill[]> {
   const question = questionOf(backend, search);
   const containers = groupItems(kills, (one) => joinKey(one.cluster, one.namespace, one.name, one.container));
-  const lasts = [...containers.values()].flatMap((own) => own.slice(0, 1));
+  const lasts = [...containers.values()].flatMap((containerKills) => containerKills.slice(0, 1));
   const examined = new Set([...new Set([...lasts, ...kills])].slice(0, maxExaminedKills));
   const limit = pLimit(examinedAtOnce);
   return Promise.all(

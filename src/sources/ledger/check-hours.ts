@@ -95,13 +95,13 @@ export function emptyTotals(reading: LedgerReading, target: ReadTarget): TotalCh
   const { ledger, backlog } = reading;
   const read = hoursIn(completeHours(reading, target)).filter((hour) => !backlog.doubted.has(hour));
   const totalOf = (hour: number, name: TotalName): number | undefined => ledger.totals.get(hour)?.[name];
-  const own = peakTotalOf(target);
+  const peakTotal = peakTotalOf(target);
   // A store may keep the usage of pods, but none of containers.
   const hasContainers = read.some((hour) => totalOf(hour, 'containerPeaks'));
   const isEmpty = (hour: number, name: TotalName): boolean =>
     totalOf(hour, name) === 0 &&
-    (name === own || name === 'pods' || (hasContainers && Boolean(totalOf(hour, own))));
-  return [...new Set([own, 'pods', 'containerPeaks'] as const)].flatMap((name) =>
+    (name === peakTotal || name === 'pods' || (hasContainers && Boolean(totalOf(hour, peakTotal))));
+  return [...new Set([peakTotal, 'pods', 'containerPeaks'] as const)].flatMap((name) =>
     rangesOf(read.filter((hour) => isEmpty(hour, name)))
       .slice(0, maxGaps)
       .map((hours) => ({ name, hours })),

@@ -14,14 +14,14 @@ export async function checkClusterGaps(reading: LedgerReading, target: ReadTarge
   if (clusters.length < 2) return;
   const templates = groupBy([...ledger.templates.values()], ({ spec }) => spec.cluster ?? '');
   for (const cluster of clusters.filter(Boolean)) {
-    const own = { ...reading, scope: inCluster(scope, cluster) };
+    const clusterReading = { ...reading, scope: inCluster(scope, cluster) };
     const empty = hoursIn(completeHours(reading, target)).filter(
       (hour) => !templates.get(cluster)?.some(({ podPeaks }) => podPeaks && peakAt(podPeaks, hour) >= 0),
     );
     for (const hours of rangesOf(empty).slice(0, maxGaps)) {
-      const listed = await readTotal(own, target, { name: 'pods', hours });
+      const listed = await readTotal(clusterReading, target, { name: 'pods', hours });
       if (listed.size === 0) continue;
-      const peaks = await readTotal(own, target, { name: peakTotalOf(target), hours });
+      const peaks = await readTotal(clusterReading, target, { name: peakTotalOf(target), hours });
       for (const hour of peaks.keys()) if (listed.has(hour)) backlog.unchecked.add(hour);
     }
   }

@@ -147,7 +147,9 @@ export function unexaminedKills(ledger: Ledger, { evaluatedAtMs, sampledUntilMs 
     kills.slice(-maxRecentKills).filter(({ atMs }) => atMs > evaluatedAtMs - recentMs);
   const examinedAtMs = (kill: KillStep): number => ledger.examinedKills.get(killKey(kill))?.examinedAtMs ?? 0;
   const kills = [...killsByTemplate(ledger, afterMs)]
-    .flatMap(([template, own]) => (template ? [...new Set([...lastKills(own), ...recentOf(own)])] : []))
+    .flatMap(([template, templateKills]) =>
+      template ? [...new Set([...lastKills(templateKills), ...recentOf(templateKills)])] : [],
+    )
     .filter((kill) => examinedAtMs(kill) < Math.min(sampledUntilMs, kill.atMs + lateMs));
   return sortBy(kills, examinedAtMs);
 }

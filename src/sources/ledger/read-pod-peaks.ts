@@ -49,8 +49,8 @@ export async function readPeakHours(
   await change(() => {
     const complete = markRead(reading, target, { what: 'peaks', hours });
     // The totals of the other hours say what the templates were given, so that the check of the history can compare them.
-    const own = hoursIn(complete).filter((hour) => !ledger.cursors.usage.hours.has(hour));
-    for (const some of reading.subject === 'all' ? rangesOf(own) : [])
+    const unreadHours = hoursIn(complete).filter((hour) => !ledger.cursors.usage.hours.has(hour));
+    for (const some of reading.subject === 'all' ? rangesOf(unreadHours) : [])
       recordTotal(ledger, 'podPeaks', some, total);
     if (hours.last !== hourAt(target.evaluatedAtMs)) return;
     backlog.sampledUntilMs.peaks = target.sampledUntilMs;

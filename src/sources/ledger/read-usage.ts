@@ -101,8 +101,8 @@ async function readColumns(
   const { ledger, change, scope } = question;
   const answers = Object.entries<LedgerColumn>(ledgerColumns).map(async ([name, column]) => {
     const keys = scope.labels[column.exporter];
-    const ask = (own: QueryScope): Promise<HourlySeries[]> =>
-      askHours({ ...column, id: `pod_${name}` }, { ...question, scope: own });
+    const ask = (narrowed: QueryScope): Promise<HourlySeries[]> =>
+      askHours({ ...column, id: `pod_${name}` }, { ...question, scope: narrowed });
     const series = await (column.isOfShortRuns
       ? askByName(shortRunNames, (some) => ask(narrow(scope, [oneOf(keys.pod, some)])))
       : ask(scopeOfPart(scope, column.exporter, part)));

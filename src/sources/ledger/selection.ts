@@ -110,8 +110,8 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
   if ('namespaces' in subject) return selectNamespaces(subject.namespaces, pods);
   const needsNeighbors = typeof subject === 'function';
   const workloadKeys = new Set(pods.filter(needsNeighbors ? subject : subject.workloadsOf).map(ownerText));
-  const own = pods.filter((pod) => workloadKeys.has(ownerText(pod)));
-  const nodes = new Set(own.map(({ node }) => node));
+  const workloadPods = pods.filter((pod) => workloadKeys.has(ownerText(pod)));
+  const nodes = new Set(workloadPods.map(({ node }) => node));
   const neighbors = pods
     .filter((pod) => needsNeighbors && nodes.has(pod.node) && !workloadKeys.has(ownerText(pod)))
     .map(({ name }) => name);
@@ -121,10 +121,10 @@ export function select(subject: PodSelection, pods: readonly Pod[], shown?: read
   // Most of the cluster is read faster without names.
   const around =
     neighbors.length > pods.length / 2 ? splitAll((pods.length * minHours) / maxPodHours) : byName;
-  const workloads = partsByPrefix(own.map(prefixOfPod));
+  const workloads = partsByPrefix(workloadPods.map(prefixOfPod));
   return {
     ...few([...workloads, ...around.map((part): Part => ({ ...part, isOnlyPeaks: true }))]),
-    hoursAtOnce: hoursFor(own.length + neighbors.length),
+    hoursAtOnce: hoursFor(workloadPods.length + neighbors.length),
   };
 }
 
@@ -162,8 +162,8 @@ function splitAll(answers: number): Part[] {
  * those prefixes in other namespaces.
  */
 export function partsByPrefix(prefixes: readonly NamePrefix[]): Part[] {
-  const byNamespace = [...groupBy(prefixes, ({ namespace }) => namespace)].map(([namespace, own]) => {
-    const starts = [...new Set(own.map(({ prefix }) => prefix))];
+  const byNamespace = [...groupBy(prefixes, ({ namespace }) => namespace)].map(([namespace, inNamespace]) => {
+    const starts = [...new Set(inNamespace.map(({ prefix }) => prefix))];
     return { namespace, starts, isWhole: starts.includes('') || patternOf(starts).length >= fewNamesBytes };
   });
   const shared = byNamespace.length > maxNamedParts ? byNamespace.filter(({ isWhole }) => !isWhole) : [];

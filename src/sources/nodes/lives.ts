@@ -46,13 +46,13 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
     );
   const sizes = await ask(allocatableQuery, hours.first);
   const lives = [...groupBy(sizes, keyOf).values()].map((parts): NodeLife => {
-    const [own, labels = {}] = [parts.flatMap((part) => part.hours), parts[0]?.labels];
+    const [lifeHours, labels = {}] = [parts.flatMap((part) => part.hours), parts[0]?.labels];
     return {
       cluster: clusterOf({ labels }, keys),
       name: labels[keys.node] ?? '',
       allocatableBytes: Math.max(...parts.flatMap(({ values }) => values)),
-      firstHour: Math.min(...own),
-      lastHour: Math.max(...own),
+      firstHour: Math.min(...lifeHours),
+      lastHour: Math.max(...lifeHours),
     };
   });
   // Only the last hours of each node are needed, which are few if no node has left.
@@ -66,7 +66,7 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
   const rows = groupBy(
     firstEnd > hours.last
       ? []
-      : await ask((own, range) => traitsQuery(own, labels, range), firstEnd - leavingHours),
+      : await ask((narrowed, range) => traitsQuery(narrowed, labels, range), firstEnd - leavingHours),
     keyOf,
   );
   for (const life of lives) {
@@ -75,10 +75,12 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
       week.nodes.get(joinKey(life.cluster, life.name))?.life?.firstHour ?? Infinity,
     );
     const settledHour = Math.min(life.lastHour, Math.max(firstHour + 1, life.lastHour - leavingHours));
-    const own = rows.get(joinKey(life.cluster, life.name)) ?? [];
+    const nodeRows = rows.get(joinKey(life.cluster, life.name)) ?? [];
     // A series can come in several parts, and the current hour is always a part of its own.
-    const settled = new Set(own.filter((row) => row.hours.some((hour) => hour <= settledHour)).map(taintOf));
-    const samples = own.flatMap((row) => {
+    const settled = new Set(
+      nodeRows.filter((row) => row.hours.some((hour) => hour <= settledHour)).map(taintOf),
+    );
+    const samples = nodeRows.flatMap((row) => {
       const value = row.values[row.hours.indexOf(life.lastHour)];
       const isLateTaint = row.labels.trait === 'taint' && !settled.has(taintOf(row));
       return value === undefined || isLateTaint ? [] : { labels: row.labels, value };

@@ -74,14 +74,14 @@ export async function readPoolWeek(
     part: 'moments',
     hoursAtOnce: Math.min(8 * 24, maxNodeHours / nodes, maxPodSteps / pods),
     async ask(hours) {
-      const own = { ...question, hours, stepMs: usageMs };
-      const sizes = await askSizes(own);
+      const usageQuestion = { ...question, hours, stepMs: usageMs };
+      const sizes = await askSizes(usageQuestion);
       if (sizes.length === 0) return [];
       const [requests, usage] = await Promise.all([
         pLimit(requestQueriesAtOnce).map(rangesOf(hoursIn(hours), requestHours), (range) =>
           askRequests({ ...question, hours: range, stepMs: requestsMs }),
         ),
-        askUsage(own, sizes),
+        askUsage(usageQuestion, sizes),
       ]);
       return [...sizes, ...requests.flat(), ...usage];
     },

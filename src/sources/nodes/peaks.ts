@@ -57,8 +57,10 @@ async function askPeaks(
         id: 'node_days',
         exporter: 'cadvisor',
         allowsDownsampled: source < plainQueries,
-        text: (own, range) =>
-          nodeUsageQueries(own, parseDurationMs(range))[field as keyof NodeUsage]?.queries[source] as string,
+        text: (narrowed, range) =>
+          nodeUsageQueries(narrowed, parseDurationMs(range))[field as keyof NodeUsage]?.queries[
+            source
+          ] as string,
       };
       for (const series of await askHours(query, { ...question, scope, hours })) {
         const key = question.findNode({ labels: series.labels, value: 0 }, keys);

@@ -65,8 +65,8 @@ export async function readPart(
   const due = hoursIn(window).filter((hour) => rereads.has(hour) || isDue(hour, known.get(hour), timeMs));
   for (const hours of rangesOf(due, reader.hoursAtOnce)) {
     // A check may ask for another hour while the answer is under way.
-    const asked = hoursIn(hours).filter((hour) => rereads.has(hour));
+    const dueHours = hoursIn(hours).filter((hour) => rereads.has(hour));
     await finishInBackground(record(hours, await reader.ask(hours)));
-    for (const hour of asked) rereads.delete(hour);
+    for (const hour of dueHours) rereads.delete(hour);
   }
 }

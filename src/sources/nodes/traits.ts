@@ -24,9 +24,12 @@ export async function readTraits(question: Question): Promise<KnownTraits> {
   );
   const byNode = groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
   return new Map(
-    [...byNode].map(([key, own]) => [
+    [...byNode].map(([key, nodeSamples]) => [
       key,
-      { ...traitsOf(own[0]?.labels[keys.node] ?? '', own, labels), zone: zoneOf(own) },
+      {
+        ...traitsOf(nodeSamples[0]?.labels[keys.node] ?? '', nodeSamples, labels),
+        zone: zoneOf(nodeSamples),
+      },
     ]),
   );
 }

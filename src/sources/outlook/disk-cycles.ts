@@ -56,13 +56,13 @@ async function readDiskHours(
   const { ksm, cadvisor } = scope.labels;
   const mountPoints = [...new Set(disks.map(({ mountPoint }) => mountPoint))];
   const last = hourAt(timeMs) - 1;
-  const ask = (text: (own: QueryScope, range: string) => string): Promise<HourlySeries[]> =>
+  const ask = (text: (narrowed: QueryScope, range: string) => string): Promise<HourlySeries[]> =>
     askHours(
       { id: 'disk_cycles', exporter: 'ksm', allowsDownsampled: true, text },
       { ...question, hours: { first: last - searchedHours, last } },
     );
   const [levels, pressures] = await Promise.all([
-    ask((own, range) => leastAvailableQuery(own, mountPoints, range)),
+    ask((narrowed, range) => leastAvailableQuery(narrowed, mountPoints, range)),
     ask(pressureQuery),
   ]);
   const underPressure = new Set(
@@ -73,9 +73,12 @@ async function readDiskHours(
   const found = new Map(disks.map(({ key }): [string, DiskHour[]] => [key, []]));
   for (const { labels, hours, values } of levels) {
     const node = findNode({ labels, value: 0 }, cadvisor);
-    const own = found.get(joinKey(node, labels.mountpoint, labels.field));
+    const diskHours = found.get(joinKey(node, labels.mountpoint, labels.field));
     for (const [i, hour] of hours.entries())
-      own?.push({ available: values[i] ?? 0, hadPressure: underPressure.has(joinKey(node, String(hour))) });
+      diskHours?.push({
+        available: values[i] ?? 0,
+        hadPressure: underPressure.has(joinKey(node, String(hour))),
+      });
   }
   return found;
 }

@@ -27,12 +27,12 @@ export async function readDiskGrowth(
   question: NodesQuestion,
   readHours: DiskHoursReader,
 ): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
-  const close = question.nodes.flatMap(closeDisks);
+  const tightDisks = question.nodes.flatMap(closeDisks);
   const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
-  if (close.length === 0) return growths;
-  const mountPoints = [...new Set(close.map(({ mountPoint }) => mountPoint))];
+  if (tightDisks.length === 0) return growths;
+  const mountPoints = [...new Set(tightDisks.map(({ mountPoint }) => mountPoint))];
   const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
-  const growing = close.flatMap((disk) => {
+  const growing = tightDisks.flatMap((disk) => {
     const key = joinKey(keyOfNode(disk.ranked), disk.mountPoint, availableField(disk.signal));
     const row = rowOf(disk.ranked, disk.signal);
     const growth = projectGrowth(earlier.map((then) => subtract(then.get(key), row.available)));

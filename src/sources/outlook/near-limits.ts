@@ -42,8 +42,8 @@ export async function readNearLimits(
     node.pods.flatMap(({ pod }) => (names.has(pod.name) && pod.isRunning ? { node, pod } : [])),
   );
   const near = await pLimit(podsAtOnce).map(watched, ({ pod }) => {
-    const own = byPod.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [];
-    return nearLimitsOf(pod, readCgroups(own, scan, question), scan, question);
+    const podCgroups = byPod.get(joinKey(pod.cluster, pod.namespace, pod.name)) ?? [];
+    return nearLimitsOf(pod, readCgroups(podCgroups, scan, question), scan, question);
   });
   const found = new Map<RankedNode, NearMemoryLimit[]>();
   for (const [i, { node }] of watched.entries())
@@ -66,9 +66,9 @@ interface Cgroup extends LimitInForce, ByteRange {
 /** Builds the cgroups of one pod from its rows, and appends each current sample to its run. */
 function readCgroups(rows: readonly Sample[], scan: LimitScan, question: LimitQuestion): Cgroup[] {
   const keys = question.scope.labels.ksm;
-  return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, own]) => {
+  return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, containerRows]) => {
     const runs = scan.runs.get(key);
-    const starts = [...groupBy(own, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
+    const starts = [...groupBy(containerRows, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
       const kinds = fieldsIn(ofRun);
       const held = heldMemory(kinds);
       return held === undefined ? [] : [{ held, kinds, run: runs?.get(id || undefined) }];
@@ -79,9 +79,9 @@ function readCgroups(rows: readonly Sample[], scan: LimitScan, question: LimitQu
     const { rssBytes: anonymousBytes = 0, activeCacheBytes } = current.kinds;
     const runBytes = activeCacheBytes === undefined ? anonymousBytes : current.held.mostBytes;
     current.run?.push([question.timeMs, runBytes]);
-    const { enforcedBytes, wantedBytes } = fieldsIn(own);
+    const { enforcedBytes, wantedBytes } = fieldsIn(containerRows);
     return {
-      ...{ key, container: own[0]?.labels[keys.container] ?? '', anonymousBytes, runBytes, runs },
+      ...{ key, container: containerRows[0]?.labels[keys.container] ?? '', anonymousBytes, runBytes, runs },
       ...current.held,
       ...limitInForce(enforcedBytes, wantedBytes),
       hasOwnLimit: wantedBytes !== undefined,
@@ -104,19 +104,20 @@ async function nearLimitsOf(
   );
   const whole = sharedCgroup(cgroups, containers);
   const near: NearMemoryLimit[] = [];
-  for (const [i, own] of containers.entries()) {
-    const cgroup = i === 0 && whole !== undefined && roomOf(whole) <= roomOf(own) ? whole : own;
+  for (const [i, container] of containers.entries()) {
+    const cgroup = i === 0 && whole !== undefined && roomOf(whole) <= roomOf(container) ? whole : container;
     const { limitBytes, wantedLimitBytes, leastBytes, mostBytes, anonymousBytes } = cgroup;
     if (limitBytes === undefined) continue;
     const measured = growthAt(cgroup.runs, question.timeMs, limitBytes, mostBytes - cgroup.runBytes);
     // Against the pod's limit, the memory of the other containers is added to this container's usual level.
-    const othersBytes = cgroup.runBytes - own.runBytes;
-    const usualBytes = measured && (await usualLevelOf({ pod, own, growth: measured }, scan, question));
+    const othersBytes = cgroup.runBytes - container.runBytes;
+    const usualBytes =
+      measured && (await usualLevelOf({ pod, cgroup: container, growth: measured }, scan, question));
     const growth =
       measured && !isWarmUp(measured, usualBytes && usualBytes + othersBytes) ? measured : undefined;
     if (leastBytes < (growth === undefined ? nearLimitRatio : watchedRatio) * limitBytes) continue;
     near.push({
-      ...{ namespace: pod.namespace, pod: pod.name, uid: pod.uid, container: own.container },
+      ...{ namespace: pod.namespace, pod: pod.name, uid: pod.uid, container: container.container },
       ...{ anonymousBytes, heldBytes: leastBytes, mostHeldBytes: mostBytes, limitBytes, wantedLimitBytes },
       isPodLimit: cgroup === whole || undefined,
       secondsLeft: growth?.secondsLeft,
@@ -139,12 +140,12 @@ function sharedCgroup(cgroups: readonly Cgroup[], containers: readonly Cgroup[])
 
 interface GrowingContainer {
   readonly pod: Pod;
-  readonly own: Cgroup;
+  readonly cgroup: Cgroup;
   readonly growth: Growth;
 }
 
 async function usualLevelOf(
-  { pod, own: { key, container }, growth: { sinceMs } }: GrowingContainer,
+  { pod, cgroup: { key, container }, growth: { sinceMs } }: GrowingContainer,
   { usualLevels }: LimitScan,
   question: LimitQuestion,
 ): Promise<number | undefined> {

@@ -49,8 +49,12 @@ export async function readNodeUsage(id: string, question: NodesQuestion): Promis
         const key = findNode(sample, keys);
         if (key === undefined || preferred.has(key)) continue;
         found.add(key);
-        const own: Partial<Record<keyof NodeUsage, number | undefined>> = valueAt(usage, key, () => ({}));
-        own[field] = Math.max(own[field] ?? 0, sample.value);
+        const nodeUsage: Partial<Record<keyof NodeUsage, number | undefined>> = valueAt(
+          usage,
+          key,
+          () => ({}),
+        );
+        nodeUsage[field] = Math.max(nodeUsage[field] ?? 0, sample.value);
       }
       if (wanted.every((key) => found.has(key))) return;
     }

@@ -54,12 +54,12 @@ export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyM
   );
   for (const timeMs of stepsMs) {
     const fallOf = await readFalls({ ...question, client, nodes: tight, timeMs });
-    for (const [ranked, own] of falls)
-      for (const { signal, amounts } of own) amounts.push(fallOf(ranked, signal));
+    for (const [ranked, nodeFalls] of falls)
+      for (const { signal, amounts } of nodeFalls) amounts.push(fallOf(ranked, signal));
   }
   // An empty past must not count as read, or a single drop would later look like steady growth.
-  for (const [ranked, own] of falls)
-    if (own.every(({ amounts }) => amounts.every((one) => one === undefined))) falls.delete(ranked);
+  for (const [ranked, nodeFalls] of falls)
+    if (nodeFalls.every(({ amounts }) => amounts.every((one) => one === undefined))) falls.delete(ranked);
   if (falls.size === 0 && tight.some(({ node }) => node.workingSetBytes !== undefined))
     throw incompleteAnswer('node_waits');
   const timesMs = stepsMs.filter((timeMs) => timeMs >= firstMs);
@@ -76,9 +76,9 @@ export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyM
     });
   }
   return new Map(
-    [...falls].map(([ranked, own]) => [
+    [...falls].map(([ranked, nodeFalls]) => [
       ranked,
-      Object.fromEntries(own.map((ofSignal) => [ofSignal.signal, trendsOf(ranked, ofSignal)])),
+      Object.fromEntries(nodeFalls.map((ofSignal) => [ofSignal.signal, trendsOf(ranked, ofSignal)])),
     ]),
   );
 }

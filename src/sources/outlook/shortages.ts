@@ -115,7 +115,9 @@ export function createShortageReader(backend: Backend): ShortageReader {
     const byWorkload = groupBy(ofNodes.sort(newestFirst), (one) =>
       joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
     );
-    const lasts = [...byWorkload.values()].flatMap((own) => own.slice(0, 1)).slice(0, maxAnalysesAtOnce);
+    const lasts = [...byWorkload.values()]
+      .flatMap((workloadKills) => workloadKills.slice(0, 1))
+      .slice(0, maxAnalysesAtOnce);
     known = new Map((await Promise.all(lasts.map(read))).flat());
     return kills.map((kill) => {
       const shortage = lasts.includes(kill) ? known.get(keyOf(kill)) : undefined;

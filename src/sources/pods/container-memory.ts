@@ -47,7 +47,7 @@ export async function readContainerMemory(
       await askSamples('container_memory', query, question),
       ({ labels }) => labels[container] ?? '',
     );
-    return new Map([...rows].map(([name, own]) => [name, fieldsIn(own)]));
+    return new Map([...rows].map(([name, containerRows]) => [name, fieldsIn(containerRows)]));
   } catch (error) {
     if (error instanceof PrometheusError) return undefined;
     throw error;

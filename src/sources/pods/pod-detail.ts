@@ -130,16 +130,17 @@ export function createPodDetailReader(backend: PodDetailBackend): PodDetailReade
 
 /** From a running cluster, or from kubectl's files. */
 export function detailFromObjects({ namespace, name, node }: Pod, { kubernetes }: Loaded): PodDetailOutcome {
-  const own = kubernetes?.resources
+  const podResources = kubernetes?.resources
     .get(node)
     ?.find(({ pod }) => pod.namespace === namespace && pod.name === name);
-  if (own === undefined) return { unavailable: 'Containers are missing: a snapshot does not have them.' };
+  if (podResources === undefined)
+    return { unavailable: 'Containers are missing: a snapshot does not have them.' };
   return {
-    spec: measuredSpec(own),
-    memory: memoryInStats(own.stats, own.object.volumes),
-    isQosClassReported: own.object.qosClass !== undefined,
-    lastTerminations: own.object.terminations,
-    restartPolicy: own.object.restartPolicy,
+    spec: measuredSpec(podResources),
+    memory: memoryInStats(podResources.stats, podResources.object.volumes),
+    isQosClassReported: podResources.object.qosClass !== undefined,
+    lastTerminations: podResources.object.terminations,
+    restartPolicy: podResources.object.restartPolicy,
     gaps: [],
   };
 }

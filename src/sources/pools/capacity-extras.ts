@@ -84,7 +84,7 @@ function circumstancesOf({
   );
   const volumes = constraints && [
     constraints.size,
-    ...[...constraints.values()].map((own) => own.volumes.size),
+    ...[...constraints.values()].map((ofCluster) => ofCluster.volumes.size),
   ];
   const restatement = [week?.lacksChanges, week?.lacksRaises, week?.addedBytes?.size];
   return [states, entries && requests, week?.endMs, restatement, waiting?.length, volumes].join();

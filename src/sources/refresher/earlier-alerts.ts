@@ -27,9 +27,9 @@ export const earlierAlerts: SnapshotExtra<boolean, AlertFacts> = {
 };
 
 /** Adds what earlier processes knew. Without it, the kills of the last hour are reported, perhaps for a second time. */
-export function withEarlierProgress(own: AlertState, rows: readonly Series[]): AlertState {
+export function withEarlierProgress(state: AlertState, rows: readonly Series[]): AlertState {
   const knowledgeOf = (kind: EndKind): EndProgress => {
-    const progress = new Map(own.known[kind]);
+    const progress = new Map(state.known[kind]);
     for (const { labels, timesMs, values } of rows.filter((row) => row.labels.kind === kind)) {
       const cluster = labels.exported_cluster ?? labels.cluster ?? '';
       const stored = timesMs.map((atMs, i) => ({ atMs, untilMs: 1000 * (values[i] ?? 0) }));
@@ -40,7 +40,7 @@ export function withEarlierProgress(own: AlertState, rows: readonly Series[]): A
     }
     return progress;
   };
-  return { ...own, known: { kills: knowledgeOf('kills'), evictions: knowledgeOf('evictions') } };
+  return { ...state, known: { kills: knowledgeOf('kills'), evictions: knowledgeOf('evictions') } };
 }
 
 /** @throws PrometheusError */

@@ -70,7 +70,7 @@ export async function readForReview(
     const [read, planned] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copyHistory(history, snapshot) }, backend),
       week
-        ? withPools(snapshot, week, backend).then((own) => withClusterConstraints(own, source, context))
+        ? withPools(snapshot, week, backend).then((pooled) => withClusterConstraints(pooled, source, context))
         : snapshot,
     ]);
     // A report lists these failures itself.
@@ -113,13 +113,13 @@ export function copyHistory(history: History, snapshot: Snapshot): Omit<Snapshot
   ];
   const workloads = all.map((workload): [string, WorkloadHistory] => {
     const key = workloadText(workload);
-    const own = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
-    const containers = own.containerHours?.();
-    const templates = own.podTemplates?.();
+    const workloadHistory = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
+    const containers = workloadHistory.containerHours?.();
+    const templates = workloadHistory.podTemplates?.();
     return [
       key,
       {
-        ...own,
+        ...workloadHistory,
         containerHours: containers && (() => containers),
         podTemplates: templates && (() => templates),
       },

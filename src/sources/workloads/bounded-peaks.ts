@@ -43,10 +43,10 @@ export async function readBoundedPeaks(pods: readonly Pod[], reading: Reading): 
 
   const peaks = new Map<string, WorkloadPeak>();
   const doubtful = new Set<string>();
-  for (const [key, own] of groupBy(refresh.pods, ownerText)) {
+  for (const [key, replicas] of groupBy(refresh.pods, ownerText)) {
     if (!wanted.has(key)) continue;
-    const lowerBytes = highest(own.map((pod) => bounds.ofPod(pod) ?? 0));
-    const upper = upperBoundOf(own, bounds.upperHours(own), lowerBytes);
+    const lowerBytes = highest(replicas.map((pod) => bounds.ofPod(pod) ?? 0));
+    const upper = upperBoundOf(replicas, bounds.upperHours(replicas), lowerBytes);
     peaks.set(key, upper);
     if ((upper.peakBytes ?? 0) > closeRatio * lowerBytes) doubtful.add(key);
   }

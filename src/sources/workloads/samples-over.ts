@@ -51,9 +51,9 @@ export function* batchesOf(subjects: readonly Subject[]): Generator<readonly Sub
   const byNamespace = groupBy(subjects, ({ summary: { workload } }) =>
     joinKey(workload.cluster, workload.namespace),
   );
-  for (const own of byNamespace.values()) {
+  for (const inNamespace of byNamespace.values()) {
     let batch: Subject[] = [];
-    for (const subject of own) {
+    for (const subject of inNamespace) {
       batch.push(subject);
       if (batch.flatMap(prefixesOf).join().length < fewNamesBytes) continue;
       yield batch;
@@ -75,22 +75,22 @@ export async function readBatch(
   const unread = [...new Set(batch.flatMap(({ unreadHours }) => [...unreadHours]))];
   const newest = Math.max(...unread);
   for (const some of groupBy(unread, (hour) => String(Math.floor((newest - hour) / hoursAtOnce))).values()) {
-    const asked = batch.filter(({ unreadHours }) => unreadHours.some((hour) => some.includes(hour)));
-    const { cluster, namespace } = (asked[0] as Subject).summary.workload;
+    const unread = batch.filter(({ unreadHours }) => unreadHours.some((hour) => some.includes(hour)));
+    const { cluster, namespace } = (unread[0] as Subject).summary.workload;
     const hours = { first: Math.min(...some), last: Math.max(...some) };
-    const owns = asked.map(({ prefixes }) => prefixes.own);
+    const ownPrefixes = unread.map(({ prefixes }) => prefixes.own);
     const rows = await askUsageSteps({
       ...question,
       cluster,
       namespace,
-      prefixes: owns,
-      excluded: asked
+      prefixes: ownPrefixes,
+      excluded: unread
         .flatMap(({ prefixes }) => prefixes.others)
-        .filter((other) => !owns.some((own) => own.startsWith(other))),
+        .filter((other) => !ownPrefixes.some((prefix) => prefix.startsWith(other))),
       hours,
     });
     const podLabel = question.scope.labels.cadvisor.pod;
-    for (const subject of asked)
+    for (const subject of unread)
       count(
         subject,
         rows.filter(({ labels }) => isPodOf(subject.prefixes, labels[podLabel] ?? '')),
@@ -127,10 +127,10 @@ function count({ counts, requests, unreadHours }: Subject, pods: readonly Series
   }
   const byHour = groupBy([...steps.values()], ({ hour }) => String(hour));
   for (const hour of unreadHours) {
-    const [i, own = []] = [hour - firstHour, byHour.get(String(hour))];
+    const [i, hourSteps = []] = [hour - firstHour, byHour.get(String(hour))];
     // A store that has fewer samples than before has only dropped them.
-    if (own.length <= (counts.samples[i] ?? 0)) continue;
-    const average = own.reduce((sum, step) => sum + step.podsOver / step.pods, 0);
-    [counts.samples[i], counts.over[i]] = [own.length, Math.max(worst[i] ?? 0, Math.round(average))];
+    if (hourSteps.length <= (counts.samples[i] ?? 0)) continue;
+    const average = hourSteps.reduce((sum, step) => sum + step.podsOver / step.pods, 0);
+    [counts.samples[i], counts.over[i]] = [hourSteps.length, Math.max(worst[i] ?? 0, Math.round(average))];
   }
 }

@@ -93,10 +93,10 @@ function byName(
     ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
   );
   return new Map(
-    [...named].map(([name, own]) => [
+    [...named].map(([name, ofName]) => [
       name,
       highest(
-        own.map(({ series }) => series),
+        ofName.map(({ series }) => series),
         times,
       ),
     ]),

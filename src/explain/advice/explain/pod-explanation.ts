@@ -87,7 +87,7 @@ export type BasisExplanation = ReturnType<typeof explainBasis>;
 
 function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefined, isPast: boolean) {
   const { group, rank, usageBytes } = ranked[basis];
-  const own = order && findPod(order, ranked);
+  const entry = order && findPod(order, ranked);
   const evictable = order && evictableOf(order);
   const tied = rank === undefined ? [] : (evictable ?? []).filter(({ standing }) => standing.rank === rank);
   return {
@@ -96,9 +96,9 @@ function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefi
     rank,
     rankedPods: evictable?.length,
     usageBytes,
-    values: own && comparedValues(own.candidate),
-    neighbors: order && own ? findNeighbors(order, own, isPast) : [],
-    tiedWith: tied.filter((one) => one !== own).map(({ candidate }) => nameOf(candidate)),
+    values: entry && comparedValues(entry.candidate),
+    neighbors: order && entry ? findNeighbors(order, entry, isPast) : [],
+    tiedWith: tied.filter((one) => one !== entry).map(({ candidate }) => nameOf(candidate)),
   };
 }
 

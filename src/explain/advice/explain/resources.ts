@@ -91,7 +91,7 @@ function explainMemoryQos(
   settings: MemoryQosChoice,
 ) {
   const { allocatableBytes, kubeletVersion } = node.node;
-  const own = { qosClass, requestBytes: Number(wholeValue(cgroupRequest(spec, 'memory'))) };
+  const thisPod = { qosClass, requestBytes: Number(wholeValue(cgroupRequest(spec, 'memory'))) };
   const others = node.pods
     .filter((other) => other !== ranked)
     .flatMap(({ pod }) =>
@@ -110,7 +110,7 @@ function explainMemoryQos(
     }),
     // Unknown if a class or a request of another pod on the node is unknown.
     ancestors:
-      others.length === node.pods.length - 1 ? ancestorMemoryQos([own, ...others], settings) : undefined,
+      others.length === node.pods.length - 1 ? ancestorMemoryQos([thisPod, ...others], settings) : undefined,
   };
 }
 

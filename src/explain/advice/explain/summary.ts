@@ -22,9 +22,9 @@ export function summarize(
   { isGone = false, isPast = isGone }: Moment = {},
 ): string {
   if (order === undefined) return `Not ranked: ${whyIncomplete(node)}.`;
-  const own = findPod(order, ranked);
-  if (own === undefined) return `No rank: ${whyUnplaced}.`;
-  const { rank, group } = own.standing;
+  const entry = findPod(order, ranked);
+  if (entry === undefined) return `No rank: ${whyUnplaced}.`;
+  const { rank, group } = entry.standing;
   if (rank === undefined) return `Never evicted: ${whyProtected(ranked)}.`;
   const evictable = evictableOf(order);
   const tied = evictable.filter(({ standing }) => standing.rank === rank).length - 1;
@@ -38,7 +38,7 @@ export function summarize(
   const why =
     rank === 1
       ? whyFirst(group, verbs)
-      : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(own, evictable)}`;
+      : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(entry, evictable)}`;
   const caveat =
     isEvictionOff(node) && !isGone
       ? ` This order ${isPast ? 'did not apply' : 'does not apply now'}: ${exceptionReasons.threshold_off}.`

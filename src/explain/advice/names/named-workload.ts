@@ -61,9 +61,9 @@ export function closestPodOf(snapshot: Snapshot, wanted: string): string {
   }
   const distanceOf = (ranked: RankedPod): number | undefined =>
     ranked.distanceBytes ?? ranked.distanceAtMostBytes;
-  const own = new Set(pods);
+  const replicas = new Set(pods);
   const [nearest] = snapshot.nodes
-    .flatMap((node) => node.pods.filter((ranked) => own.has(ranked)).map((ranked) => ({ node, ranked })))
+    .flatMap((node) => node.pods.filter((ranked) => replicas.has(ranked)).map((ranked) => ({ node, ranked })))
     .flatMap((found) => judgePod(found).map((threat) => ({ ...found, threat })))
     .sort((a, b) => nearestFirst(a.threat, b.threat));
   const first = nearest?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);

@@ -19,9 +19,9 @@ export function describeKernelVictim(ranked: RankedNode, isPast = false): string
 
 export function describeKernelPlace({ ranked, node }: FoundPod): string {
   const order = kernelOrder(node);
-  const own = order.find(({ pod }) => pod === ranked.pod);
-  if (own === undefined) return "Its place in the kernel's order is unknown.";
-  const [first = own] = order;
-  const ahead = own.rank === 1 ? '' : `, and ${nameOf(first.pod)} is first`;
-  return `If the node runs out of memory, it is number ${own.rank} of ${order.length} in the kernel's order${ahead} (${estimate}).`;
+  const entry = order.find(({ pod }) => pod === ranked.pod);
+  if (entry === undefined) return "Its place in the kernel's order is unknown.";
+  const [first = entry] = order;
+  const ahead = entry.rank === 1 ? '' : `, and ${nameOf(first.pod)} is first`;
+  return `If the node runs out of memory, it is number ${entry.rank} of ${order.length} in the kernel's order${ahead} (${estimate}).`;
 }

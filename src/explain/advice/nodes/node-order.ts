@@ -73,8 +73,8 @@ export function comparedValues({ usage, request, priority }: EvictionCandidate) 
 }
 
 /** Finds the pods evicted just before and just after this one, and explains the order. */
-export function findNeighbors(order: NodeOrder, own: NodeOrder[number], isPast = false) {
-  const { rank } = own.standing;
+export function findNeighbors(order: NodeOrder, entry: NodeOrder[number], isPast = false) {
+  const { rank } = entry.standing;
   if (rank === undefined) return [];
   const evictable = evictableOf(order);
   return [
@@ -83,7 +83,7 @@ export function findNeighbors(order: NodeOrder, own: NodeOrder[number], isPast =
   ].flatMap(({ other, found }) => {
     if (found === undefined) return [];
     const { candidate, standing } = found;
-    const [first, second] = other === 'after' ? [own.candidate, candidate] : [candidate, own.candidate];
+    const [first, second] = other === 'after' ? [entry.candidate, candidate] : [candidate, entry.candidate];
     return [
       {
         other,
@@ -91,7 +91,7 @@ export function findNeighbors(order: NodeOrder, own: NodeOrder[number], isPast =
         pod: candidate.name,
         rank: standing.rank,
         ...explainOrder(first, second, isPast),
-        own: comparedValues(own.candidate),
+        own: comparedValues(entry.candidate),
         others: comparedValues(candidate),
       },
     ];
@@ -143,12 +143,12 @@ function alike({ exceedsRequest }: ComparedValues, { has, use, uses, request, re
 }
 
 function differences(a: string, first: ComparedValues, b: string, second: ComparedValues): string {
-  const { overRequestBytes: own = 0 } = first;
+  const { overRequestBytes: firstBytes = 0 } = first;
   const { overRequestBytes: other } = second;
-  const [ownText, otherText] = [own, other].map((bytes) =>
+  const [ownText, otherText] = [firstBytes, other].map((bytes) =>
     bytes === undefined ? 'unknown' : readableBytes(bytes),
   );
   return other !== undefined && ownText === otherText
-    ? `${ownText} for both, but ${readableBytes(own - other)} more for ${a}`
+    ? `${ownText} for both, but ${readableBytes(firstBytes - other)} more for ${a}`
     : `${ownText} for ${a}, ${otherText} for ${b}`;
 }

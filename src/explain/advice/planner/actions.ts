@@ -127,8 +127,8 @@ function raiseRequest(
   bounds: NamespaceBounds,
 ): readonly Action[] {
   const isKnown = spec !== undefined && explainsRequest(spec, ranked.pod);
-  const own = isKnown ? planRequest({ ranked, node }, snapshot, highestRequest(spec)) : undefined;
-  const helpful = own === undefined || 'obstacle' in own ? undefined : own;
+  const requestPlan = isKnown ? planRequest({ ranked, node }, snapshot, highestRequest(spec)) : undefined;
+  const helpful = requestPlan === undefined || 'obstacle' in requestPlan ? undefined : requestPlan;
   const effect = helpful ? effectOf(helpful, ranked) : 'sets the request that the review advises';
   const planned = templateActions({ ranked, node }, `${effect}; restarts its pods`, snapshot);
   const change = spec && helpful && raiseRequestTo(spec, helpful.requestBytes);

@@ -58,10 +58,10 @@ export function* findChosen(
   let pods = 0;
   for (const found of nodes) {
     const node = withPastPeaks(found, isChosen, given.summaries);
-    const own = node.pods.filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod));
-    pods += own.length;
-    const on = own.length === 0 ? undefined : takeMemory(node, new Set(own), given);
-    for (const ranked of own) {
+    const chosenOnNode = node.pods.filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod));
+    pods += chosenOnNode.length;
+    const on = chosenOnNode.length === 0 ? undefined : takeMemory(node, new Set(chosenOnNode), given);
+    for (const ranked of chosenOnNode) {
       const candidate = on?.candidates.find(({ index }) => node.pods[index] === ranked);
       if (hasInputDoubt(node.node) || ranked.pod.isDoubted)
         unprotected.push(

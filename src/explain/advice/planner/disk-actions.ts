@@ -100,7 +100,8 @@ function limitActions(row: SignalRow, removal: Removal, target: Target): readonl
   const limitBytes = mebibytes * mebibyte;
   const { limits = [], largestStore } = pod.diskAndPids ?? {};
   const isLimited = limits.some(
-    ({ kind, name, limitBytes: own }) => (kind === 'pod' || name === largestStore?.name) && own <= limitBytes,
+    ({ kind, name, limitBytes: existingBytes }) =>
+      (kind === 'pod' || name === largestStore?.name) && existingBytes <= limitBytes,
   );
   if (limitBytes <= request || isLimited || isCriticalPod(pod)) return [];
   const now = usage > limitBytes ? ` (this one stores ${readableBytes(usage)})` : '';

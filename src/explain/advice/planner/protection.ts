@@ -107,8 +107,8 @@ export function* planInSteps(
   });
   const evicted = before.toSorted((a, b) => b.pod.priority - a.pod.priority);
   const atRisk = new Set(
-    [...before, ...changes.flatMap(({ own }) => own.map(({ ranked }) => ranked))].map(({ pod }) =>
-      ownerText(pod),
+    [...before, ...changes.flatMap(({ chosenPods }) => chosenPods.map(({ ranked }) => ranked))].map(
+      ({ pod }) => ownerText(pod),
     ),
   );
   const leaking = [...summaries].flatMap(([key, { workload, leak }]) =>
@@ -180,11 +180,11 @@ function* outcomeOf(chosen: readonly ChosenPod[], planned: readonly PlannedChang
   const outcome: Outcome = { before: [], after: [], afterMoving: [], instead: [], reservations: [] };
   const byNode = new Map<ShortNode, ChosenPod[]>();
   for (const pod of chosen) valueAt(byNode, pod.on, () => []).push(pod);
-  for (const [on, own] of byNode) {
-    const bytes = memoryToMove(own, changes);
+  for (const [on, chosenOnNode] of byNode) {
+    const bytes = memoryToMove(chosenOnNode, changes);
     outcome.before.push(...chosenEvicted(on, new Map()));
     outcome.after.push(...chosenEvicted(on, changes));
-    if (own.some(({ ranked }) => changes.has(ranked))) {
+    if (chosenOnNode.some(({ ranked }) => changes.has(ranked))) {
       outcome.instead.push(...tryChanges(on.node, [shortageOf(on)], changes).evictedInstead);
     }
     if (bytes > 0) {
@@ -231,8 +231,9 @@ function withheldRequests(
 }
 
 function lackOfRoom(changes: readonly PlannedChange[]): string | undefined {
-  const names = changes.flatMap(({ summary, own, change: { requestBytes } }) =>
-    requestBytes !== undefined && own.some(({ ranked, on }) => fits(ranked, on.node, requestBytes) === false)
+  const names = changes.flatMap(({ summary, chosenPods, change: { requestBytes } }) =>
+    requestBytes !== undefined &&
+    chosenPods.some(({ ranked, on }) => fits(ranked, on.node, requestBytes) === false)
       ? summary.workload.name
       : [],
   );

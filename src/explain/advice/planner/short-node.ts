@@ -22,7 +22,7 @@ export interface ShortNode {
   readonly node: RankedNode;
   readonly basis: Basis;
   /** Its chosen pods. */
-  readonly own: ReadonlySet<RankedPod | undefined>;
+  readonly chosen: ReadonlySet<RankedPod | undefined>;
   readonly headroomBytes: number;
   /** Memory that evictions must free. */
   readonly missingBytes: number;
@@ -40,7 +40,7 @@ export function lossText(lossBytes?: number): string {
 /** Undefined if memory data of the node is missing, or it has no hard threshold. */
 export function takeMemory(
   node: RankedNode,
-  own: ReadonlySet<RankedPod | undefined>,
+  chosen: ReadonlySet<RankedPod | undefined>,
   { basis, lossBytes }: Loss,
 ): ShortNode | undefined {
   const { allocatableBytes = node.node.capacityBytes } = node.node;
@@ -51,14 +51,14 @@ export function takeMemory(
   return {
     node,
     basis,
-    own,
+    chosen,
     headroomBytes: nearest.bytes,
     missingBytes:
       lossBytes === undefined
         ? Math.ceil(allocatableBytes * lostRatio)
         : Math.min(lossBytes, allocatableBytes) - nearest.bytes,
     candidates,
-    others: candidates.filter(({ index, isProtected }) => !isProtected && !own.has(node.pods[index])),
+    others: candidates.filter(({ index, isProtected }) => !isProtected && !chosen.has(node.pods[index])),
   };
 }
 

@@ -63,8 +63,10 @@ export function shortageThatEvicts({ ranked, node }: FoundPod): Shortage | undef
   const allBytes = node.pods.reduce((sum, { pod }) => sum + (pod.usageBytes ?? 0), 0);
   const mostBytes = nearest.bytes + allBytes + 1;
   const { evictions } = simulateEvictions(node, { extraPodUsageBytes: mostBytes });
-  const own = evictions.find(({ candidate }) => node.pods[candidate.index] === ranked);
-  return own && { extraPodUsageBytes: Math.max(0, mostBytes + own.headroomBeforeBytes + 1) };
+  const evictionOfPod = evictions.find(({ candidate }) => node.pods[candidate.index] === ranked);
+  return (
+    evictionOfPod && { extraPodUsageBytes: Math.max(0, mostBytes + evictionOfPod.headroomBeforeBytes + 1) }
+  );
 }
 
 export function podNames(pods: readonly RankedPod[]): string {

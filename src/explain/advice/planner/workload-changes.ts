@@ -23,7 +23,7 @@ export interface ChosenPod {
 }
 
 export interface PlannedChange {
-  readonly own: readonly ChosenPod[];
+  readonly chosenPods: readonly ChosenPod[];
   readonly summary: WorkloadSummary;
   readonly change: Change;
 }
@@ -39,25 +39,26 @@ export function* chooseChanges(
 ): Steps<readonly PlannedChange[]> {
   const podsOf = groupPods(snapshot.nodes);
   const planned: PlannedChange[] = [];
-  for (const [key, own] of groupBy(chosen, ({ ranked }) => ownerText(ranked.pod))) {
+  for (const [key, chosenPods] of groupBy(chosen, ({ ranked }) => ownerText(ranked.pod))) {
     const summary = summaries.get(key);
     if (summary === undefined) continue;
-    const isCovered = own.every(({ candidate: { usage = 0, request } }) => usage <= request);
-    const peakBytes = own.reduce((most, { candidate }) => Math.max(most, candidate.usage ?? 0), 0);
+    const isCovered = chosenPods.every(({ candidate: { usage = 0, request } }) => usage <= request);
+    const peakBytes = chosenPods.reduce((most, { candidate }) => Math.max(most, candidate.usage ?? 0), 0);
     const requestBytes = isCovered
       ? undefined
       : coveringRequest(peakBytes, { summary, replicas: podsOf.get(key) ?? [] }, snapshot.requestMargin);
     // During a rollout, priorities may differ, and none may be lowered.
-    const { ranked } = own.reduce((a, b) => (b.candidate.priority > a.candidate.priority ? b : a));
-    const change = mostHelpful(own, proposeChanges(ranked, { summary, requestBytes }, snapshot));
-    if (change !== undefined) planned.push({ own, summary, change });
+    const { ranked } = chosenPods.reduce((a, b) => (b.candidate.priority > a.candidate.priority ? b : a));
+    const change = mostHelpful(chosenPods, proposeChanges(ranked, { summary, requestBytes }, snapshot));
+    if (change !== undefined) planned.push({ chosenPods, summary, change });
     yield;
   }
   return yield* withoutUseless(planned);
 }
 
-function mostHelpful(own: readonly ChosenPod[], proposed: readonly Change[]): Change | undefined {
-  const unsafeWith = (change: Change): number => own.filter((pod) => missingAtTurn(pod, change) > 0).length;
+function mostHelpful(chosenPods: readonly ChosenPod[], proposed: readonly Change[]): Change | undefined {
+  const unsafeWith = (change: Change): number =>
+    chosenPods.filter((pod) => missingAtTurn(pod, change) > 0).length;
   let best: Change | undefined;
   let fewest = unsafeWith({});
   for (const change of proposed) {
@@ -68,7 +69,7 @@ function mostHelpful(own: readonly ChosenPod[], proposed: readonly Change[]): Ch
   if (best !== undefined) return best;
   // No change makes a pod safe alone, but fewer may be evicted if others go first. The simulator decides.
   return proposed.find((change) =>
-    own.some((pod) => Math.max(0, missingAtTurn(pod, change)) < missingAtTurn(pod)),
+    chosenPods.some((pod) => Math.max(0, missingAtTurn(pod, change)) < missingAtTurn(pod)),
   );
 }
 
@@ -80,15 +81,15 @@ function* withoutUseless(planned: readonly PlannedChange[]): Steps<readonly Plan
   do {
     sizeBefore = kept.size;
     for (const one of kept) {
-      const withIt = yield* countEvicted(one.own, changes);
+      const withIt = yield* countEvicted(one.chosenPods, changes);
       // Its nodes keep all chosen pods, which is not certain without it.
       if (withIt === 0) continue;
-      for (const { ranked } of one.own) changes.delete(ranked);
-      if ((yield* countEvicted(one.own, changes)) <= withIt) kept.delete(one);
-      else for (const { ranked } of one.own) changes.set(ranked, one.change);
+      for (const { ranked } of one.chosenPods) changes.delete(ranked);
+      if ((yield* countEvicted(one.chosenPods, changes)) <= withIt) kept.delete(one);
+      else for (const { ranked } of one.chosenPods) changes.set(ranked, one.change);
     }
   } while (kept.size < sizeBefore);
-  const changed = [...kept].flatMap(({ own }) => own);
+  const changed = [...kept].flatMap(({ chosenPods }) => chosenPods);
   const after = yield* countEvicted(changed, changes);
   return after === 0 || after < (yield* countEvicted(changed, new Map())) ? [...kept] : [];
 }
@@ -104,12 +105,17 @@ function* countEvicted(pods: readonly ChosenPod[], changes: PodChanges): Steps<n
 }
 
 export function changesByPod(planned: readonly PlannedChange[]): Map<RankedPod, Change> {
-  return new Map(planned.flatMap(({ own, change }) => own.map(({ ranked }) => [ranked, change])));
+  return new Map(
+    planned.flatMap(({ chosenPods, change }) => chosenPods.map(({ ranked }) => [ranked, change])),
+  );
 }
 
 /** What other pods must free by leaving a node, so that its chosen pods are safe. */
-export function memoryToMove(own: readonly ChosenPod[], changes: ReadonlyMap<RankedPod, Change>): number {
-  return roundUp(Math.max(0, ...own.map((pod) => missingAtTurn(pod, changes.get(pod.ranked)))));
+export function memoryToMove(
+  chosenPods: readonly ChosenPod[],
+  changes: ReadonlyMap<RankedPod, Change>,
+): number {
+  return roundUp(Math.max(0, ...chosenPods.map((pod) => missingAtTurn(pod, changes.get(pod.ranked)))));
 }
 
 /** Memory that may still be missing when the kubelet reaches a chosen pod. */
@@ -123,5 +129,5 @@ function missingAtTurn({ candidate, on }: ChosenPod, change: Change = {}): numbe
 }
 
 export function chosenEvicted(on: ShortNode, changes: PodChanges): readonly RankedPod[] {
-  return [...evictedBy(on.node, [shortageOf(on)], changes)].filter((ranked) => on.own.has(ranked));
+  return [...evictedBy(on.node, [shortageOf(on)], changes)].filter((ranked) => on.chosen.has(ranked));
 }

@@ -143,14 +143,14 @@ function downtimeWarnings(
 ): readonly string[] {
   const { kind, name } = pod.workload;
   if (!kindsWithDowntime[cause].includes(kind)) return [];
-  const own = workloads?.find(
+  const workloadSummary = workloads?.find(
     ({ workload }) =>
       workload.name === name &&
       workload.kind === kind &&
       workload.namespace === pod.namespace &&
       workload.cluster === pod.cluster,
   );
-  return own?.replicas === 1 ? ['This stops the only known replica'] : [];
+  return workloadSummary?.replicas === 1 ? ['This stops the only known replica'] : [];
 }
 
 export const interruption = 'but interrupts its work and deletes its emptyDir files';

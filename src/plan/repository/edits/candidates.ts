@@ -150,9 +150,9 @@ function amountOf({ goal }: Pick<Search, 'goal'>): string {
 function settingsAt(search: Search, path: Path): Setting[] {
   const { place, goal } = search;
   const alone = { path, value: amountOf(search) };
-  const own = goal.path.slice(-2);
-  if (at(place.object, 'kind') === valuesKind || path.slice(-2).join() !== own.join()) return [alone];
-  const all = withValue(at(place.object, ...goal.path.slice(0, -2)), own, alone.value);
+  const pathEnd = goal.path.slice(-2);
+  if (at(place.object, 'kind') === valuesKind || path.slice(-2).join() !== pathEnd.join()) return [alone];
+  const all = withValue(at(place.object, ...goal.path.slice(0, -2)), pathEnd, alone.value);
   return [alone, { path: path.slice(0, -2), value: all }];
 }
 

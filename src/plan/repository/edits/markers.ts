@@ -53,11 +53,11 @@ export async function decidingLiterals(
       literal.file,
       withAmount(texts.get(literal.file) ?? tree.text(literal.file), literal, markerBytes(index)),
     );
-  const own = {
+  const unclearState = {
     ...state,
     roots: [...new Set(unclear.flatMap(({ target }) => target.place.chain.slice(-1)))],
   };
-  const chains = byId((await renderAgain(renderer, own, texts)).roots);
+  const chains = byId((await renderAgain(renderer, unclearState, texts)).roots);
   const byMarker = new Map(marked.map((literal, index) => [markerBytes(index), literal]));
   return new Map(
     suspects.map(({ target, all }) => {

@@ -39,8 +39,8 @@ export async function hiddenEffect(
   const original = byId(first.roots);
   const created = [...edited.tree.edits].filter(([file]) => first.tree.isNew(file));
   const edits = offers.flatMap((offer) => offer.edits.map(({ file }) => ({ file, offer })));
-  for (const [file, own] of groupBy(edits, (one) => one.file)) {
-    const editors = own.map(({ offer }) => offer);
+  for (const [file, fileEdits] of groupBy(edits, (one) => one.file)) {
+    const editors = fileEdits.map(({ offer }) => offer);
     const readers = reached.filter((one) => mayHaveRead(one, file, editors));
     if (readers.length === 0) continue;
     const ids = new Set(readers.map(({ place }) => place.chain.at(-1)?.id));

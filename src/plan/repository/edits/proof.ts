@@ -74,13 +74,13 @@ function intentionOf(
   offers: readonly Offer[],
   chains: ReadonlyMap<string, Chain>,
 ): (one: Difference) => boolean {
-  const own = offers.flatMap((offer) =>
+  const offerMatches = offers.flatMap((offer) =>
     matchesOf(offer).map((match) => ({ ...match, goals: offer.place.goals })),
   );
-  const amounts = groupBy(own, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
+  const amounts = groupBy(offerMatches, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
   // Objects that declare a release may change, because its values pass through them. The effect is checked in its own rendering.
   const declarations = new Set(
-    own
+    offerMatches
       .flatMap(({ chain }) => [chain, chains.get(chain[0].id) ?? chain])
       .flatMap((links) =>
         links.flatMap(({ source }, index) =>
@@ -88,7 +88,7 @@ function intentionOf(
         ),
       ),
   );
-  const rendered = new Set(own.map(({ chain }) => chain[0].id));
+  const rendered = new Set(offerMatches.map(({ chain }) => chain[0].id));
   return ({ chain: [{ id, source }], object, path, value }) => {
     const address = `${id}\n${object}`;
     const goals = amounts.get(address)?.flatMap((one) => one.goals) ?? [];

@@ -73,8 +73,8 @@ function seemsCommon(file: string, others: readonly string[]): boolean {
 
 /** True if a file sets all that the edit changes, so that it doesn't matter whether it lies on the edited one. */
 function overrides(other: string, { file, text }: ReleaseEdit, { tree }: State): boolean {
-  const [before, after, own] = [tree.text(file), text, readableText(tree, other)].map((one) =>
+  const [before, after, overriding] = [tree.text(file), text, readableText(tree, other)].map((one) =>
     documentsIn(one)?.at(-1),
   );
-  return changedPaths(before, after, []).every((path) => at(own, ...path) !== undefined);
+  return changedPaths(before, after, []).every((path) => at(overriding, ...path) !== undefined);
 }

@@ -196,9 +196,9 @@ export async function openWorkingTree(given: string, programs: Programs): Promis
     ['check-attr', '-z', '--stdin', 'linguist-generated', 'linguist-vendored'],
     listed.map((name) => `${name}\0`).join(''),
   );
-  const own = new Set(listed);
+  const listedFiles = new Set(listed);
   const foreign = new Set([
-    ...[...files.values()].filter((real) => !own.has(real)),
+    ...[...files.values()].filter((real) => !listedFiles.has(real)),
     ...attributes.filter((_, i) => i % 3 === 0 && ['set', 'true'].includes(attributes[i + 2] ?? '')),
   ]);
   const remotes = await git(['config', '-z', '--get-regexp', '^remote\\..*\\.url$']);

@@ -236,9 +236,9 @@ function isNamedIn(source: Source): (written: string, name: string) => boolean {
     if (source.type !== 'release' || source.name !== undefined) return written === name;
     const [before = '', after] = written.split(unknownRelease.name);
     if (after === undefined || !name.startsWith(before)) return written === name;
-    const own = `-${source.chart.name}`;
-    const isShortened = after.startsWith(own) && name.includes(source.chart.name);
-    return name.endsWith(isShortened ? after.slice(own.length) : after);
+    const chartSuffix = `-${source.chart.name}`;
+    const isShortened = after.startsWith(chartSuffix) && name.includes(source.chart.name);
+    return name.endsWith(isShortened ? after.slice(chartSuffix.length) : after);
   };
 }
 

@@ -36,8 +36,9 @@ const otherWords =
 /** The length of the release's name if the workload is named after it, else 0. */
 export function releaseNameLength(source: ReleaseSource, values: unknown, workload: string): number {
   const overrides = ['fullnameOverride', 'nameOverride'].map((key) => textAt(values, 'spec', key));
-  const own = source.name ?? source.chart.name;
-  const names = own === '' ? [...overrides, ...namesInPath(source.title)] : [own, overrides[0]];
+  const releaseName = source.name ?? source.chart.name;
+  const names =
+    releaseName === '' ? [...overrides, ...namesInPath(source.title)] : [releaseName, overrides[0]];
   return Math.max(...names.map((name) => (name && `${workload}-`.startsWith(`${name}-`) ? name.length : 0)));
 }
 
@@ -50,10 +51,12 @@ function namesInPath(file: string): string[] {
 export function releaseNames(source: Source, values: unknown): string[] {
   if (source.type !== 'release') return [];
   const overrides = ['fullnameOverride', 'nameOverride'].map((key) => textAt(values, 'spec', key));
-  const own = source.name ?? source.chart.name;
-  return [...(own === '' ? namesInPath(source.title) : [own]), source.chart.name, ...overrides].flatMap(
-    (name) => name || [],
-  );
+  const releaseName = source.name ?? source.chart.name;
+  return [
+    ...(releaseName === '' ? namesInPath(source.title) : [releaseName]),
+    source.chart.name,
+    ...overrides,
+  ].flatMap((name) => name || []);
 }
 
 /** True if a release in the workload's namespace has a key for it, although the name starts differently. */
@@ -126,7 +129,7 @@ export function matchValues(
   const matched: MatchedValue[] = [];
   for (const change of wanted.changes) {
     const { field, fromBytes, toBytes } = change;
-    const own = componentOf(wanted, change.container ?? '', names);
+    const component = componentOf(wanted, change.container ?? '', names);
     const choose = (bytes: number | undefined): Choice => {
       const inField = all.filter(({ path }) => fieldOf(path) === field);
       // Include limits, because another container's request may only be the default from its limit.
@@ -137,16 +140,16 @@ export function matchValues(
       const possible = inField.filter(
         (one) =>
           (one.bytes === bytes || /mem/i.test(String(one.path.at(-1)))) &&
-          !belongsToAnother(one.trail, own, neighbors) &&
-          (isNamedAfterIt || namingScore(one.trail, own) > 0),
+          !belongsToAnother(one.trail, component, neighbors) &&
+          (isNamedAfterIt || namingScore(one.trail, component) > 0),
       );
-      const best = bestFor(own, possible).filter((one) => one.bytes === bytes);
-      const rivals = neighbors.filter((one) => !isSame(one, own) && hasAmount(one, field, bytes));
+      const best = bestFor(component, possible).filter((one) => one.bytes === bytes);
+      const rivals = neighbors.filter((one) => !isSame(one, component) && hasAmount(one, field, bytes));
       const isOwn = best.every((value) =>
         rivals.every((rival) =>
           hasOwnValue(
             rival,
-            own,
+            component,
             value,
             values.filter(({ trail }) => !belongsToAnother(trail, rival, neighbors)),
           ),
@@ -210,9 +213,14 @@ function bestFor(component: Component, values: readonly Value[]): Value[] {
 /**
  * Whether another container with the same amount gets it from a different value. If not, it may read this one, whatever its keys.
  */
-function hasOwnValue(rival: Component, own: Component, value: Value, possible: readonly Value[]): boolean {
+function hasOwnValue(
+  rival: Component,
+  component: Component,
+  value: Value,
+  possible: readonly Value[],
+): boolean {
   const best = bestFor(rival, possible);
-  const isNamedLess = namingScore(value.trail, rival) < namingScore(value.trail, own);
+  const isNamedLess = namingScore(value.trail, rival) < namingScore(value.trail, component);
   return best.some((one) => one !== value) && (isNamedLess || !best.includes(value));
 }
 

@@ -238,9 +238,9 @@ function scoreOf(mention: Mention, change: AmountChange, subject: SoughtWorkload
  */
 function knownWords({ workload }: RunningWorkload, spellings: ReadonlySet<string>): number {
   const all = significantWords(workload.name);
-  const own = all.filter((word) => spellings.has(word) || !hasPart(workload.namespace, word));
-  const hasEnds = [own[0], own.at(-1)].every((word) => spellings.has(word ?? ''));
-  return hasEnds ? own.filter((word) => spellings.has(word)).length : 0;
+  const nameWords = all.filter((word) => spellings.has(word) || !hasPart(workload.namespace, word));
+  const hasEnds = [nameWords[0], nameWords.at(-1)].every((word) => spellings.has(word ?? ''));
+  return hasEnds ? nameWords.filter((word) => spellings.has(word)).length : 0;
 }
 
 function isAboutRelease(file: string, { kind, name = '' }: Identity, subject: SoughtWorkload): boolean {

@@ -15,15 +15,17 @@ export function sourcePaths(object: unknown): readonly Path[] {
 
 export function application(object: unknown, { tree }: Surroundings): Source[] {
   const name = textAt(object, 'metadata', 'name');
-  const own = sourcePaths(object)
+  const localSources = sourcePaths(object)
     .map((path) => at(object, ...path))
     .filter((source) => at(source, 'chart') === undefined && isOwnAddress(textAt(source, 'repoURL'), tree));
-  const references = own.map((source) => `$${textAt(source, 'ref')}`);
-  const pinned = own.map((source) => revisionDoubt(textAt(source, 'targetRevision'), tree)).find(Boolean);
+  const references = localSources.map((source) => `$${textAt(source, 'ref')}`);
+  const pinned = localSources
+    .map((source) => revisionDoubt(textAt(source, 'targetRevision'), tree))
+    .find(Boolean);
   return sourcePaths(object).flatMap((path): Source[] => {
     const written = at(object, ...path);
     const given = textAt(written, 'path');
-    const folder = given !== undefined && own.includes(written) ? pathFrom('.', given) : undefined;
+    const folder = given !== undefined && localSources.includes(written) ? pathFrom('.', given) : undefined;
     const settingsFiles = ['.argocd-source.yaml', `.argocd-source-${name}.yaml`]
       .flatMap((file) => (folder === undefined ? [] : pathFrom(folder, file)))
       .filter((file) => tree.has(file));

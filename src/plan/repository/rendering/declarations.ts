@@ -71,14 +71,17 @@ export function inflatedCharts(
     const chart = chartOf(tree, name, home, textAt(entry, 'version'));
     const layer = (path: string): ValuesLayer => ({ file: pathFrom(folder, path) });
     const main = [textAt(entry, 'valuesFile') ?? []].flat().map(layer);
-    const own = inline(at(entry, 'valuesInline'));
+    const inlineValues = inline(at(entry, 'valuesInline'));
     // Without a values file, kustomize merges with that of the chart.
     const defaults =
       main.length > 0 || chart.folder === undefined
         ? main
         : [{ file: pathFrom(chart.folder, 'values.yaml') }];
-    const mode = own.length === 0 ? undefined : at(entry, 'valuesMerge');
-    const first = mode === 'merge' ? [...own, ...defaults] : [...(mode === 'replace' ? [] : main), ...own];
+    const mode = inlineValues.length === 0 ? undefined : at(entry, 'valuesMerge');
+    const first =
+      mode === 'merge'
+        ? [...inlineValues, ...defaults]
+        : [...(mode === 'replace' ? [] : main), ...inlineValues];
     return release(tree, {
       title: `chart ${name}`,
       name: textAt(entry, 'releaseName') ?? name,

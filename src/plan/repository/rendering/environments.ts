@@ -78,17 +78,24 @@ export async function renderRepository(
   ];
   const roots = [...declared, ...withoutDeployed(undeclared, tree)];
   const isRendered = chainsOf(roots).some(([{ source }]) => source.homes.includes(scope));
-  const own = isRendered || kustomizationIn(tree, scope) === undefined ? [] : [kustomizeSource(scope)];
-  return { tree, roots: [...roots, ...(await renderAll(own))], unread: unreadFiles(tree, files, roots) };
+  const scopeSources =
+    isRendered || kustomizationIn(tree, scope) === undefined ? [] : [kustomizeSource(scope)];
+  return {
+    tree,
+    roots: [...roots, ...(await renderAll(scopeSources))],
+    unread: unreadFiles(tree, files, roots),
+  };
 }
 
 function selfDeclaration({ source, children }: Rendering): Source | undefined {
   const folderOf = (one: Source): string | undefined =>
     one.type === 'release' ? one.chart.folder : undefined;
-  const own = children.filter((child) => folderOf(source) && folderOf(child.source) === folderOf(source));
-  const [only] = own;
+  const inSameFolder = children.filter(
+    (child) => folderOf(source) && folderOf(child.source) === folderOf(source),
+  );
+  const [only] = inSameFolder;
   // A chart can also install itself with other values, as a part of what it deploys.
-  const declaresItself = only !== undefined && own.length === 1 && only.redeclares === true;
+  const declaresItself = only !== undefined && inSameFolder.length === 1 && only.redeclares === true;
   return declaresItself ? only.source : undefined;
 }
 
@@ -159,13 +166,15 @@ async function renderSource(
           cluster: child.cluster ?? source.cluster,
         }));
   const identities = all.map(identityOf);
-  const own = identityOf(source);
-  const declared = all.filter((_, index) => identities[index] !== own && !above.has(identities[index] ?? ''));
-  const ancestry = { parents: chain, declared: new Set([...above, own, ...identities]) };
+  const identity = identityOf(source);
+  const declared = all.filter(
+    (_, index) => identities[index] !== identity && !above.has(identities[index] ?? ''),
+  );
+  const ancestry = { parents: chain, declared: new Set([...above, identity, ...identities]) };
   const children = (chain.length > repositoryLimits.nesting ? [] : declared).map((child, index) =>
     renderSource(child, `${id}\0${index}`, ancestry, earlier?.children[index], pass),
   );
-  const redeclares = hasSameChildren ? earlier.redeclares : identities.includes(own);
+  const redeclares = hasSameChildren ? earlier.redeclares : identities.includes(identity);
   return { ...output, id, source, redeclares, children: await Promise.all(children) };
 }
 
@@ -188,7 +197,8 @@ function plainSources(tree: WorkingTree, files: readonly string[]): Source[] {
   const linked = new Set(files.filter((file) => tree.real(file) !== file).map((file) => tree.real(file)));
   const isUsed = (file: string): boolean => included.has(file) || linked.has(file);
   const outermost = closures.filter(
-    ({ files: [own = ''], kustomizations: [first] }) => !isUsed(own) && !(first && isComponent(first)),
+    ({ files: [firstFile = ''], kustomizations: [first] }) =>
+      !isUsed(firstFile) && !(first && isComponent(first)),
   );
   const manifests = files.filter(
     (file) =>
@@ -229,8 +239,9 @@ function withoutDeployed(roots: readonly Rendering[], tree: WorkingTree): Render
     const { source, inputs } = root;
     if (source.type === 'release' && source.isStated) continue;
     const isDefaults = source.type === 'release' && source.layers.length === 0;
-    const own = isDefaults ? tree.real(pathFrom(source.homes[0] ?? '.', 'Chart.yaml')) : inputs[0];
-    if ([...deployed].some(([other, files]) => other !== root && files.has(own ?? ''))) deployed.delete(root);
+    const mainFile = isDefaults ? tree.real(pathFrom(source.homes[0] ?? '.', 'Chart.yaml')) : inputs[0];
+    if ([...deployed].some(([other, files]) => other !== root && files.has(mainFile ?? '')))
+      deployed.delete(root);
   }
   return withoutBootstraps([...deployed.keys()]);
 }

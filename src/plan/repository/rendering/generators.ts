@@ -50,10 +50,10 @@ function git(settings: unknown, tree: WorkingTree): readonly Generated[] {
     .filter((folder) => !/(^|\/)\./.test(folder))
     .map((folder) => ({ parameters: pathParameters(folder, '', prefix), isOpen: false, files: [] }));
   const files = chosen(tree.under('.'), listAt(settings, 'files'), false).flatMap((file) => {
-    const own = pathParameters(posix.dirname(file), posix.basename(file), prefix);
+    const ofPath = pathParameters(posix.dirname(file), posix.basename(file), prefix);
     const contents = documentsIn(readableText(tree, file));
     return [contents?.[0] ?? {}].flat().map((content) => ({
-      parameters: new Map([...flattened(content), ...own]),
+      parameters: new Map([...flattened(content), ...ofPath]),
       isOpen: contents === undefined,
       files: [file],
     }));

@@ -62,8 +62,8 @@ function localChart(tree: WorkingTree, folder: string): LocalChart {
 }
 
 function isPartOf(file: string, { folder }: LocalChart): boolean {
-  const own = /^(values\.yaml|Chart\.yaml|(templates|charts|crds|ci|tests|\.fixtures)\/.*)$/;
-  return isUnder(file, folder) && own.test(posix.relative(folder, file));
+  const chartFile = /^(values\.yaml|Chart\.yaml|(templates|charts|crds|ci|tests|\.fixtures)\/.*)$/;
+  return isUnder(file, folder) && chartFile.test(posix.relative(folder, file));
 }
 
 /** The chart around the file, the only one next to it, or of those that know its keys the nearest or the one in its path. */

@@ -151,7 +151,7 @@ export class Renderer {
     if (first === undefined) return { objects: await this.#template(source, packed, tree) };
     // A missing dependency is represented by its values alone, but the chart's own templates can still be rendered.
     if (!packed.inputs.some((file) => /(^|\/)templates\//.test(file))) throw new RenderError(first.reason);
-    const own = await this.#template(source, packed, tree).catch((error: unknown) => {
+    const rendered = await this.#template(source, packed, tree).catch((error: unknown) => {
       throw error instanceof RenderError ? new RenderError(first.reason) : error;
     });
     const all = valuesOf(source, tree);
@@ -159,7 +159,7 @@ export class Renderer {
       (base: unknown, keys) => withValue(base, keys, at(all, ...keys)),
       {},
     );
-    return { objects: [{ kind: valuesKind, spec }, ...own], failure: first.reason };
+    return { objects: [{ kind: valuesKind, spec }, ...rendered], failure: first.reason };
   }
 
   async #template(

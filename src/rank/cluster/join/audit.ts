@@ -213,16 +213,16 @@ function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.1 * capacity
 /** One problem for each kind of sign and cluster. */
 function signProblems(signs: readonly Sign[]): InputProblem[] {
   const groups = groupBy(signs, ({ doubt, node }) => joinKey(doubt, node?.cluster));
-  return [...groups.values()].map((own) => {
-    const { doubt, node } = own[0] as Sign;
-    const nodes = [...new Set(own.flatMap((sign) => sign.node?.name ?? []))];
-    const isPlaced = own.every((sign) => sign.node);
+  return [...groups.values()].map((groupSigns) => {
+    const { doubt, node } = groupSigns[0] as Sign;
+    const nodes = [...new Set(groupSigns.flatMap((sign) => sign.node?.name ?? []))];
+    const isPlaced = groupSigns.every((sign) => sign.node);
     const place = nodes.length === 1 ? nodes[0] : `${nodes.length} nodes`;
     return problem('sources_disagree', {
       subject: doubt,
       cluster: node?.cluster,
       ...(isPlaced && { nodes }),
-      message: `${isPlaced ? `the eviction order of ${place} is uncertain, because ` : ''}${inputDoubts[doubt]}: ${firstFew([...new Set(own.map(({ name }) => name))])}`,
+      message: `${isPlaced ? `the eviction order of ${place} is uncertain, because ` : ''}${inputDoubts[doubt]}: ${firstFew([...new Set(groupSigns.map(({ name }) => name))])}`,
       remedy: remedies[doubt],
     });
   });

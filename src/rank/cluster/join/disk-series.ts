@@ -104,11 +104,11 @@ function innermostMount(samples: readonly Sample[] = []): MountSizes | undefined
     .map(({ labels }) => labels.mountpoint ?? '')
     .sort((a, b) => b.length - a.length)[0];
   if (mountPoint === undefined) return undefined;
-  const own = samples.filter(({ labels }) => labels.mountpoint === mountPoint);
+  const mountSamples = samples.filter(({ labels }) => labels.mountpoint === mountPoint);
   return {
     mountPoint,
-    device: own[0]?.labels.device,
-    size: (field) => own.find(({ labels }) => labels.field === field)?.value,
+    device: mountSamples[0]?.labels.device,
+    size: (field) => mountSamples.find(({ labels }) => labels.field === field)?.value,
   };
 }
 
@@ -151,8 +151,10 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
     return { diskRequestBytes, diskTotalBytes, disk: undefined, processes: undefined };
   };
   return ({ cluster, name, pods }) => {
-    const own = (onNode.get(name) ?? []).filter((sample) => clusterOf(sample, usage.keys) === cluster);
-    const byName = groupBy(own, ({ labels }) => labels.pod_name ?? '');
+    const nodeSamples = (onNode.get(name) ?? []).filter(
+      (sample) => clusterOf(sample, usage.keys) === cluster,
+    );
+    const byName = groupBy(nodeSamples, ({ labels }) => labels.pod_name ?? '');
     for (const pod of pods) {
       const sample = byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace);
       Object.assign(pod, { diskAndPids: podDiskOf(pod, sample?.value) });
@@ -173,8 +175,8 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries | undefined 
     return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] => {
       const named = groups.get(cluster, namespace, name);
       if (named === undefined) return noSamples;
-      const own = named.filter(({ labels }) => labels[keys.uid] === uid);
-      return own.length > 0 ? own : named.filter(({ labels }) => !labels[keys.uid]);
+      const withUid = named.filter(({ labels }) => labels[keys.uid] === uid);
+      return withUid.length > 0 ? withUid : named.filter(({ labels }) => !labels[keys.uid]);
     };
   };
   const mainOf = byPod(rows.disk_request);

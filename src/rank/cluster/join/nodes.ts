@@ -108,8 +108,8 @@ export function* buildNodes(
 function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): Map<string, PodSeries[]> {
   const byNode = new Map<string, PodSeries[]>();
   for (const [cluster, all] of groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
-    for (const [node, own] of groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {
-      byNode.set(joinKey(cluster, node), own);
+    for (const [node, nodeSamples] of groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {
+      byNode.set(joinKey(cluster, node), nodeSamples);
     }
   }
   return byNode;
@@ -149,8 +149,8 @@ function nodesByShortName({ samples, keys }: Rows): Map<string, string> {
   const nodeOf = ({ labels }: Sample): string => labels[keys.node] ?? '';
   const groups = groupBy(samples, (one) => joinKey(clusterOf(one, keys), shortHostName(nodeOf(one))));
   const names = new Map<string, string>();
-  for (const [key, own] of groups) {
-    const [node, ...others] = new Set(own.map(nodeOf));
+  for (const [key, groupSamples] of groups) {
+    const [node, ...others] = new Set(groupSamples.map(nodeOf));
     if (node && others.length === 0) names.set(key, node);
   }
   return names;

@@ -170,8 +170,8 @@ function usageOf({ isStopped, cgroups, uid, usageBytes }: PodSeries): number | u
   if (isStopped) return undefined;
   if (cgroups.length === 0 || uid === '') return usageBytes;
   // The systemd driver replaces `-` in the uid with `_` (kubelet cm/cgroup_manager_linux.go).
-  const own = cgroups.find(({ labels: { id = '' } }) =>
+  const podCgroup = cgroups.find(({ labels: { id = '' } }) =>
     [uid, uid.replaceAll('-', '_')].some((text) => id.includes(text)),
   );
-  return own?.value;
+  return podCgroup?.value;
 }

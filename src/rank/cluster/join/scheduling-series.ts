@@ -58,9 +58,12 @@ export function nodesWithCpu({ keys, allocatable }: Omit<CpuSamples, 'requests'>
   none.delete('cpu');
   return (node) => {
     const known = restrictionScheduling.ofNode(node);
-    const own = ofNodes.get(joinKey(node.cluster, node.name));
-    if (own === undefined) return known;
-    return { ...known, allocatable: new Map([...(known.allocatable ?? []), ...none, ...amountsOf(own)]) };
+    const nodeSamples = ofNodes.get(joinKey(node.cluster, node.name));
+    if (nodeSamples === undefined) return known;
+    return {
+      ...known,
+      allocatable: new Map([...(known.allocatable ?? []), ...none, ...amountsOf(nodeSamples)]),
+    };
   };
 }
 

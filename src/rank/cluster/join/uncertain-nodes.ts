@@ -58,13 +58,13 @@ function signProblems(signs: readonly Sign[]): InputProblem[] {
   return doubtsIn(signs)
     .filter((doubt) => !reportedElsewhere.includes(doubt))
     .map((doubt) => {
-      const own = signs.filter((sign) => sign.doubt === doubt);
-      const nodes = [...new Set(own.map(({ node }) => node))];
+      const doubtSigns = signs.filter((sign) => sign.doubt === doubt);
+      const nodes = [...new Set(doubtSigns.map(({ node }) => node))];
       const place = nodes.length === 1 ? nodes[0] : `${nodes.length} nodes`;
       return problem('order_uncertain', {
         subject: 'pod_request',
         nodes,
-        message: `the eviction order of ${place} is uncertain, because ${orderDoubts[doubt]}: ${firstFew(own.map(({ name }) => name))}`,
+        message: `the eviction order of ${place} is uncertain, because ${orderDoubts[doubt]}: ${firstFew(doubtSigns.map(({ name }) => name))}`,
         remedy: podSpecsRemedy,
       });
     });

@@ -86,13 +86,13 @@ export function rolesOfSiblings(pods: Iterable<Sibling>): Map<string, string> {
       siblings.flatMap(({ containers }) => containers),
       (name) => name,
     );
-    const own = siblings.map(({ containers }) =>
+    const distinctContainers = siblings.map(({ containers }) =>
       containers.toSorted().find((name) => holders.get(name)?.length !== siblings.length),
     );
-    const hasOwn = !own.includes(undefined);
+    const hasOwn = !distinctContainers.includes(undefined);
     if (!hasOwn && new Set(siblings.map(({ stem }) => stem)).size < 2) continue;
     for (const [i, { key, stem }] of siblings.entries()) {
-      const role = hasOwn ? own[i] : stem;
+      const role = hasOwn ? distinctContainers[i] : stem;
       if (role) roles.set(key, role);
     }
   }

@@ -59,12 +59,13 @@ export function workloadMatcher(text: string): (subject: InWorkload) => boolean 
   const { namespace, kind, name } = readWorkloadName(text.toLowerCase());
   const prefix = kind ?? namespace;
   const isKind = kindMatcher(prefix ?? '');
-  return ({ namespace: own, workload }) => {
+  return ({ namespace: workloadNamespace, workload }) => {
     if (workload === undefined) return false;
     const ownName = workload.name.toLowerCase();
     if (ownName !== name && ownerNameOf(ownName) !== name) return false;
-    if (namespace !== undefined && kind !== undefined) return own === namespace && isKind(workload.kind);
-    return prefix === undefined || own === prefix || isKind(workload.kind);
+    if (namespace !== undefined && kind !== undefined)
+      return workloadNamespace === namespace && isKind(workload.kind);
+    return prefix === undefined || workloadNamespace === prefix || isKind(workload.kind);
   };
 }
 

@@ -75,13 +75,14 @@ export function limitsInStats(
   const containers = listContainers(spec).flatMap(({ container }) =>
     memory.has(container.name) ? container : [],
   );
-  const own = containers.flatMap((one) => near(one.name, memory.get(one.name) ?? {}, bytesOf(one)));
+  const ofContainers = containers.flatMap((one) => near(one.name, memory.get(one.name) ?? {}, bytesOf(one)));
   const podLimitBytes = bytesOf(spec.resources);
-  if (podLimitBytes === undefined || !isSharedLimit(podLimitBytes, containers.map(bytesOf))) return own;
+  if (podLimitBytes === undefined || !isSharedLimit(podLimitBytes, containers.map(bytesOf)))
+    return ofContainers;
   const [largest] = sortBy(containers, ({ name }) => -(memory.get(name)?.rssBytes ?? 0));
   const memoryVolumeBytes = memoryVolumeBytesOf(stats, volumes);
   const kinds = { usageBytes: stats?.workingSetBytes, rssBytes: stats?.rssBytes, memoryVolumeBytes };
   const shared = near(largest?.name ?? '', kinds, podLimitBytes).map((one) => ({ ...one, isPodLimit: true }));
-  const roomiestFirst = sortBy([...own, ...shared], (one) => heldOf(one) - one.limitBytes);
+  const roomiestFirst = sortBy([...ofContainers, ...shared], (one) => heldOf(one) - one.limitBytes);
   return [...new Map(roomiestFirst.map((one) => [one.container, one])).values()];
 }

@@ -48,11 +48,11 @@ function defaultsOf({ limits }: LimitRange): Resources {
 export function withRangeDefaults(given: PodSpec, ranges: readonly LimitRange[]): DefaultedSpec {
   const defaultsFrom = new Set<string>();
   let isAmbiguous = false;
-  const fill = (own: ResourceList = {}, side: keyof Resources): ResourceList => {
-    const filled = { ...own };
+  const fill = (declared: ResourceList = {}, side: keyof Resources): ResourceList => {
+    const filled = { ...declared };
     for (const range of ranges) {
       for (const [resource, amount] of Object.entries(defaultsOf(range)[side] ?? {})) {
-        if (own[resource] !== undefined) continue;
+        if (declared[resource] !== undefined) continue;
         if (filled[resource] === undefined) defaultsFrom.add(range.name);
         filled[resource] ??= amount;
         isAmbiguous ||= filled[resource]?.nanos !== amount?.nanos;

@@ -36,15 +36,15 @@ export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBoun
   const [quotasByKey, rangesByKey] = [groupBy(quotas.samples, keyOf), groupBy(ranges.samples, keyOf)];
   return ({ cluster, namespace }) => {
     const key = joinKey(cluster, namespace);
-    const own = quotasByKey.get(key) ?? [];
+    const quotaSamples = quotasByKey.get(key) ?? [];
     return {
-      quotas: own
+      quotas: quotaSamples
         .filter(({ labels }) => labels.type === 'hard')
         .map(({ labels: { resourcequota: name = '', resource = '' }, value }) => ({
           name,
           resource,
           hardBytes: value,
-          usedBytes: own.find(
+          usedBytes: quotaSamples.find(
             ({ labels }) =>
               labels.type === 'used' && labels.resourcequota === name && labels.resource === resource,
           )?.value,
@@ -59,9 +59,9 @@ export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBoun
 /** Rebuilds the entries of one LimitRange from its samples. */
 function limitsIn(samples: readonly Sample[]): LimitRange['limits'] {
   const valid = samples.filter(({ value }) => value >= 0 && value <= Number.MAX_SAFE_INTEGER);
-  return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, own]) => {
+  return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, typeSamples]) => {
     const amountOf = (constraint: string): ResourceList => {
-      const value = own.find(({ labels }) => labels.constraint === constraint)?.value;
+      const value = typeSamples.find(({ labels }) => labels.constraint === constraint)?.value;
       if (value === undefined) return {};
       return { memory: Number.isInteger(value) ? quantityOfBytes(value) : parseQuantity(value.toFixed(3)) };
     };

@@ -50,7 +50,10 @@ export function constraintsInSeries(
 ): ConstraintsByCluster {
   const byCluster = groupBy(samples, (sample) => clusterOf(sample, keys) ?? '');
   return new Map(
-    [...byCluster].map(([cluster, own]) => [cluster, constraintsOfCluster(own, keys, offNodeDrivers)]),
+    [...byCluster].map(([cluster, clusterSamples]) => [
+      cluster,
+      constraintsOfCluster(clusterSamples, keys, offNodeDrivers),
+    ]),
   );
 }
 
@@ -78,7 +81,9 @@ function constraintsOfCluster(
   }
   // A collector may drop all series about storage. So no mounts are good news only next to a storage class without claims.
   const areClaimsShown = mounts.length > 0 || (rows('storage_class').length > 0 && bound.length === 0);
-  const claims = new Map([...groupBy(mounts, podOf)].map(([pod, own]) => [pod, own.map(claimOf)]));
+  const claims = new Map(
+    [...groupBy(mounts, podOf)].map(([pod, podMounts]) => [pod, podMounts.map(claimOf)]),
+  );
   const volumes = new Map<string, ClaimedVolume>();
   for (const labels of bound)
     volumes.set(claimOf(labels), volumeOf(labels.volumename, mountsOfClaim.get(claimOf(labels))));

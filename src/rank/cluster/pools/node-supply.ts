@@ -48,7 +48,7 @@ export type PastNodesLookup = (node: Pick<Node, 'cluster' | 'name'>) => PastNode
 /** Decides for each pool whether its nodes come on demand. */
 export function pastNodesLookup(lives: readonly NodeLife[]): PastNodesLookup {
   const clusters = [...groupBy(lives, ({ cluster }) => cluster ?? '')];
-  const found = new Map(clusters.map(([cluster, own]) => [cluster, summarize(own)]));
+  const found = new Map(clusters.map(([cluster, clusterLives]) => [cluster, summarize(clusterLives)]));
   return ({ cluster = '', name }) => found.get(cluster)?.(name);
 }
 
@@ -76,11 +76,16 @@ function summarize(lives: readonly NodeLife[]): (name: string) => PastNodes | un
   );
   const growing = [...known, ...possible];
   const emptyPools = growing
-    .filter((own) =>
-      own.every((life) => life.lastHour < last && !life.traits?.isWindows && pools.get(life) !== 'fargate'),
+    .filter((poolLives) =>
+      poolLives.every(
+        (life) => life.lastHour < last && !life.traits?.isWindows && pools.get(life) !== 'fargate',
+      ),
     )
     .map(
-      (own): EmptyPool => ({ allocatableBytes: largestOf(own), taints: poolTaints(own[0]?.traits?.taints) }),
+      (poolLives): EmptyPool => ({
+        allocatableBytes: largestOf(poolLives),
+        taints: poolTaints(poolLives[0]?.traits?.taints),
+      }),
     );
   const fixed: PastNodes = {
     largestBytes: largestOf(gone),
@@ -89,9 +94,9 @@ function summarize(lives: readonly NodeLife[]): (name: string) => PastNodes | un
     ...(emptyPools.length > 0 && { emptyPools }),
   };
   const onDemand = new Map(
-    growing.flatMap((own) => {
-      const past: PastNodes = { ...fixed, comeAndGo: true, largestOfPoolBytes: largestOf(own) };
-      return own.map(({ name }) => [name, past] as const);
+    growing.flatMap((poolLives) => {
+      const past: PastNodes = { ...fixed, comeAndGo: true, largestOfPoolBytes: largestOf(poolLives) };
+      return poolLives.map(({ name }) => [name, past] as const);
     }),
   );
   const others = gone.length > 0 ? fixed : undefined;

@@ -58,8 +58,8 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
   }
 
   function unexplainedAt(atMs: number): Rows {
-    const own = narrow(scope, node === undefined ? [] : [onKubelets(cadvisor.node, [node])]);
-    const { unexplained } = auditQueries({ whole: scope, ksm: scope, cadvisor: own }, source);
+    const nodeScope = narrow(scope, node === undefined ? [] : [onKubelets(cadvisor.node, [node])]);
+    const { unexplained } = auditQueries({ whole: scope, ksm: scope, cadvisor: nodeScope }, source);
     return attempt(askSamples('audit_unexplained', unexplained, { ...question, timeMs: atMs }));
   }
 
@@ -135,9 +135,9 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
   ]);
   const unmeasured = await attempt(withLostSeries(withoutUsage, comparison));
   const lost = new Set(unmeasured);
-  const asked = new Set(valuesOf(withoutUsage, ksm.pod));
+  const queriedPods = new Set(valuesOf(withoutUsage, ksm.pod));
   const withoutStats = [
-    ...known.filter(({ labels }) => !asked.has(labels[ksm.pod] ?? '')),
+    ...known.filter(({ labels }) => !queriedPods.has(labels[ksm.pod] ?? '')),
     ...withoutUsage.filter((row) => !lost.has(row)),
   ];
   return { comparesNodes, unexplained, strays, gone, unmeasured, withoutStats, ambiguous: ambiguous.flat() };
@@ -163,14 +163,19 @@ async function withLostSeries(pods: readonly Sample[], { question, source }: Com
   if (pods.length > maxObjectsByName) return pods;
   const { scope } = question;
   const { ksm, cadvisor } = scope.labels;
-  const find = (label: 'namespace' | 'pod', query: (own: QueryScope) => string): Rows =>
+  const find = (label: 'namespace' | 'pod', query: (narrowed: QueryScope) => string): Rows =>
     askByName(valuesOf(pods, ksm[label]), (names) =>
       askSamples('audit_lost', query(narrow(scope, [oneOf(cadvisor[label], names)])), question),
     );
   const found = await Promise.all([
-    find('namespace', (own) => groupBy([cadvisor.cluster, cadvisor.namespace], source.selector(own))),
-    find('pod', (own) =>
-      groupBy(usageKeys(own), `last_over_time(${source.selector(own)}[1d]) or ${containerSeries(own)}`),
+    find('namespace', (narrowed) =>
+      groupBy([cadvisor.cluster, cadvisor.namespace], source.selector(narrowed)),
+    ),
+    find('pod', (narrowed) =>
+      groupBy(
+        usageKeys(narrowed),
+        `last_over_time(${source.selector(narrowed)}[1d]) or ${containerSeries(narrowed)}`,
+      ),
     ),
   ]);
   const keyOf = ({ labels }: Sample, keys: LabelKeys, pod = labels[keys.pod]): string =>

@@ -27,8 +27,8 @@ export async function findUnusualClusters(
   scope: QueryScope,
   ask: (query: string) => Promise<readonly Sample[]>,
 ): Promise<LabelValues | undefined> {
-  const own = [scope.labels.ksm.node, ...nodeFacts];
-  const origins = await ask(`group without (${labelList(own)}) (${series(scope, 'kube_node_info')})`);
+  const knownLabels = [scope.labels.ksm.node, ...nodeFacts];
+  const origins = await ask(`group without (${labelList(knownLabels)}) (${series(scope, 'kube_node_info')})`);
   for (const candidate of differingLabels(origins).slice(0, maxCandidates)) {
     if ((await ask(proofQuery(scope, candidate.label))).length > 0) return candidate;
   }

@@ -86,8 +86,8 @@ export function containerRequests(scope: QueryScope, ...matchers: readonly strin
  * series are excluded, so the next source is used instead of a request of 0 for every pod.
  */
 export function schedulerSeries(scope: QueryScope, matcher: string): string {
-  const own = scope.labels.scheduler.pod === 'pod' ? ['exported_pod=""'] : [];
-  return series(scope, schedulerMetric, matcher, ...own);
+  const notRenamed = scope.labels.scheduler.pod === 'pod' ? ['exported_pod=""'] : [];
+  return series(scope, schedulerMetric, matcher, ...notRenamed);
 }
 
 function schedulerRequests(scope: QueryScope): string {

@@ -16,7 +16,7 @@ export async function collectContainerUsage(
   question: Question,
 ): Promise<ReadonlyMap<string, number>> {
   const keys = question.scope.labels.cadvisor;
-  const own = sampledSince(containerSeries(scopeOfName(question.scope, pod)), pod.createdAtMs);
-  const samples = await askSamples('container_usage', maxBy([keys.container], own), question);
+  const podSeries = sampledSince(containerSeries(scopeOfName(question.scope, pod)), pod.createdAtMs);
+  const samples = await askSamples('container_usage', maxBy([keys.container], podSeries), question);
   return new Map(samples.map(({ labels, value }) => [labels[keys.container] ?? '', value]));
 }

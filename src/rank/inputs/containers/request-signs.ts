@@ -12,11 +12,11 @@ const rounding = 0.0005;
 
 /** One series for each pod, with the label names of kube-state-metrics. */
 function perPod(scope: QueryScope, exporter: Exporter, selector: string): string {
-  const { ksm, [exporter]: own } = scope.labels;
+  const { ksm, [exporter]: exporterLabels } = scope.labels;
   const renamed = (['namespace', 'pod'] as const)
-    .filter((label) => own[label] !== ksm[label])
+    .filter((label) => exporterLabels[label] !== ksm[label])
     .reduce(
-      (query, label) => `label_replace(${query}, "${ksm[label]}", "$1", "${own[label]}", "(.*)")`,
+      (query, label) => `label_replace(${query}, "${ksm[label]}", "$1", "${exporterLabels[label]}", "(.*)")`,
       selector,
     );
   return maxBy(labelNames(ksm, byName), renamed);

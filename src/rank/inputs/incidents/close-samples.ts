@@ -60,7 +60,10 @@ export async function collectCloseSamples(
     ),
   ]);
   const byName = groupBy(ofPods, ({ labels }) => `${labels[keys.namespace]}/${labels[keys.pod]}`);
-  return { node: samplesIn(ofNode), pods: new Map([...byName].map(([name, own]) => [name, samplesIn(own)])) };
+  return {
+    node: samplesIn(ofNode),
+    pods: new Map([...byName].map(([name, podRows]) => [name, samplesIn(podRows)])),
+  };
 }
 
 function samplesIn(all: readonly Series[]): readonly UsageSample[] {

@@ -127,8 +127,10 @@ async function collectScrapes(period: Period, question: Question): Promise<Perio
 export function atScrapes(counts: readonly Series[], scrapes: readonly Series[]): readonly Series[] {
   const scrapesOf = new Map(scrapes.map((one) => [JSON.stringify(one.labels), one]));
   return counts.map(({ labels, timesMs, values }) => {
-    const own = scrapesOf.get(JSON.stringify(labels));
-    const scrapedMs = new Map(own?.values.map((seconds, i) => [own.timesMs[i], Math.round(seconds * 1000)]));
+    const scrapes = scrapesOf.get(JSON.stringify(labels));
+    const scrapedMs = new Map(
+      scrapes?.values.map((seconds, i) => [scrapes.timesMs[i], Math.round(seconds * 1000)]),
+    );
     const points = new Map(timesMs.map((atMs, i) => [scrapedMs.get(atMs) ?? atMs, values[i] ?? 0]));
     return { labels, timesMs: [...points.keys()], values: [...points.values()] };
   });

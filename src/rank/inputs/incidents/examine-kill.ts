@@ -28,15 +28,17 @@ export async function examineKill(kill: KilledAt, question: Question): Promise<K
     ...hitOfLimit(record, { ...limit, wasNodeFull: evidence.wasNodeFull }),
   });
   const isHit = (one: KillEvidence): boolean => Boolean(one.wasLimitHit || one.isLikeEarlierKill);
-  const own = at(evidence);
-  if (isHit(own)) return own;
+  const atContainerLimit = at(evidence);
+  if (isHit(atContainerLimit)) return atContainerLimit;
   // A pod-level limit may be below the sum of the containers' limits.
   const shared = at({ limitBytes: podLimitBytes, wantedLimitBytes: undefined, isPodLimit: true });
   if (podLimitBytes !== undefined && record.mostOthersBytes !== undefined && isHit(shared)) return shared;
-  if (isLimitEnforced || !record.markBytes) return own;
+  if (isLimitEnforced || !record.markBytes) return atContainerLimit;
   // Without the series of cgroup limits, any earlier limit of the spec may still have been in force.
   const earlier = at(limitInForce((await collectLowestLimit(kill, question)) ?? limitBytes, limitBytes));
-  if (earlier.wantedLimitBytes === undefined) return own;
+  if (earlier.wantedLimitBytes === undefined) return atContainerLimit;
   if (isHit(earlier)) return earlier;
-  return killProof(earlier) === 'limit_not_reached' ? own : { ...own, highWaterBytes: undefined };
+  return killProof(earlier) === 'limit_not_reached'
+    ? atContainerLimit
+    : { ...atContainerLimit, highWaterBytes: undefined };
 }

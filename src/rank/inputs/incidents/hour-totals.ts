@@ -66,7 +66,7 @@ export async function askTotal(name: TotalName, question: TotalQuestion): Promis
     exporter,
     // Safe: downsampled averages only make `killSamples` smaller, and only a larger total counts as a difference.
     allowsDownsampled: true,
-    text: (own: QueryScope, range: string): string => sumBy([], rows(own, range, usage)),
+    text: (narrowed: QueryScope, range: string): string => sumBy([], rows(narrowed, range, usage)),
   };
   const total: HourlyTotal = new Map();
   for (const pods of parts)

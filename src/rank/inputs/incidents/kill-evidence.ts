@@ -61,7 +61,10 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     oneOf(keys.namespace, [kill.namespace]),
     oneOf(keys.pod, [kill.name]),
   ];
-  const own = (keys: LabelKeys): string[] => [...ofPod(keys), oneOf(keys.container, [kill.container])];
+  const containerMatchers = (keys: LabelKeys): string[] => [
+    ...ofPod(keys),
+    oneOf(keys.container, [kill.container]),
+  ];
   const highest = (metric: string, ...matchers: readonly string[]): string =>
     maxBy([], overRange(series(scope, metric, ...matchers), around));
   // Take the lowest limit of the range, because a pod is often resized in place right after a kill.
@@ -71,12 +74,12 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
       `min_over_time(${limits}[${around}]) or ${withLabel(factLabel, 'before', `${limits} offset ${around}`)}`,
     );
   const wanted = (family: string): string =>
-    series(scope, `${family}_resource_limits`, 'resource="memory"', ...own(ksm));
+    series(scope, `${family}_resource_limits`, 'resource="memory"', ...containerMatchers(ksm));
   const onNode = (keys: LabelKeys): string => onKubelets(keys.node, [kill.node ?? '?']);
   const root = (metric: string): string => series(scope, metric, 'id="/"', onNode(cadvisor));
   // A container may wait for 5 minutes before the restart that shows its kill.
   const ofContainer = (metric: string): string =>
-    `last_over_time(${series(scope, metric, ...own(cadvisor))}[5m])`;
+    `last_over_time(${series(scope, metric, ...containerMatchers(cadvisor))}[5m])`;
   const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
   const facts = {
     // Tells "no limit" from "limits are not stored". They are stored if another container on the node has one, or if a rarely
@@ -85,7 +88,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     // kube-state-metrics doesn't export pod-level resources, but a pod that has them is never BestEffort.
     isBestEffort: `${highest('kube_pod_status_qos_class', 'qos_class="BestEffort"', ...ofPod(ksm))} == 1`,
     wanted: `${lowest(wanted('kube_pod_container'))} or ${lowest(wanted('kube_pod_init_container'))}`,
-    enforced: lowest(series(scope, cgroupLimitMetric, ...own(cadvisor))),
+    enforced: lowest(series(scope, cgroupLimitMetric, ...containerMatchers(cadvisor))),
     podLimit: lowest(podCgroupSeries(narrow(scope, ofPod(cadvisor)), cgroupLimitMetric)),
     used: `${peakOf(withoutCacheQuery(ofContainer))} or ${peakOf(ofContainer(workingSetMetric))}`,
     capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),

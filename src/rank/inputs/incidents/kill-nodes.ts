@@ -60,7 +60,9 @@ async function findNodes(question: Question & Period): ReturnType<KillNodeFinder
 
   // Names of nodes must find the counters in each cluster, which depends on its relabeling.
   const clusters = [...groupItems(nodes, clusterOf).values()];
-  const tried = clusters.flatMap((own) => own.filter(isQuiet).slice(0, triedNodes)).map(nameOf);
+  const tried = clusters
+    .flatMap((clusterNodes) => clusterNodes.filter(isQuiet).slice(0, triedNodes))
+    .map(nameOf);
   const counters = series(scope, oomEventsMetric, onKubelets(cadvisor.node, tried));
   if ((await ask(groupBy([cadvisor.cluster], counters))).length < clusters.length) return undefined;
   return [...new Set(others.map(nameOf))];

@@ -161,17 +161,17 @@ async function partsOfSearch(
       valueAt(byHour, Math.round(atMs / hourMs), () => new Set()).add(labels[keys.pod] ?? '');
   const periods: { afterMs: number; untilMs: number; readonly names: readonly string[] }[] = [];
   for (let hour = first; hour <= last; hour++) {
-    const own = [...(byHour.get(hour) ?? [])].sort(compareText);
+    const hourNames = [...(byHour.get(hour) ?? [])].sort(compareText);
     const before = periods.at(-1);
-    if (before?.names.join() === own.join()) before.untilMs = hour * hourMs;
-    else periods.push({ afterMs: (hour - 1) * hourMs, untilMs: hour * hourMs, names: own });
+    if (before?.names.join() === hourNames.join()) before.untilMs = hour * hourMs;
+    else periods.push({ afterMs: (hour - 1) * hourMs, untilMs: hour * hourMs, names: hourNames });
   }
   periods.push({ afterMs: last * hourMs, untilMs: Infinity, names });
   return stretches.flatMap(({ startMs, endMs, stepMs }) =>
     periods
-      .map(({ afterMs, untilMs, names: own }) => ({
+      .map(({ afterMs, untilMs, names: periodNames }) => ({
         stretch: { startMs: Math.max(startMs, afterMs + stepMs), endMs: Math.min(endMs, untilMs), stepMs },
-        names: own,
+        names: periodNames,
       }))
       .filter(({ stretch }) => stretch.startMs <= stretch.endMs),
   );
@@ -271,10 +271,10 @@ async function askBeforeGap(
     const query = search.beforeGap?.(question.scope, pod, { step, ...gap });
     if (query === undefined) return { count: 0 };
     const samples = await askSamples('oom_kill_history', query, question);
-    const own = samples.find((one) =>
+    const matching = samples.find((one) =>
       Object.entries(labels).every(([label, value]) => one.labels[label] === value),
     );
-    if (own !== undefined) return { count: own.value, gapMs: gap === hourGap ? hourMs : undefined };
+    if (matching !== undefined) return { count: matching.value, gapMs: gap === hourGap ? hourMs : undefined };
   }
   return undefined;
 }

@@ -61,8 +61,8 @@ export async function findSuspects(question: SuspectQuestion): Promise<Suspects[
     if (piece.timeMs === timeMs) await add(ofCounters, { sinceMs: timeMs - scrapesApartMs, timeMs });
   }
   return searches.map((search, i) => {
-    const own = found.filter(({ labels }) => labels.search === String(i));
-    return { search, names: valuesOf(own, keysOf(scope, search).pod) };
+    const searchRows = found.filter(({ labels }) => labels.search === String(i));
+    return { search, names: valuesOf(searchRows, keysOf(scope, search).pod) };
   });
 }
 

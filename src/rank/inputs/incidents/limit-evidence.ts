@@ -61,8 +61,9 @@ export async function collectCgroupRecord(
   ];
   const scope = narrow(cluster, ofPod(cadvisor));
   const pod: SelectMetric = (metric) => podCgroupSeries(scope, metric);
-  const own: SelectMetric = (metric) => series(scope, metric, oneOf(cadvisor.container, [kill.container]));
-  const usage = own(workingSetMetric);
+  const ofContainer: SelectMetric = (metric) =>
+    series(scope, metric, oneOf(cadvisor.container, [kill.container]));
+  const usage = ofContainer(workingSetMetric);
   const steadyPeak = `max_over_time((${usage} and abs(idelta(${usage}[3m])) < 0.01 * ${usage})[${before}:5s])`;
   const highest = (selector: string): string => `max(max_over_time(${selector}[${around}]))`;
   const cacheOf = (select: SelectMetric): string =>
@@ -93,7 +94,7 @@ export async function collectCgroupRecord(
     // failcnt is always 0 on cgroup v2. Its counter of events is exported since Kubernetes 1.37.
     hits: `${rise('container_memory_failcnt')} > 0 or ${rise('container_memory_events_max_total')}`,
     cacheBytes: cacheOf(pod),
-    ownCacheBytes: cacheOf(own),
+    ownCacheBytes: cacheOf(ofContainer),
     leastOthersBytes: ofOthers('min'),
     mostOthersBytes: ofOthers('max'),
     earlierKills: `count((${wasKilled('container')} or ${wasKilled('init_container')}) == 1)`,

@@ -107,10 +107,10 @@ const minPeriodHours = 4;
 export async function askSpecs(question: HoursQuestion): Promise<readonly HourlySeries[]> {
   const { scope, hours } = question;
   const keys = scope.labels.ksm;
-  const ask = (text: HourlyQuery['text'], own = scope): Promise<HourlySeries[]> =>
+  const ask = (text: HourlyQuery['text'], narrowed = scope): Promise<HourlySeries[]> =>
     askHours(
       { id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text },
-      { ...question, scope: own },
+      { ...question, scope: narrowed },
     );
   if (hours.last - hours.first + 1 < minPeriodHours) return ask(specQuery);
   // Prometheus would add the label again at each step.
@@ -164,10 +164,10 @@ function spreadOverHours(
       hours,
       labels: { [keys.uid]: uid, [keys.pod]: name = '' },
     } = pod;
-    const own = uid === undefined ? undefined : byUid.get(uid);
-    if (own === undefined || !isSteady(own, keys)) changing.add(name);
+    const podSeries = uid === undefined ? undefined : byUid.get(uid);
+    if (podSeries === undefined || !isSteady(podSeries, keys)) changing.add(name);
     steady.push(pod);
-    for (const { labels, value } of own ?? []) {
+    for (const { labels, value } of podSeries ?? []) {
       if (!labels.spec_part?.startsWith(lowestPrefix))
         steady.push({ labels, hours, values: hours.map(() => value) });
     }

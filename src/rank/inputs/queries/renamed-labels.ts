@@ -22,8 +22,8 @@ export function renamedLabelsQuery(scope: QueryScope): string {
   const parts = Object.entries(labeledMetrics).flatMap(([exporter, { metrics, labels }]) =>
     labels.map((label) => {
       // Other exporters imitate the series of containers, but not kube_pod_info.
-      const own = exporter === 'ksm' ? [metrics[label === 'container' ? 1 : 0] ?? ''] : metrics;
-      const found = own.map((metric) => `group(${series(scope, metric, `exported_${label}!=""`)})`);
+      const probedMetrics = exporter === 'ksm' ? [metrics[label === 'container' ? 1 : 0] ?? ''] : metrics;
+      const found = probedMetrics.map((metric) => `group(${series(scope, metric, `exported_${label}!=""`)})`);
       return `label_replace(${found.join(' or ')}, "renamed", "${exporter}.${label}", "", "")`;
     }),
   );

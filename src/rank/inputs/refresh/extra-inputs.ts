@@ -36,12 +36,12 @@ function inputExtra(info: Omit<InputExtra, 'run'>): InputExtra {
   return {
     ...info,
     async run({ client, timeMs }, { changes, collection, refresh, isAwaited }, { last, reportGap }) {
-      const own = { ...collection, client };
+      const withClient = { ...collection, client };
       // After a refresh that it missed, it can't know what has changed.
       const earlier = last?.refresh === refresh - 1 ? last.kept : {};
       const [{ rows: current }, kept] = await Promise.all([
-        collectInputs(having(ids, 'refresh', 'stored'), own),
-        updateKept(ids, earlier, changes, { ...own, changedId: `changed_${info.name}` }),
+        collectInputs(having(ids, 'refresh', 'stored'), withClient),
+        updateKept(ids, earlier, changes, { ...withClient, changedId: `changed_${info.name}` }),
       ]);
       for (const { error } of Object.values({ ...current, ...kept }))
         if (error !== undefined) reportGap(error);

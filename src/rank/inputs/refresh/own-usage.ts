@@ -19,11 +19,11 @@ export async function withOwnUsage<Inputs extends CollectedInputs>(
   const period = { startMs: question.timeMs - staysCurrentMs, endMs: question.timeMs };
   const pods = podsCreatedIn(period, created.samples, created.keys).slice(0, maxObjectsByName);
   if (source === undefined || pods.length === 0) return inputs;
-  const own = await askOfEach(
+  const podSamples = await askOfEach(
     pods,
     (pod) => source.query(scopeOfName(question.scope, pod), pod.createdAtMs),
     (query) => askSamples('pod_usage', query, question),
   );
-  const samples = withoutNames(pods, usage.samples, usage.keys).concat(own);
+  const samples = withoutNames(pods, usage.samples, usage.keys).concat(podSamples);
   return { ...inputs, rows: { ...inputs.rows, pod_usage: { ...usage, samples } } };
 }

@@ -83,7 +83,7 @@ export function dangerListOf(snapshot: WatchedSnapshot, inCluster?: string): Unw
     dangerCounts: Object.fromEntries(counts),
     unknownNodes: unknownNodes(snapshot)
       .map(({ node }) => ({ ...clusterField(node.cluster), node: node.name }))
-      .filter(({ cluster: own }) => isWanted({ cluster: own })),
+      .filter(({ cluster: nodeCluster }) => isWanted({ cluster: nodeCluster })),
     areEndsKnown: snapshot.recentEnds !== undefined && !snapshot.areEndsMissing,
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
   };

@@ -27,14 +27,14 @@ export function killLeadOf(
   { kills, isComplete }: KillsOfSubject,
   sizing: KillSizing,
 ): KillLead {
-  const own = kills.filter(({ container }) => container === last.container);
-  const times = `${isComplete ? '' : 'at least '}${own.length <= 1 ? 'once' : `${own.length} times`}`;
+  const containerKills = kills.filter(({ container }) => container === last.container);
+  const times = `${isComplete ? '' : 'at least '}${containerKills.length <= 1 ? 'once' : `${containerKills.length} times`}`;
   const atMs = momentOf(last);
   const when = atMs === undefined ? '' : `, ${times === 'once' ? '' : 'last '}at ${formatMoment(atMs)}`;
   const others = new Set(
     kills.flatMap(({ container = '' }) => (container === last.container ? [] : container)),
   );
-  const causes = [...groupBy(own, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
+  const causes = [...groupBy(containerKills, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
     ([cause, same]) => `${cause} (${same.length})`,
   );
   return {

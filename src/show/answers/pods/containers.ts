@@ -64,11 +64,11 @@ export function containerUses(
     const [requestBytes, wantedBytes] = [requests?.memory, limits?.memory].map(
       (one) => (one && quantityToNumber(one)) || undefined,
     );
-    const own = memory?.get(name) ?? {};
-    const { usageBytes, peakBytes, peakHeldBytes } = own;
+    const containerMemory = memory?.get(name) ?? {};
+    const { usageBytes, peakBytes, peakHeldBytes } = containerMemory;
     // The cgroup of a container without a limit has that of its pod, which says nothing about its own room.
-    const limitBytes = wantedBytes && limitInForce(own.enforcedBytes, wantedBytes).limitBytes;
-    const held = heldMemory(own);
+    const limitBytes = wantedBytes && limitInForce(containerMemory.enforcedBytes, wantedBytes).limitBytes;
+    const held = heldMemory(containerMemory);
     return {
       name,
       requestBytes,

@@ -62,8 +62,8 @@ export function indexAfter(
     compareValues(keyOf(ranked), cursor.key, cursor.sort.startsWith('-')) ||
     compareText(ranked.pod.cluster ?? '', cursor.cluster ?? '') ||
     compareText(ranked.pod.node, cursor.node);
-  const own = pods.findIndex(
+  const cursorIndex = pods.findIndex(
     (one) => one.pod.name === cursor.name && one.pod.namespace === cursor.namespace && compare(one) === 0,
   );
-  return 1 + (own >= 0 ? own : pods.findLastIndex((one) => compare(one) < 0));
+  return 1 + (cursorIndex >= 0 ? cursorIndex : pods.findLastIndex((one) => compare(one) < 0));
 }

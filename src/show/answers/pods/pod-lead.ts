@@ -76,7 +76,7 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
   const isRaiseFutile =
     summaryOfPod(found.ranked, snapshot)?.leak !== undefined &&
     !needsAction(found.node, found.node.signals['memory.available']);
-  const own = explained.explanation.actions
+  const podActions = explained.explanation.actions
     .filter(({ kind }) => kind !== 'set_memory' || !isRaiseFutile)
     .flatMap((action): Action[] => (action.instead ? [action.instead, action] : [action]));
   const isNodeInDanger = danger !== undefined && danger.workload === undefined && danger.when !== 'steady';
@@ -87,10 +87,10 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
     ...(isRunaway && danger ? furtherSteps(danger, snapshot) : []),
     ...explained.limitActions,
     ...(danger === undefined || danger.kind === 'memory'
-      ? own.filter((action) => action.kind !== 'delete_pod')
+      ? podActions.filter((action) => action.kind !== 'delete_pod')
       : []),
     ...(isOwnFault || !isNodeInDanger ? [] : [askAboutNode]),
-    ...own,
+    ...podActions,
   ];
   if (all[0]?.kind === 'delete_pod') all.unshift(askAboutNode);
   return all.filter(({ command }, i) => all.findIndex((step) => step.command === command) === i);

@@ -66,17 +66,17 @@ export function deletionText(removal: Removal, them: 'it' | 'them'): string {
 
 function keptText(kept: readonly KeptNode[]): readonly string[] {
   return keepReasons.flatMap((reason) => {
-    const own = kept.filter((keptNode) => keptNode.reason === reason);
-    if (own.length === 0) return [];
+    const withReason = kept.filter((keptNode) => keptNode.reason === reason);
+    if (withReason.length === 0) return [];
     const [nodes, holders] = (['node', 'holder'] as const).map((field) =>
       enumerate(
-        own.map((keptNode) => keptNode[field]),
+        withReason.map((keptNode) => keptNode[field]),
         3,
       ),
     );
     const causes: Readonly<Record<KeptNode['reason'], string>> = {
       local_volume: `the data of ${holders} is on a local volume`,
-      unused_volume: `the data of the ${own.length > 1 ? 'claims' : 'claim'} ${holders} is on a local volume`,
+      unused_volume: `the data of the ${withReason.length > 1 ? 'claims' : 'claim'} ${holders} is on a local volume`,
       volume_server: `the data of ${holders} is served from there`,
       host_path: `${holders} may have data in a hostPath`,
       empty_dir: `the data of ${holders} is in an emptyDir`,

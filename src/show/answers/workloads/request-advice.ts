@@ -65,8 +65,8 @@ export function requestAdviceOf(
   name?: string,
   evictedHours: readonly number[] = [],
 ): AdviceInWords | undefined {
-  const asked = ownerQuestionOf(summary, snapshot, name, evictedHours);
-  if (asked !== undefined) return asked;
+  const ownerQuestion = ownerQuestionOf(summary, snapshot, name, evictedHours);
+  if (ownerQuestion !== undefined) return ownerQuestion;
   const advice = changeAdviceOf(summary, snapshot, name);
   const question = datedQuestion(summary, snapshot, evictedHours);
   if (advice === undefined || question === undefined) return advice;
@@ -265,11 +265,17 @@ function recommendationReason(
   bytes: number,
 ): string | undefined {
   const { hourly, recommendedRequestBytes, exception } = summary;
-  const own = recommendRequest({ ...summary, margin: requestMargin });
-  if (own.abstention !== undefined || own.requestBytes !== recommendedRequestBytes || hourly === undefined)
+  const byDefaultRules = recommendRequest({ ...summary, margin: requestMargin });
+  if (
+    byDefaultRules.abstention !== undefined ||
+    byDefaultRules.requestBytes !== recommendedRequestBytes ||
+    hourly === undefined
+  )
     return exception && 'follows from its exception in the settings of evictrank';
-  if (own.setBy !== undefined)
-    return bytes === own.requestBytes || own.setBy === 'one_spike' ? fixedReasons[own.setBy] : undefined;
+  if (byDefaultRules.setBy !== undefined)
+    return bytes === byDefaultRules.requestBytes || byDefaultRules.setBy === 'one_spike'
+      ? fixedReasons[byDefaultRules.setBy]
+      : undefined;
   const killedBytes = killedNeedBytes(summary);
   if (killedBytes !== undefined && !summary.isLimitRaised)
     return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;

@@ -170,8 +170,8 @@ function formatOf<Format extends string>(
 async function readChart(files: readonly string[], { note }: CommandContext): Promise<ChartSettings> {
   let values: ChartValues = {};
   for (const file of files) {
-    const { values: own, unread } = parseChartFile(await readText(file), fileTitle(file));
-    values = merged(values, own) as ChartValues;
+    const { values: fileValues, unread } = parseChartFile(await readText(file), fileTitle(file));
+    values = merged(values, fileValues) as ChartValues;
     if (unread.length > 0)
       note(
         `${fileTitle(file)}: the values of ${unread.join(' and ')} count only if you also pass them with --values`,
@@ -185,9 +185,9 @@ function withChart(
   flags: AlertsOptions,
   { lists, externalUrl, grafanaUrl, runbookUrl }: ChartSettings,
 ): AlertsOptions {
-  const joined = Object.entries(lists).map(([name, own]) => [
+  const joined = Object.entries(lists).map(([name, fromFiles]) => [
     name,
-    [...own, ...(flags[name as keyof typeof lists] ?? [])],
+    [...fromFiles, ...(flags[name as keyof typeof lists] ?? [])],
   ]);
   const isLocal = flags['web.externalUrl'] === defaultRuleSettings.externalUrl;
   return {
@@ -241,11 +241,11 @@ const localLinks = `The links of these alerts lead to ${defaultRuleSettings.exte
 function settingsHelp(): string {
   const line = (name: string, help: string): string => `  ${name.padEnd(19)}${help}`;
   const common = Object.entries(commonSettings).map(([name, { help }]) => line(name, help));
-  const own = alertsOf(defaultRuleSettings).flatMap(({ alert, thresholds = {} }) => {
+  const perAlert = alertsOf(defaultRuleSettings).flatMap(({ alert, thresholds = {} }) => {
     const lines = Object.entries(thresholds).map(([name, one]) => line(`${name}=${one.default}`, one.help));
     return lines.length === 0 ? [] : [`Settings of ${alert}:`, ...lines];
   });
-  return ['', 'Settings of every alert:', ...common, ...own].join('\n');
+  return ['', 'Settings of every alert:', ...common, ...perAlert].join('\n');
 }
 
 /** A wiki's address may have a query, or be a short link. */

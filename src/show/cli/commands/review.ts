@@ -191,13 +191,13 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
 }
 
 function partsAskedFor({ compare, teamLabel, top, sort, finding }: ReviewOptions): readonly ReviewPart[] {
-  const asked: readonly (ReviewPart | false)[] = [
+  const parts: readonly (ReviewPart | false)[] = [
     compare !== undefined && 'trend',
     teamLabel !== undefined && 'groups',
     (top !== undefined || sort !== 'danger') && 'workloads',
     finding !== undefined && 'findings',
   ];
-  return asked.filter((part) => part !== false);
+  return parts.filter((part) => part !== false);
 }
 
 /** Repeats the options that decide which changes are made. Returns undefined for a snapshot or several clusters, which `--write` refuses. */

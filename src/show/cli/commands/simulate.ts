@@ -78,11 +78,11 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
         : [choosePod(snapshot, podName).node];
     if (signal !== undefined) {
       for (const gap of signalGaps(nodes, signalChoice(signal))) context.note(gap);
-      const asked = { nodes, signal: signalNamed(signal), extra };
+      const question = { nodes, signal: signalNamed(signal), extra };
       print(
         context.terminal,
         given.output,
-        signalSimulationFormats(simulateSignal(nodes, signal, extra), asked, given),
+        signalSimulationFormats(simulateSignal(nodes, signal, extra), question, given),
       );
       noteNamespace(snapshot, given, context);
       noteProblems({ snapshot, source, nodes }, context);

@@ -74,7 +74,7 @@ function resourceBlocks(proposal: Proposal, otherResources: Remainder['otherReso
   const pod = podToCopy(proposal);
   if (pod === undefined || otherResources === undefined) return [];
   return containers.flatMap(({ name, requestBytes, limitBytes }) => {
-    const own = changes.filter(({ container }) => container === name);
+    const containerChanges = changes.filter(({ container }) => container === name);
     const others = otherResources.filter(
       (one) => one.namespace === pod.namespace && one.pod === pod.name && one.container === name,
     );
@@ -84,13 +84,13 @@ function resourceBlocks(proposal: Proposal, otherResources: Remainder['otherReso
         ['limits', limitBytes],
       ] as const
     ).flatMap(([field, current]) => {
-      const bytes = own.find((one) => one.field === field)?.toBytes ?? current;
+      const bytes = containerChanges.find((one) => one.field === field)?.toBytes ?? current;
       const amounts = sentences(
         ...others.filter((one) => one.field === field).map((one) => `${one.name}: ${one.quantity}`),
         bytes !== undefined && `memory: ${memoryList(bytes).memory}`,
       );
       return amounts.length === 0 ? [] : `${field}: {${amounts.join(', ')}}`;
     });
-    return own.length === 0 ? [] : `the resources of ${name} to {${fields.join(', ')}}`;
+    return containerChanges.length === 0 ? [] : `the resources of ${name} to {${fields.join(', ')}}`;
   });
 }

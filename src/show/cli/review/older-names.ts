@@ -25,8 +25,13 @@ interface SpareNodes {
 export function spareNodesOf({ capacity, rankedNodes }: Report): readonly SpareNodes[] | null {
   if (capacity === undefined) return null;
   return capacity.map(({ cluster, spareNodes, isAutoscaled }) => {
-    const own = rankedNodes.filter(({ node }) => node.cluster === cluster);
-    const addsNodes = isAutoscaled || own.every(({ node }) => isAddedOnDemand(node));
-    return { ...clusterField(cluster), nodes: own.length, spareNodes, ...(addsNodes && { addsNodes }) };
+    const clusterNodes = rankedNodes.filter(({ node }) => node.cluster === cluster);
+    const addsNodes = isAutoscaled || clusterNodes.every(({ node }) => isAddedOnDemand(node));
+    return {
+      ...clusterField(cluster),
+      nodes: clusterNodes.length,
+      spareNodes,
+      ...(addsNodes && { addsNodes }),
+    };
   });
 }

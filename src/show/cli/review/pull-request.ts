@@ -151,8 +151,8 @@ function evidenceOf({ review }: ReviewPatch, { evictions }: PullRequest): readon
   const evicted = evictions?.evictions
     .filter(isForMemory)
     .filter(
-      ({ cluster, namespace, workload: own }) =>
-        workloadText({ cluster, namespace, ...own }) === workloadText(workload),
+      ({ cluster, namespace, workload: reviewed }) =>
+        workloadText({ cluster, namespace, ...reviewed }) === workloadText(workload),
     );
   const over = hourly?.timeOverRequestRatio;
   const events = sentences(

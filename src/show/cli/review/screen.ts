@@ -92,12 +92,12 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   const { titles, rowLines } = tableParts(columnsFor(layout), shown, { typography: withUnits, ...layout });
   const indent = 2 + Math.max(titles.length, ...rowLines.flat().map(({ length }) => length));
   const isOnSameLine = indent <= room || layout.width === undefined;
-  const withReason = (own: Block, reason: string): Block => {
+  const withReason = (block: Block, reason: string): Block => {
     const [first = '', ...more] = isOnSameLine ? wrap(reason, layout, { indent }) : [];
     // The row already shows that there is no request.
     if (!isOnSameLine || more.length >= maxReasonLines)
-      return reason === noRequestReason ? own : [...own, ...wrap(reason, layout, { indent: 6 })];
-    const [cells = ''] = own;
+      return reason === noRequestReason ? block : [...block, ...wrap(reason, layout, { indent: 6 })];
+    const [cells = ''] = block;
     return [cells + first.slice(cells.length), ...more];
   };
   const lines = shown.flatMap((row, i) => [
@@ -145,16 +145,16 @@ function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
 /** What the changes leave out. A shortened list already ends with a line about the rest. */
 function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   const plan = report.source === 'snapshot' ? undefined : planOf(report);
-  const own = report.workloads.filter((review) => !isQuietAddOn(review, report));
-  const addOns = report.workloads.length - own.length;
-  const small = own.filter((review) => plan?.get(review)?.obstacle?.kind === 'small').length;
+  const listed = report.workloads.filter((review) => !isQuietAddOn(review, report));
+  const addOns = report.workloads.length - listed.length;
+  const small = listed.filter((review) => plan?.get(review)?.obstacle?.kind === 'small').length;
   const systemUseOf = findSystemUse(report.rankedNodes);
   // The answer about the pools names these nodes.
   const nodes =
     report.filters || report.capacity?.length
       ? []
       : report.rankedNodes.filter(systemUseOf).map(({ node }) => fullName(node));
-  const unsized = own.filter(({ recommendation }) => recommendation.abstention !== undefined);
+  const unsized = listed.filter(({ recommendation }) => recommendation.abstention !== undefined);
   const leftOut = sentences(
     small > 0 && `${small} not worth a restart`,
     unsized.length > 0 && `${unsized.length} without a recommendation`,

@@ -32,8 +32,8 @@ export function verboseOption(): Option {
 /** For the answers of commands that have `--verbose`. */
 export function asScreen(isVerbose: boolean | undefined, answer: Answer): Answer {
   const { table: text } = answer;
-  const own = { isScreen: true, isVerbose: isVerbose === true };
-  return text ? { ...answer, table: (layout) => text({ ...layout, ...own }) } : answer;
+  const screenLayout = { isScreen: true, isVerbose: isVerbose === true };
+  return text ? { ...answer, table: (layout) => text({ ...layout, ...screenLayout }) } : answer;
 }
 
 /** For answers that are one table, like those of `kubectl get`. */

@@ -38,9 +38,9 @@ export function createPasswordCheck(compare: ComparePassword = compareInThread) 
     const key = createHmac('sha256', secret)
       .update(JSON.stringify([user, hash, password]))
       .digest('base64');
-    const asked = answers.get(key);
-    if (asked === undefined && limit.activeCount + limit.pendingCount >= longestQueue) return 'busy';
-    const answer = asked ?? limit(compare, password, hash);
+    const earlierAnswer = answers.get(key);
+    if (earlierAnswer === undefined && limit.activeCount + limit.pendingCount >= longestQueue) return 'busy';
+    const answer = earlierAnswer ?? limit(compare, password, hash);
     answers.set(key, answer);
     let isRight = false;
     try {

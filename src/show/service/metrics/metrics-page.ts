@@ -15,16 +15,16 @@ export function metricsRoute(deps: {
   readonly hold: HoldAnswer;
 }): RequestHandler {
   return async (request, response) => {
-    const own = await deps.service.text();
+    const serviceText = await deps.service.text();
     const packed = deps.packed();
     response.setHeader('Content-Type', contentType);
     response.setHeader('Vary', 'Accept-Encoding');
     if (packed === undefined) {
-      response.end(own);
+      response.end(serviceText);
       return;
     }
     deps.hold(packed.deflated, response);
-    const parts = gzipWithTail(packed, own);
+    const parts = gzipWithTail(packed, serviceText);
     if (request.acceptsEncodings('gzip') === 'gzip') {
       response.setHeader('Content-Encoding', 'gzip');
       response.setHeader(

@@ -98,7 +98,7 @@ const isKill = ({ cause }: PodEnd): boolean => cause === 'oom_killed';
 /** The newest eviction or kill of each pod or container, for at most `maxEnds` of them. */
 function latest(ends: readonly PodEnd[]): readonly PodEnd[] {
   const byName = groupBy(ends, ({ namespace, name, container }) => `${namespace}/${name}/${container}`);
-  return [...byName.values()].slice(0, maxEnds).flatMap((own) => own.slice(0, 1));
+  return [...byName.values()].slice(0, maxEnds).flatMap((namedEnds) => namedEnds.slice(0, 1));
 }
 
 const secondsOf = (end: PodEnd): number => Math.round((momentOf(end) ?? 0) / 1000);

@@ -33,8 +33,8 @@ export const servedClusterGauges = {
     name: 'evictrank_cluster_input_problems',
     help: 'Number of missing inputs and settings that may affect the cluster. /api/v1/status describes them.',
     samples({ name, state }, add) {
-      const own = currentProblems(state).filter((problem) => (problem.cluster || name) === name);
-      add(own.filter(({ kind }) => !quietKinds.includes(kind)).length);
+      const clusterProblems = currentProblems(state).filter((problem) => (problem.cluster || name) === name);
+      add(clusterProblems.filter(({ kind }) => !quietKinds.includes(kind)).length);
     },
   }),
 } as const;

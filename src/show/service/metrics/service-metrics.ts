@@ -89,14 +89,14 @@ export function createServiceMetrics({ version, isCompact }: ServiceSettings): S
     },
     async text() {
       const facts: ServiceFacts = { version, state };
-      const own = renderGauges(Object.values(serviceGauges), [facts], () => ({}));
+      const ofService = renderGauges(Object.values(serviceGauges), [facts], () => ({}));
       const ofClusters = renderGauges(
         Object.values(servedClusterGauges),
         servedClusters(state),
         ({ name }) => (name === undefined ? {} : { cluster: name }),
       );
       const registered = await Promise.all([registry.metrics(), eventsText ?? events.metrics()]);
-      return [...ofClusters, ...own, registered.join('\n')].join('');
+      return [...ofClusters, ...ofService, registered.join('\n')].join('');
     },
   };
 }

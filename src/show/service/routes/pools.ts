@@ -16,13 +16,15 @@ export const listPools = operation({
   answerTo({ cluster }, deps) {
     const { evaluatedAtMs, windowSeconds, capacity, plan, workloads } = snapshotOf(deps);
     const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
-    const own = workloads.filter(({ workload }) => cluster === undefined || workload.cluster === cluster);
-    const entries = own.flatMap(({ workload }) => plan?.get(workloadText(workload)) ?? []);
+    const inCluster = workloads.filter(
+      ({ workload }) => cluster === undefined || workload.cluster === cluster,
+    );
+    const entries = inCluster.flatMap(({ workload }) => plan?.get(workloadText(workload)) ?? []);
     return {
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,
       capacity: chosen && capacityRows(chosen, windowSeconds),
-      plan: plan && { ...planTotalsOf(entries), workloads: own.length },
+      plan: plan && { ...planTotalsOf(entries), workloads: inCluster.length },
     };
   },
 });

@@ -119,7 +119,7 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
   const all = dangers.filter(
     (danger) => danger.workload === null && danger.node === node.node && danger.cluster === node.cluster,
   );
-  const own = all.filter(({ when }) => when !== 'past');
+  const currentDangers = all.filter(({ when }) => when !== 'past');
   const killed = dangers.filter(
     (danger) =>
       danger.workload !== null &&
@@ -127,11 +127,13 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
       danger.node === node.node &&
       danger.cluster === node.cluster,
   );
-  const further = node.actions.filter(({ command }) => !own.some(({ step }) => step?.command === command));
+  const further = node.actions.filter(
+    ({ command }) => !currentDangers.some(({ step }) => step?.command === command),
+  );
   return (
     <>
-      {own.length === 0 && <State node={node} dangers={all} scope={scope} grown={grown} />}
-      {own.map((danger, i) => {
+      {currentDangers.length === 0 && <State node={node} dangers={all} scope={scope} grown={grown} />}
+      {currentDangers.map((danger, i) => {
         const queue = dangerQueue(node, danger.kind);
         return (
           <DangerLead key={danger.kind} danger={danger}>
@@ -149,7 +151,7 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
         </p>
       ))}
       {scope.at === null && further.length > 0 && (
-        <Fold title="If that is not enough" isFolded={own.some(({ step }) => step !== null)}>
+        <Fold title="If that is not enough" isFolded={currentDangers.some(({ step }) => step !== null)}>
           <Actions actions={further} />
         </Fold>
       )}

@@ -75,9 +75,9 @@ function Workload({
   readonly killed: KillList | undefined;
 }): ComponentChildren {
   const { cluster, namespace } = row;
-  const own = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
+  const podFilter = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
-    apiPath(['pods'], { ...own, sort: 'danger', limit: String(maxPods) }),
+    apiPath(['pods'], { ...podFilter, sort: 'danger', limit: String(maxPods) }),
   );
   const first = list?.pods[0]?.pod;
   const explained = useResource<PodExplanation>(
@@ -145,7 +145,7 @@ function Workload({
               pods that were replaced.
             </p>
           )}
-          {list?.nextCursor && <a href={formatAddress(['pods'], own)}>All pods</a>}
+          {list?.nextCursor && <a href={formatAddress(['pods'], podFilter)}>All pods</a>}
         </Card>
       )}
     </>

@@ -54,8 +54,8 @@ export function incidentsOf({ evictions, unattributed, kills }: Ends): readonly 
 function evictionIncidents(rows: readonly Counted[]): Incident[] {
   const placeOf = (row: Counted): string => joinKey(row.cluster, row.node, shortageOf(row));
   const places = groupBy(sortBy(rows, timeOf, { isDescending: true }), placeOf);
-  return [...places].flatMap(([place, own]) => {
-    const alike = groupBy(burstsOf(own), (burst) =>
+  return [...places].flatMap(([place, placeIncidents]) => {
+    const alike = groupBy(burstsOf(placeIncidents), (burst) =>
       workloadsOf(burst.filter(isOfPod)).sort(compareText).join(),
     );
     return [...alike].map(([names, bursts]) => evictionIncident(joinKey(place, names), bursts.flat()));

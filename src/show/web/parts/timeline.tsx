@@ -63,12 +63,15 @@ type NamedMarks = readonly [name: string, marks: readonly Mark[]];
 
 /** The lane with the most ends comes first. The last lane has all the rest. */
 function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
-  const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, own]) => sumOf(own), {
+  const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, laneMarks]) => sumOf(laneMarks), {
     isDescending: true,
   });
   if (lanes.length <= maxLanes) return lanes;
   const rest = lanes.slice(maxLanes - 1);
-  return [...lanes.slice(0, maxLanes - 1), [`${rest.length} others`, rest.flatMap(([, own]) => own)]];
+  return [
+    ...lanes.slice(0, maxLanes - 1),
+    [`${rest.length} others`, rest.flatMap(([, laneMarks]) => laneMarks)],
+  ];
 }
 
 interface LaneProps {

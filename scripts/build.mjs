@@ -17,6 +17,9 @@ const entries = {
   'show/service/password-worker': 'src/show/service/access/password-worker.ts',
 };
 
+// Otherwise `runnerImport` chooses `development`, in which every JSX element carries the path of its source file.
+process.env.NODE_ENV = 'production';
+
 const sourceStamp = stampOfSources();
 const license = { fileName: 'licenses.json' };
 const { minify } = (await runnerImport(join(root, 'scripts/minify.ts'), { configFile: false })).module;

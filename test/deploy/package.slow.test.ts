@@ -1,5 +1,14 @@
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -106,6 +115,14 @@ function expectContent(folder: string) {
   expect(bundled).toEqual(expect.arrayContaining(['express', 'prom-client']));
   for (const { name, licenses } of components)
     expect(licenses[0].license.text.content, name).toMatch(/permission|permitted/i);
+  const scripts = readdirSync(join(folder, 'dist'), { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.js'),
+  );
+  expect(scripts).toContain('main.js');
+  const withPaths = scripts.filter((file) =>
+    /\/src\/[\w/-]+\.tsx/.test(readFileSync(join(folder, 'dist', file), 'utf8')),
+  );
+  expect(withPaths, 'the package has no paths of the machine that built it').toEqual([]);
   expect(existsSync(join(folder, 'node_modules/vite')), 'the package installs no build tools').toBe(false);
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../../src/base/foundation/logger.ts';
+import { extraProblems } from '../../../src/rank/cluster/problems/extra-problems.ts';
 import { type InputProblem, problem } from '../../../src/rank/cluster/problems/problem.ts';
 import { noAnswerYet } from '../../../src/rank/inputs/refresh/extras.ts';
 import { createProblemLog } from '../../../src/show/service/problem-log.ts';
@@ -55,4 +56,12 @@ it('logs a late query only when it fails', () => {
   ];
   const lines = logged(query(noAnswerYet), query('timeout'), query(noAnswerYet));
   expect(lines).toMatchObject([[], [{ msg: 'timeout' }], []]);
+});
+
+it('does not call a late query failed, and does not log it', () => {
+  const late = extraProblems([
+    { name: 'pools', what: 'pools', cost: 'Pools are unknown.', error: noAnswerYet },
+  ]);
+  expect(late).toMatchObject([{ message: 'The query for pools has no answer yet. Pools are unknown.' }]);
+  expect(logged(late)).toEqual([[]]);
 });

@@ -1,7 +1,8 @@
-import type { ExtraState } from '../../inputs/refresh/extras.ts';
+import { type ExtraState, noAnswerYet } from '../../inputs/refresh/extras.ts';
 import { type InputProblem, problem } from './problem.ts';
 
 export function failureText({ what, error }: ExtraState): string {
+  if (error === noAnswerYet) return `The query for ${what} has ${noAnswerYet}.`;
   return `The query for ${what} failed: ${error}.`;
 }
 

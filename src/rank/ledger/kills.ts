@@ -192,5 +192,8 @@ export function killsByTemplate(
 
 /** The last kill of each container. Its evidence is used for the container's earlier kills in the same template. */
 export function lastKills(kills: readonly KillStep[]): KillStep[] {
-  return [...new Map(kills.map((kill) => [kill.container, kill])).values()];
+  // A crash loop has hundreds of kills, so this allocates nothing per kill.
+  const byContainer = new Map<KillStep['container'], KillStep>();
+  for (const kill of kills) byContainer.set(kill.container, kill);
+  return [...byContainer.values()];
 }

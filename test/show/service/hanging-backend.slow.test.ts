@@ -5,20 +5,35 @@ import { serviceClient } from '../../support/service.ts';
 import { startWireBackend } from '../../support/wire-backend.ts';
 import { smallCluster } from '../../support/wire-cluster.ts';
 
-/** A service that has refreshed once, and whose Prometheus has stopped answering since. */
+/** A service that has finished its start, and whose Prometheus has stopped answering since. */
 async function serveHanging() {
-  const backend = await startWireBackend(smallCluster(undefined, { morePods: 40 }));
+  const cluster = smallCluster(undefined, { morePods: 40 });
+  let lastQueryMs = performance.now();
+  const backend = await startWireBackend((request, response) => {
+    lastQueryMs = performance.now();
+    cluster(request, response);
+  });
   const { outputWhen, output } = startProcess([
     ...['serve', `--prometheus.url=${backend.url}`, '--web.listen-address=127.0.0.1:0'],
     ...['--window.duration=2h', '--refresh.interval=10m', '--prometheus.timeout=5m'],
   ]);
   const [, url = ''] = /"url":"([^"]+)"/.exec(await outputWhen(/"msg":"listening"/)) ?? [];
-  await serviceClient(url).statusWhen(({ data }) => data?.windowCoverageRatio === 1);
-  const hanging = new Set<ServerResponse>();
+  // A late first result starts another refresh, whose queries belong to no client and would keep hanging.
+  await serviceClient(url).statusWhen(
+    ({ data }) =>
+      data?.windowCoverageRatio === 1 &&
+      data.problems.every(({ kind }) => kind !== 'input_failed') &&
+      performance.now() - lastQueryMs > 1_000,
+  );
+  const hanging = new Map<ServerResponse, string>();
   backend.become((request, response) => {
-    hanging.add(response.once('close', () => hanging.delete(response)));
-    // This query follows the refresh and belongs to no client.
-    request.on('data', (form: Buffer) => form.includes('kube_pod_status_reason') && hanging.delete(response));
+    hanging.set(response, request.url ?? '');
+    response.once('close', () => hanging.delete(response));
+    request.on('data', (form: Buffer) => {
+      // This query follows the refresh and belongs to no client.
+      if (form.includes('kube_pod_status_reason')) hanging.delete(response);
+      else if (hanging.has(response)) hanging.set(response, String(form));
+    });
   });
   const clients = new AbortController();
   const answered: Response[] = [];
@@ -57,7 +72,7 @@ it('answers about the last refresh while questions about the past hang, and drop
   expect(await answered[4]?.text()).not.toContain('did not answer');
 
   leave();
-  await expect.poll(() => hanging.size).toBe(0);
+  await expect.poll(() => [...hanging.values()]).toEqual([]);
   expect(await statusOf('evictions?since=1h')).toBe(200);
   expect(output()).not.toMatch(/"level":"(warn|error|fatal)"(?!.*"problem":"input_empty")/);
 });
@@ -70,6 +85,6 @@ it('explains a pod without its containers if too many wait for theirs', async ()
   expect(await answered[0]?.text()).toContain('32 questions are already waiting for Prometheus');
   expect(await statusOf('nodes/n1')).toBe(200);
   leave();
-  await expect.poll(() => hanging.size).toBe(0);
+  await expect.poll(() => [...hanging.values()]).toEqual([]);
   expect(output()).not.toMatch(/"level":"(warn|error|fatal)"(?!.*"problem":"input_empty")/);
 });

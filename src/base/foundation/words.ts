@@ -27,7 +27,10 @@ export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** A size to read; the sign is left to the sentence. */
+/**
+ * Formats a size for people to read. It drops the sign, because the sentence says whether that is more or
+ * less.
+ */
 export function size(bytes: number): string {
   return readableBytes(Math.abs(bytes));
 }

@@ -64,14 +64,14 @@ function scoreOf(pod: Pod, { capacityBytes, totalBytes, rules }: ScoringNode): n
   return oomScoreBytes({ memoryBytes: pod.rssBytes || pod.usageBytes, oomScoreAdj }, totalBytes);
 }
 
-/** The pod that the kernel kills first, or the two that it may. */
+/** The pod that the kernel kills first, and a second candidate if that is uncertain. */
 export interface KernelVictim {
   readonly pod: Pod;
   /** This pod is killed instead if more or less shared memory is mapped than assumed. */
   readonly other: Pod | undefined;
 }
 
-/** Returns undefined if a running pod has no score, because that may be the one. */
+/** Returns undefined if a running pod has no score, because the kernel might kill that pod first. */
 export function firstKilled(ranked: RankedNode): KernelVictim | undefined {
   const order = kernelOrder(ranked);
   const running = ranked.pods.filter(({ pod }) => pod.usageBytes !== undefined);
@@ -89,7 +89,10 @@ function otherVictim(ranked: RankedNode, first: Pod): Pod | undefined {
 
 type KernelRankOf = (node: RankedNode, pod: Pod) => number | undefined;
 
-/** For the pods of one answer. Orders each node once. */
+/**
+ * Returns a lookup of a pod's rank in the kernel's order. It caches the order of each node, so callers make
+ * one for each answer.
+ */
 export function kernelRankLookup(): KernelRankOf {
   const byNode = new Map<RankedNode, ReadonlyMap<Pod, number>>();
   const ranksOn = (node: RankedNode): ReadonlyMap<Pod, number> =>

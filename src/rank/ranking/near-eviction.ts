@@ -16,12 +16,16 @@ const lowShare = 0.03;
 /** How many hours ahead growth is projected on a disk with little headroom. */
 const collectedHours = 6;
 
-/** Growth is measured over both spans, and the slower rate decides on a warning: it must have lasted, and must not have stopped. */
+/**
+ * Growth is measured over both spans. The slower rate decides on a warning, so that only growth that has
+ * lasted and still continues raises one.
+ */
 export const spanMinutes = [10, 30] as const;
 /** Memory that a pod takes in its first minutes is its normal startup, not growth. */
 export const startMinutes = 2;
 /**
- * A new container counts as growing only if it grew in both periods between these times and now, because one may be its startup.
+ * These times, in minutes ago, divide the recent past into two periods. A new container counts as growing
+ * only if it grew in both, because the growth in one may be its startup.
  */
 export const recentMinutes = [startMinutes, 2 * startMinutes] as const;
 const horizonMinutes = 60;
@@ -104,8 +108,8 @@ export function projectGrowth(
     const otherBytes = hourly - endingBytes;
     // If almost all growth is from containers that will reach their limits, it ends when they are killed, which frees their
     // memory.
-    const isTheirs = otherBytes > 0 && otherBytes < negligibleShare * endingBytes;
-    const shareOfHour = isTheirs ? roomBytes / endingBytes : 1;
+    const endsWithKills = otherBytes > 0 && otherBytes < negligibleShare * endingBytes;
+    const shareOfHour = endsWithKills ? roomBytes / endingBytes : 1;
     const expected = Math.round(roomBytes + shareOfHour * otherBytes);
     return [{ hourly, expected, ending: endingBytes }];
   });
@@ -116,8 +120,9 @@ export function projectGrowth(
 }
 
 /**
- * Adds the rate that the time left comes from. The longer span understates a runaway that began within it, and so does a limit
- * that its container can't reach before the node is full.
+ * Adds `recent`, the rate of the shorter span, if it is above `expected`. The time until an eviction is
+ * computed from it. `expected` understates fast growth that began within the longer span, and it counts on
+ * limits that a container cannot reach before the node is full.
  */
 export function withRecentRate(
   growth: Growth,
@@ -156,11 +161,14 @@ export function isNearEviction(trend: Trend): boolean {
 function isLow(trend: Trend): boolean {
   const { headroom, capacity, growth, isCollected } = trend;
   if (isCollected) return headroom < tightAmount(capacity) && isRunningOut(trend, collectedHours);
-  const passing = Math.max(0, Math.min(growth?.ending ?? 0, growth?.hourly ?? 0));
-  return headroom + passing < lowShare * capacity;
+  const temporaryGrowth = Math.max(0, Math.min(growth?.ending ?? 0, growth?.hourly ?? 0));
+  return headroom + temporaryGrowth < lowShare * capacity;
 }
 
-/** Whether containers are worth querying. Their limits and startups can only clear a node that grows and is near an eviction. */
+/**
+ * Returns whether the containers of a node are worth querying. Their limits and startups can only lower the
+ * projected growth, so they matter only if the node grows and is near an eviction.
+ */
 export function dependsOnContainers(trend: Trend): boolean {
   return trend.headroom >= 0 && (trend.growth?.hourly ?? 0) > 0 && isNearEviction(trend);
 }

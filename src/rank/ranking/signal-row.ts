@@ -31,7 +31,10 @@ export interface Growth {
   readonly hourly: number;
   /** The growth if every container stops at its own limit. */
   readonly expected: number;
-  /** The rate of the last ten minutes, if that is above `expected`. It gives the time left, but decides on no warning. */
+  /**
+   * The hourly rate of the last ten minutes, if that is above `expected`. The time until an eviction is
+   * computed from it, but no warning depends on it.
+   */
   readonly recent?: number | undefined;
   /** The part of `hourly` from containers that reach their own limit within the hour. */
   readonly ending: number;
@@ -64,14 +67,18 @@ export interface SignalRow extends SignalAmounts {
   /** The kubelet has no threshold, and evicts nothing for this signal. */
   readonly isOff: boolean;
   /**
-   * Where distances and simulations start: the smallest headroom of the hard thresholds that evict in this order. The value
-   * is undefined if that headroom is unknown, or there is no such threshold.
+   * The smallest headroom among the hard thresholds that evict pods in this row's order. The distances of
+   * pods and the simulations start from it. It is undefined if that headroom is unknown, or if there is no
+   * such threshold.
    */
   readonly untilEviction: number | undefined;
   /** Once that threshold is met, evictions continue until this much headroom is back. */
   readonly minimumReclaim: number;
   readonly state: NodeState;
-  /** Each read builds this list: evictable pods in order, then pods of unknown rank, then protected pods; undefined = unknown. */
+  /**
+   * The evictable pods in order, then the pods of unknown rank, then the protected pods; undefined = unknown.
+   * The list is built again each time that this property is read.
+   */
   readonly order: readonly PodInOrder[] | undefined;
 }
 

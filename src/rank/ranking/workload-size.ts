@@ -22,13 +22,16 @@ export interface WorkloadSummary extends WorkloadSize, WeekDetails {}
 export interface WorkloadSize extends Omit<SizingFacts, 'margin' | 'isLeaking' | 'isHistoryRead'> {
   readonly workload: WorkloadKey;
   readonly peakBytes: number | undefined;
-  /** The worst of its pods; undefined = none found. */
+  /** The worst memory leak among its pods; undefined = none found. */
   readonly leak: LeakTrend | undefined;
   /** Set if it peaked over its request, and its largest container has no known limit. */
   readonly isUnbounded?: true | undefined;
   /** Set in place of `isUnbounded` if `--include-large` agrees to its large raise. */
   readonly isRaiseAgreed?: true | undefined;
-  /** Only with `isUnbounded`, and two days of history. */
+  /**
+   * Its peak and request without the highest peak. This is set only with `isUnbounded`, and needs two days of
+   * history.
+   */
   readonly otherDays?: OtherDays | undefined;
   /** Only if it peaked over its request, and that peak was not rare. */
   readonly fewPods?: FewPods | undefined;
@@ -42,7 +45,7 @@ export interface WorkloadSize extends Omit<SizingFacts, 'margin' | 'isLeaking' |
 
 /** What only the ledger can say about a workload. */
 interface WeekDetails {
-  /** It is set only without OOM kills, which say more. */
+  /** Its peak near a limit. This is set only if it had no OOM kills, because a kill is stronger evidence. */
   readonly limitPeak?: LimitPeak | undefined;
   /** True if `limitPeak` was checked, and nothing shows that it is page cache. */
   readonly isNearLimit?: true | undefined;
@@ -54,7 +57,9 @@ interface WeekDetails {
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Only if it has a request, and peaked over it. */
   readonly excess?: Excess | undefined;
-  /** A run with a generated name has its family here, and so does the family's own summary. */
+  /**
+   * The family that groups runs with generated names. It is set on each run, and on the family's own summary.
+   */
   readonly family?: WorkloadKey | undefined;
 }
 
@@ -70,7 +75,10 @@ export interface RolloutKills {
   readonly calmPeakBytes: number;
 }
 
-/** Whether the workload is one run of a family, which is measured and alerts in its place. */
+/**
+ * Returns whether the workload is one run of a family. Measurements and alerts then apply to the family, not
+ * to the run.
+ */
 export function isRunOfFamily({ family, workload }: WorkloadSummary): boolean {
   return family !== undefined && family.name !== workload.name;
 }

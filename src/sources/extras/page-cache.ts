@@ -23,7 +23,7 @@ import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
 interface Peak {
-  /** This text changes with the peak, which must then be read again. */
+  /** The hour and the size of the peak. If they change, the cache at the peak is read again. */
   readonly peakText: string;
   /** True if the peak is checked because it is near the limit. */
   readonly isNearLimit: boolean;
@@ -51,7 +51,10 @@ const maxSuspects = 100;
 const excessBytesOf = ({ peakBytes = 0, requestBytes = 0 }: WorkloadSummary): number =>
   peakBytes - requestBytes;
 
-/** Nearly every program has this share of its usage in page cache, so less is not worth a sentence. */
+/**
+ * Nearly every program has this share of its usage in page cache, so the advice doesn't mention a smaller
+ * share.
+ */
 const minCacheShare = 0.1;
 
 function explainsExcess(cacheBytes: number, summary: WorkloadSummary): boolean {
@@ -117,7 +120,8 @@ async function findSuspects(
     summary,
     pods: running.get(workloadText(summary.workload))?.map(({ pod }) => pod) ?? [],
   }));
-  // The cache may be smaller now than at the peak, and a workload without pods shows none.
+  // The cache may be smaller now than at the peak, so a quarter of the excess is enough to check a workload.
+  // One without pods has no cache now, so it is always a candidate.
   const likely = all.filter(
     ({ summary, pods }) =>
       summary.excess &&
@@ -153,7 +157,9 @@ async function findSuspects(
   });
 }
 
-/** Reading can take minutes, so this function gets nothing that holds a snapshot. */
+/**
+ * Reading can take minutes, so no argument refers to a snapshot, which would stay in memory for that long.
+ */
 async function readCaches(
   suspects: Promise<Suspect[]>,
   question: Question,

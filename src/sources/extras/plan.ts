@@ -35,9 +35,9 @@ import { todaysRequests } from './todays-requests.ts';
 interface MadePlan {
   /** Both maps are keyed by `workloadText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
-  readonly premises: ReadonlyMap<string, string>;
+  readonly workloadFingerprints: ReadonlyMap<string, string>;
   readonly policies: Policies | undefined;
-  readonly circumstances: string;
+  readonly clusterFingerprint: string;
 }
 
 export const plan: SnapshotExtra<MadePlan> = {
@@ -54,15 +54,16 @@ export const plan: SnapshotExtra<MadePlan> = {
   isReady: ({ snapshot, runner }) => isHistoryKnown(snapshot) && runner.resultOf(policies) !== undefined,
   isTriggered: ({ snapshot, runner }, last) =>
     last.policies !== runner.resultOf(policies) ||
-    last.circumstances !== circumstancesOf(snapshot) ||
+    last.clusterFingerprint !== clusterFingerprint(snapshot) ||
     changedSince(last, snapshot).size > 0,
   run: planner((review) => review),
   apply: withPlan,
 };
 
 /**
- * Only a plan that has read the week of all workloads and pools can judge their room. These two plans have the same amounts, and leave
- * the room to the review. The preview's plan still checks that nodes have the memory for lower requests, because an alert depends on it.
+ * These two plans recommend the same amounts as `plan`, but leave it to the review to check that the pools
+ * have room, because that takes the week of all workloads and pools. The preview's plan still checks that
+ * nodes have the memory for lower requests, because an alert depends on it.
  */
 export const previewPlan = withoutRoom((review) => review);
 export const workloadPlan = withoutRoom((review) => ({ ...review, rankedNodes: [] }));
@@ -106,10 +107,15 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
     });
     // The rehearsal can take long, so it runs after the ledger has been released.
     const entries = servedEntries(await finishInBackground(planInSteps(narrow(review))));
-    const premises = new Map(
-      allWorkloads(snapshot).map((sized) => [workloadText(sized.workload), premiseOf(sized)]),
+    const workloadFingerprints = new Map(
+      allWorkloads(snapshot).map((sized) => [workloadText(sized.workload), workloadFingerprint(sized)]),
     );
-    return { entries, premises, policies: queried, circumstances: circumstancesOf(snapshot) };
+    return {
+      entries,
+      workloadFingerprints,
+      policies: queried,
+      clusterFingerprint: clusterFingerprint(snapshot),
+    };
   };
 }
 
@@ -134,7 +140,11 @@ function mayLackLimits(workloads: readonly WorkloadSummary[]): boolean {
   );
 }
 
-/** Adds the cautions of each patch, and the flags that change its limits. A family with a current run gets the entry of that run, or of one that lacks room. */
+/**
+ * Returns the plan's entries, and adds the cautions for each patch and the flags that would change limits. A
+ * family gets the entry of a current run. If the entry of any of its runs is `unsafe`, the family keeps that
+ * one.
+ */
 export function servedEntries(made: Plan): ReadonlyMap<string, PlanEntry> {
   const entries = new Map(planEntries(made));
   for (const [review, { change, offer }] of made) {
@@ -154,13 +164,13 @@ export function servedEntries(made: Plan): ReadonlyMap<string, PlanEntry> {
   return entries;
 }
 
-/** Adds the entries that still hold. */
+/** Adds the plan to a snapshot, without the entries of workloads that have changed since it was made. */
 function withPlan(snapshot: Snapshot, made: MadePlan): Snapshot {
   const unplanned = changedSince(made, snapshot);
   return { ...snapshot, unplanned, plan: new Map([...made.entries].filter(([key]) => !unplanned.has(key))) };
 }
 
-function circumstancesOf({ nodes, poolTraits, poolWeek: week, constraints }: Snapshot): string {
+function clusterFingerprint({ nodes, poolTraits, poolWeek: week, constraints }: Snapshot): string {
   const states = nodes.map(
     ({ requestsBytes, signals }) => `${requestsBytes} ${signals['memory.available'].state}`,
   );
@@ -174,7 +184,7 @@ function circumstancesOf({ nodes, poolTraits, poolWeek: week, constraints }: Sna
   ].join();
 }
 
-function premiseOf(summary: WorkloadSummary): string {
+function workloadFingerprint(summary: WorkloadSummary): string {
   const { requestBytes, recommendedRequestBytes, limitBytes, oomKills, leak, rarePeak, replicas } = summary;
   return [
     requestBytes,
@@ -188,9 +198,9 @@ function premiseOf(summary: WorkloadSummary): string {
   ].join();
 }
 
-function changedSince({ premises }: MadePlan, snapshot: Snapshot): ReadonlySet<string> {
+function changedSince({ workloadFingerprints }: MadePlan, snapshot: Snapshot): ReadonlySet<string> {
   const changed = allWorkloads(snapshot).filter(
-    (summary) => premises.get(workloadText(summary.workload)) !== premiseOf(summary),
+    (summary) => workloadFingerprints.get(workloadText(summary.workload)) !== workloadFingerprint(summary),
   );
   return new Set(changed.map(({ workload }) => workloadText(workload)));
 }

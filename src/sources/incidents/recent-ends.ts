@@ -14,8 +14,11 @@ import type { Loaded, Source, SourceContext } from '../source.ts';
 import { findEndHistory } from './series-ends.ts';
 import { examineKills, findScrapedKills } from './series-kills.ts';
 
-/** Finding the cause of a kill costs queries, so at most this many are examined, and first the last of each workload. */
-const maxExaminedLasts = 10;
+/**
+ * Finding the cause of a kill costs queries, so at most this many kills are examined. The latest kill of each
+ * workload comes first.
+ */
+const maxExaminedKills = 10;
 
 /** Undefined if a query fails. */
 export async function readRecentEnds(backend: Backend, nowMs: number): Promise<PodEnd[] | undefined> {
@@ -36,18 +39,19 @@ export async function readRecentEvictions(backend: Backend, nowMs: number): Prom
 export async function readRecentKills(backend: Backend, nowMs: number): Promise<readonly ScrapedKill[]> {
   const search = { sinceMs: nowMs - recentMs, nowMs };
   const kills = await findScrapedKills(backend, search);
-  const lasts = lastOfEach(kills, workloadKey).slice(0, maxExaminedLasts);
-  const first = await examineKills(backend, lasts, search);
-  // A workload that was killed for one full node may have been killed for others, which must not be called fine.
-  const onFullNodes = new Set(first.filter(({ kill }) => killCause(kill) === 'node').map(workloadKey));
+  const latest = lastOfEach(kills, workloadKey).slice(0, maxExaminedKills);
+  const withCauses = await examineKills(backend, latest, search);
+  // If a full node caused the latest kill of a workload, its kills on other nodes are examined too. Those
+  // nodes may also have been full, and must not be reported as fine.
+  const onFullNodes = new Set(withCauses.filter(({ kill }) => killCause(kill) === 'node').map(workloadKey));
   const earlier = lastOfEach(kills, (one) => joinKey(workloadKey(one), one.node))
-    .filter((one) => onFullNodes.has(workloadKey(one)) && !lasts.includes(one))
-    .slice(0, maxExaminedLasts - lasts.length);
+    .filter((one) => onFullNodes.has(workloadKey(one)) && !latest.includes(one))
+    .slice(0, maxExaminedKills - latest.length);
   const examined = await Promise.all([
-    createShortageReader(backend)(first),
+    createShortageReader(backend)(withCauses),
     examineKills(backend, earlier, search),
   ]);
-  return [...examined.flat(), ...kills.filter((one) => !lasts.includes(one) && !earlier.includes(one))];
+  return [...examined.flat(), ...kills.filter((one) => !latest.includes(one) && !earlier.includes(one))];
 }
 
 function workloadKey(kill: ScrapedKill): string {

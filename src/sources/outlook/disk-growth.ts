@@ -22,7 +22,7 @@ import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
 
-interface CloseDisk {
+interface NodeDisk {
   readonly ranked: RankedNode;
   readonly signal: DiskOrPidSignal;
   readonly mountPoint: string;
@@ -33,12 +33,12 @@ export async function readDiskGrowth(
   question: NodesQuestion,
   readHours: DiskHoursReader,
 ): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
-  const tightDisks = question.nodes.flatMap(closeDisks);
+  const disks = question.nodes.flatMap(disksWithinReach);
   const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
-  if (tightDisks.length === 0) return growths;
-  const mountPoints = [...new Set(tightDisks.map(({ mountPoint }) => mountPoint))];
+  if (disks.length === 0) return growths;
+  const mountPoints = [...new Set(disks.map(({ mountPoint }) => mountPoint))];
   const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));
-  const growing = tightDisks.flatMap((disk) => {
+  const growing = disks.flatMap((disk) => {
     const key = joinKey(keyOfNode(disk.ranked), disk.mountPoint, availableField(disk.signal));
     const row = rowOf(disk.ranked, disk.signal);
     const fallen = earlier.map((then) => subtract(then.get(key), row.available));
@@ -64,7 +64,7 @@ export async function readDiskGrowth(
   return growths;
 }
 
-function closeDisks(ranked: RankedNode): CloseDisk[] {
+function disksWithinReach(ranked: RankedNode): NodeDisk[] {
   return configurableDiskSignals.flatMap((signal) => {
     const mountPoint = mountOf(ranked.node.diskAndPids, signal)?.mountPoint;
     const trend = mountPoint && trendOf(rowOf(ranked, signal));

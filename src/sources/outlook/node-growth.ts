@@ -54,7 +54,7 @@ interface NodeTrend {
 /** How far a node's headroom has fallen. */
 interface NodeFall extends NodeTrend {
   readonly fallenBytes: GrowthBySpan;
-  /** What it has lost since its last scrape, which `fallenBytes` leaves out. */
+  /** The headroom that the node has lost since its last scrape. `fallenBytes` leaves it out. */
   readonly sinceScrapeBytes: number | undefined;
 }
 
@@ -65,7 +65,7 @@ export async function readGrowth(
   const nodes = fullestWithinReach(question.nodes);
   if (nodes.length === 0) return new Map();
   const falls = await readFalls(nodes, question);
-  // Pods beyond the maximum count as having no limit, which errs toward a warning.
+  // Pods beyond `maxObjectsByName` are not queried and count as having no limit, which errs toward a warning.
   const pods = falls
     .filter(needsContainers)
     .flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod))
@@ -111,7 +111,7 @@ function needsContainers({ trend, fallenBytes }: NodeFall): boolean {
   return growth === undefined || dependsOnContainers({ ...trend, growth });
 }
 
-/** Names the pod that causes most of the growth, if there is one. */
+/** Projects a node's growth, and names the pod that causes most of it, if there is one. */
 function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): Growth | undefined {
   const { ranked, trend, fallenBytes, sinceScrapeBytes } = fall;
   const podKeys = needsContainers(fall) ? ranked.pods.map(({ pod }) => keyOfPod(pod)) : [];
@@ -125,15 +125,23 @@ function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): Growth | undefined {
   return withRecentRate(cause ? { ...growth, podKey: cause } : growth, trend, grownBytes, containers);
 }
 
-/** A node that has become tight since its last scrape is not steady, however flat its past is. */
-function hasJumped(trend: Trend, newBytes = 0): boolean {
+/**
+ * Returns whether the node has become tight since its last scrape, although its past growth predicts no
+ * eviction. Its growth then counts as unknown, so that it is not reported as steady.
+ */
+function hasJumped(trend: Trend, sinceScrapeBytes = 0): boolean {
   const tightBytes = tightAmount(trend.capacity);
-  return trend.headroom < tightBytes && trend.headroom + newBytes >= tightBytes && !isRunningOut(trend);
+  return (
+    trend.headroom < tightBytes && trend.headroom + sinceScrapeBytes >= tightBytes && !isRunningOut(trend)
+  );
 }
 
-/** What grew may be gone if a node has freed more since its last scrape than it had gained in the shortest span. */
-function wasRelieved({ capacity }: Trend, [recentBytes = 0]: GrowthBySpan, newBytes = 0): boolean {
-  return -newBytes > Math.max(tightAmount(capacity), recentBytes);
+/**
+ * Returns whether the node has freed much memory since its last scrape, and more than it had gained in the
+ * shortest span. The container that grew may then be gone, so the growth counts as unknown.
+ */
+function wasRelieved({ capacity }: Trend, [recentBytes = 0]: GrowthBySpan, sinceScrapeBytes = 0): boolean {
+  return -sinceScrapeBytes > Math.max(tightAmount(capacity), recentBytes);
 }
 
 function causesGrowth(containers: readonly GrowingContainer[], ofNode: Growth): boolean {

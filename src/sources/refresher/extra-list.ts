@@ -1,4 +1,7 @@
-/** All extras. The service runs them all, and a command those that it needs. The reference prints this list. */
+/**
+ * Lists all extras. The service runs all of them, and a command runs only those that it needs. The reference
+ * documentation prints this list.
+ */
 
 import { details, owners } from '../../rank/inputs/refresh/extra-inputs.ts';
 import type { ExtraInfo } from '../../rank/inputs/refresh/extras.ts';
@@ -41,7 +44,10 @@ export const ratioAlertExtras: readonly SnapshotExtra[] = [
   plan,
 ];
 
-/** The preview's table advises no raise, and the week of pools would cost it more than all its other queries. */
+/**
+ * The table of the alert preview advises no raise, so it skips the week's history of pools, which would cost
+ * more than all its other queries.
+ */
 export const previewTableExtras: readonly SnapshotExtra[] = [...alertFacts, previewPlan];
 
 export const snapshotExtras: readonly SnapshotExtra[] = [
@@ -62,7 +68,10 @@ export const serviceExtras: readonly SnapshotExtra<unknown, CoreFacts & AlertFac
   earlierAlerts,
 ];
 
-/** The first four run while the inputs are collected, because they are joined into pods. The ledger's lane runs its own. */
+/**
+ * The first four extras run while the inputs are collected, because their results are joined into pods. The
+ * ledger does the work of `ledgerExtras` itself.
+ */
 export const allExtras: readonly ExtraInfo[] = [
   owners,
   roles,

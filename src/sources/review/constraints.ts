@@ -1,4 +1,7 @@
-/** Reads what ties pods to nodes, for a command. The service has only the series. */
+/**
+ * Reads the rules and volumes that tie pods to nodes. A command may ask the Kubernetes API for them, whereas
+ * the service has only the series in Prometheus.
+ */
 
 import { listConstraintObjects, listVolumes, podRulesOf } from '../../base/kubernetes/constraint-objects.ts';
 import { withConstraintObjects, withConstraints } from '../../plan/placement/volumes.ts';
@@ -14,8 +17,9 @@ import { withClusterApi } from '../pod-specs.ts';
 import type { Loaded, PrometheusSource, Source, SourceContext } from '../source.ts';
 
 /**
- * Adds the objects of the cluster that a Prometheus was found in. A URL may belong to any cluster, so it needs
- * `--kubernetes.pod-specs`.
+ * Adds the placement constraints from the Kubernetes API, if Prometheus was found through a service of that
+ * cluster. A Prometheus URL may belong to any cluster, so with a URL the API is asked only if
+ * `--kubernetes.pod-specs` is set.
  * @throws KubernetesApiError
  */
 export async function withClusterConstraints(

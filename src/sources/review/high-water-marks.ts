@@ -1,4 +1,7 @@
-/** The most that cgroups have held since they started. A review needs it to lower a limit, or to advise that. */
+/**
+ * Reads the most memory that each cgroup has held since it started. A review needs it before it lowers a
+ * limit or advises a lower one.
+ */
 
 import { maxBy } from '../../base/prometheus/promql.ts';
 import type { CorrectionFacts } from '../../plan/review/corrections.ts';

@@ -1,4 +1,7 @@
-/** The history that a report needs in addition to that of pods. It doesn't depend on theirs, so both can be read side by side. */
+/**
+ * Reads the history of evictions and pools for a report. It doesn't depend on the history of pods, so both
+ * can be read at the same time.
+ */
 
 import { describeError } from '../../base/foundation/errors.ts';
 import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
@@ -16,9 +19,11 @@ import { waitingPods } from '../pools/waiting-pods.ts';
 
 export interface ReportWeek {
   readonly evictions: EvictionHistory | undefined;
-  /** They come from the history of pods, so they are added once that is read. */
+  /** The OOM kills come from the history of pods, so the caller adds them once that is read. */
   readonly kills?: readonly OwnerKills[] | undefined;
-  /** Has the names and the history of pools, unless the snapshot had their capacity already. */
+  /**
+   * The runner holds the names and the history of the pools, unless the snapshot had their capacity already.
+   */
   readonly runner: ExtraRunner;
   readonly failures: readonly string[];
 }

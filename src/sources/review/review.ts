@@ -71,7 +71,7 @@ export async function readForReview(
     };
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const copy = copyHistory(history, snapshot);
-    const [read, planned] = await Promise.all([
+    const [read, snapshotWithPools] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copy }, backend),
       week
         ? withPools(snapshot, week, backend).then((pooled) => withClusterConstraints(pooled, source, context))
@@ -81,7 +81,7 @@ export async function readForReview(
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];
     const facts = { ...read, gaps: [...read.gaps, ...failures.map(({ message }) => message)] };
     return {
-      snapshot: planned,
+      snapshot: snapshotWithPools,
       week: week && { ...week, kills: copy.kills },
       facts: needsMarks ? await withMarks(facts, snapshot, backend) : facts,
     };
@@ -134,7 +134,8 @@ export function copyHistory(history: LedgerHistory, snapshot: Snapshot): Omit<Sn
       },
     ];
   });
-  // The window of a workload's own count starts at a full hour too.
+  // The start is rounded down to a full hour, as it is for each workload's `oomKills`, so that both count the
+  // same kills.
   const sinceMs = Math.floor((snapshot.evaluatedAtMs - 1000 * snapshot.windowSeconds) / hourMs) * hourMs;
   const kills = history.killsSince?.(sinceMs);
   return { workloads: new Map(workloads), withoutPods, kills: kills && killsByOwner(kills, history) };

@@ -1,7 +1,7 @@
 /**
- * Format 4 of the snapshot file. Released programs read these fields, so none is renamed, removed or given another meaning.
- * Optional fields and values of lists may be added. This file imports nothing, so that no other change can alter the format.
- * `undefined` is null in the file.
+ * Format 4 of the snapshot file. Released programs read these fields, so none is renamed, removed or given
+ * another meaning. Optional fields may be added, and so may values of the string unions. This file imports
+ * nothing, so that no other change can alter the format. `undefined` is null in the file.
  */
 
 type Amount = number | undefined;

@@ -17,7 +17,9 @@ import type {
   StoredWorkload,
 } from './format-4.ts';
 
-/** Programs without an automatic margin read a number, so they get their own default. */
+/**
+ * Earlier releases have no automatic margin and expect a number, so the file also holds their default of 15%.
+ */
 const autoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
 
 export function storedJson(snapshot: SavedSnapshot): string {

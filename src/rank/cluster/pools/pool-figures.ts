@@ -9,7 +9,7 @@ export const poolVerdicts = {
 
 export type PoolVerdict = keyof typeof poolVerdicts;
 
-/** Sums over the nodes of one moment. */
+/** The totals of all nodes at the moment `atMs`. */
 export interface BusiestTime {
   readonly atMs: number;
   readonly nodes: number;
@@ -57,7 +57,7 @@ export interface SpareLimit {
   /** For `overload`: the node, and what it uses outside of pods, if that is unusually much. */
   readonly node?: string | undefined;
   readonly systemBytes?: number | undefined;
-  /** The time is set if an earlier moment limits the count. */
+  /** The past moment whose load limits the count. It is undefined if the present load does. */
   readonly atMs?: number | undefined;
 }
 
@@ -71,19 +71,24 @@ export interface Capacity {
   readonly plannedBytes: number | undefined;
   readonly peakRatio: number | undefined;
   readonly peakAccuracy: 'measured' | 'estimated' | 'at_least' | undefined;
-  /** The highest share of the allocatable memory that was requested, apart from a single moment. */
+  /**
+   * The highest share of the allocatable memory that was requested. A past spike in one sample is ignored.
+   */
   readonly peakRequestedRatio?: number | undefined;
-  /** When requests and usage together were highest. */
+  /** The moment at which the sum of requests and usage was highest. */
   readonly busiest?: BusiestTime | undefined;
   /** When usage was furthest above the requests. Only for the verdict `under_requested`. */
   readonly mostOverRequests?: BusiestTime | undefined;
   readonly week?: CapacityWeek | undefined;
   /** The time at which the history begins, if that is within the window. */
   readonly sinceMs?: number | undefined;
-  /** Cordoned nodes are part of `nodes` and `allocatableBytes`, but no room for the pods of other nodes. */
+  /** Cordoned nodes count in `nodes` and `allocatableBytes`, but they cannot take the pods of other nodes. */
   readonly cordonedNodes?: number | undefined;
   readonly cordonedBytes?: number | undefined;
-  /** These nodes are spare now and throughout the window. Without a history, only the present is known. */
+  /**
+   * How many nodes are spare both now and throughout the window. Without a history, it covers only the
+   * present.
+   */
   readonly spareNodes: number | undefined;
   readonly plannedSpareNodes: number | undefined;
   readonly spareLimit?: SpareLimit | undefined;
@@ -150,7 +155,7 @@ export interface RemovalLimit {
   readonly needs?: readonly NodeNeed[];
   /** The whole days of history, for `short_history`. */
   readonly days?: number;
-  /** True if the trial only failed with the plan's requests. */
+  /** True if the rehearsal failed only with the requests that the plan would set. */
   readonly isAfterPlan?: boolean;
 }
 
@@ -158,12 +163,18 @@ export function isEvidenceMissing({ kind }: RemovalLimit): boolean {
   return removalLimitKinds.indexOf(kind) >= removalLimitKinds.indexOf('short_history');
 }
 
-/** A pool without a spare node can give up none, whatever evidence is missing. */
+/**
+ * Returns whether it is known how many nodes can be removed. Without a spare node that is none, even if
+ * evidence is missing.
+ */
 export function isRemovalKnown(limit: RemovalLimit, spareNodes: number | null | undefined): boolean {
   return spareNodes === 0 || !isEvidenceMissing(limit);
 }
 
-/** A node with several reasons gets the first. Data comes first, because an operator may overrule the other reasons. */
+/**
+ * A node with several reasons to stay gets the first in this list. The reasons about stored data come first,
+ * because an operator may overrule the others.
+ */
 export const keepReasons = [
   'local_volume',
   'unused_volume',
@@ -190,32 +201,47 @@ export type NodeNeed = KeptNode['reason'] | 'control_plane' | 'zone';
 export interface Removal {
   /** The names of the nodes, in the order to drain them. */
   readonly nodes: readonly string[];
-  /** The whole list once the plan is rolled out, and the allocatable memory of those nodes. */
+  /**
+   * `afterPlan` names all nodes that can be removed once the plan is rolled out, and `afterPlanBytes` is
+   * their allocatable memory.
+   */
   readonly afterPlan: readonly string[];
   readonly afterPlanBytes: number;
   readonly kept?: readonly KeptNode[];
-  /** This is set if a volume may have data on any node, including the drained ones. */
+  /**
+   * This is set if it is unknown which nodes hold the data of a volume, so that even a drained node may hold
+   * some.
+   */
   readonly unplaced?: RemovalLimit | undefined;
   /** The resources that the Kubernetes API did not list. Undefined if it was not asked. */
   readonly unlisted?: readonly string[] | undefined;
-  /** The longest gap in the history, if other days had to stand in for it. */
+  /**
+   * The length of the longest gap in the history, if it is long. The rehearsal assumes that these hours were
+   * like the same hours of other days.
+   */
   readonly gapHours?: number | undefined;
   /** The workloads with an undecided large raise, as `namespace/name`, if no node can be removed only because of those. */
   readonly undecided?: readonly string[] | undefined;
   /** How many nodes the pool had in the rehearsal, without the drained ones. */
   readonly ofNodes: number;
   readonly limit: RemovalLimit;
-  /** These options direct a command to the pool's cluster. */
+  /**
+   * Printed kubectl commands take `kubectlFlags` to reach the pool's cluster. Printed evictrank commands also
+   * repeat the settings in `ownFlags`.
+   */
   readonly kubectlFlags?: readonly string[];
   readonly ownFlags?: readonly string[];
 }
 
-/** What gives a pool without a spare node room for a failure. */
+/** The step that would let a pool without a spare node survive the failure of a node. */
 export type FailureRemedy =
   | { readonly kind: 'plan' | 'repair' | 'other_pools' | 'uncordon' | 'add_node' | 'add_nodes' }
   /** The large raises of these workloads would make lower requests safe. Each name has its namespace. */
   | { readonly kind: 'decide'; readonly names: readonly string[] }
-  /** Without flags, these requests are set elsewhere. */
+  /**
+   * `flags` are the options with which the review lowers the requests. If there are none, the requests are
+   * set where no patch reaches them.
+   */
   | { readonly kind: 'lower_requests'; readonly flags: readonly string[] };
 
 export interface FullNode {
@@ -240,11 +266,17 @@ export interface PoolCapacity extends Capacity, LargestChanges {
   readonly nodeNames?: readonly string[] | undefined;
   /** The cordoned nodes of a fixed pool that have no pod left to move. */
   readonly drainedNodes?: readonly string[];
-  /** True if its nodes run the control plane in static pods. That of k3s is a system service. */
+  /**
+   * True if its nodes run the control plane in static pods. On k3s, the control plane is a system service
+   * instead.
+   */
   readonly hasStaticControlPlane?: boolean;
   readonly failureRemedy?: FailureRemedy | undefined;
   readonly hasHeldRaises?: boolean;
-  /** The lowest size of a pool that scales, if it mostly idled there. */
+  /**
+   * The lowest node count of an autoscaled pool, if it spent most of the window at that count with nodes to
+   * spare.
+   */
   readonly idleMinimum?: number | undefined;
   /** True if it is a single node that stayed nearly empty throughout the window. */
   readonly isOversized?: boolean;

@@ -29,7 +29,7 @@ export interface HourlyPeaks {
 /** A share over the request that counts only while the excess continues. See explain/sizing/lasting-excess.ts. */
 export interface LastingShare {
   readonly ratio: number;
-  /** The ratio's highest value in the last day, for which an alert may still be held. */
+  /** The highest value of `ratio` in the last day. An alert that it raised may still be firing. */
   readonly heldRatio: number;
   /** True if `ratio` covers only the last hours, because their excess is large. */
   readonly isLarge?: true;
@@ -39,9 +39,11 @@ export interface LastingShare {
 
 /** How long a workload has been over its request. */
 export interface Excess {
-  /** The share that counts a whole hour for each hourly peak over the request. */
+  /** The share of hours whose peak exceeded the request, however briefly. */
   readonly byHours: LastingShare;
-  /** The share of time, which is undefined until the time within those hours is measured. */
+  /**
+   * The share of time over the request. It is undefined until the samples within those hours have been read.
+   */
   readonly byTime?: LastingShare | undefined;
   /** True if the samples within those hours are known to be unavailable. Only then may `byHours` replace `byTime`. */
   readonly lacksSamples?: boolean | undefined;
@@ -65,7 +67,7 @@ export interface LeakTrend {
   readonly resets: number;
 }
 
-/** A peak that sets no request. See explain/sizing/rare-peak.ts. */
+/** A peak that is so rare that the recommended request does not cover it. See explain/sizing/rare-peak.ts. */
 export interface RarePeak {
   /** The hour in which each of its one or two episodes peaked. */
   readonly peakHours: readonly number[];
@@ -79,7 +81,7 @@ export interface RarePeak {
   readonly fitsLimit?: boolean | undefined;
 }
 
-/** A week without the hours around its highest peak. */
+/** A workload's peak and request if the hours around its highest peak are left out of the window. */
 export interface OtherDays {
   /** The hour of the peak that is left out. */
   readonly peakHour: number;
@@ -90,10 +92,13 @@ export interface OtherDays {
 
 /** A peak that most of a workload's running pods stayed far below. See explain/sizing/pod-peaks.ts. */
 export interface FewPods {
-  /** So many of its `pods` came near the peak. */
+  /** How many of the running pods came near the peak. `pods` counts all that were compared. */
   readonly highPods: number;
   readonly pods: number;
-  /** The highest peak among those, and among the others. */
+  /**
+   * `peakBytes` is the highest peak of the pods that came near it, and `otherPeakBytes` is that of the other
+   * pods.
+   */
   readonly peakBytes: number;
   readonly otherPeakBytes: number;
 }
@@ -210,7 +215,10 @@ export interface PlanEntry {
   readonly status: PlanStatus;
   /** What is left for a person to do or to know. Only a ready workload may have none. */
   readonly note: string | undefined;
-  /** Where to set the amount. It is set next to a question, or if the note says nothing else but that amount. */
+  /**
+   * Says where to set the request. The plan fills it if `note` asks the owner for a decision, or gives only
+   * the amount and that place.
+   */
   readonly placeNote?: string | undefined;
   /** After a rare peak, these are the status and note of the change for the ordinary days. */
   readonly ordinary?: Pick<PlanEntry, 'status' | 'note' | 'placeNote'>;
@@ -230,25 +238,39 @@ export interface PlanEntry {
   readonly heldRaiseNote?: string;
   /** Each note says what the rollout needs, so that the new pods start. */
   readonly rolloutNotes?: readonly string[];
-  /** Each note names something that could undo the patch. Only a snapshot's plan has them. */
+  /**
+   * The cautions for the patch, such as its downtime or what could undo it. Only a snapshot's plan has them.
+   */
   readonly reachNotes?: readonly string[];
   /** The higher request of one pod, if it must be set by hand. */
   readonly raiseByHandBytes?: number;
   /** The request of one pod if its owner agrees to a large raise. */
   readonly largeRaiseBytes?: number;
-  /** Set if only this undecided large raise, or others too, keep the cut of a neighbor from being safe. */
+  /**
+   * Set if another workload's cut becomes safe once this undecided large raise is made, alone or with other
+   * raises.
+   */
   readonly isRaiseAwaited?: true;
-  /** The lower request of one pod that is safe once those raises are made. */
+  /**
+   * The lower request of one pod that becomes safe once the undecided large raises of other workloads are
+   * made.
+   */
   readonly awaitingCutBytes?: number;
-  /** A lower request that the patch doesn't reach. It needs this flag, or else a change by hand. */
+  /**
+   * A lower request that the patch doesn't set. The review sets it with `flag`. If there is no flag, a person
+   * must set it by hand.
+   */
   readonly furtherCut?: { readonly requestBytes: number; readonly flag?: string };
-  /** The flag with which the review tries a cut that a limit of the same amount holds back. Only a snapshot's plan has it. */
+  /**
+   * The flag that lets the review try a cut that also needs a lower limit, because the limit equals the
+   * request. Only a snapshot's plan has it.
+   */
   readonly limitFlag?: string;
   /** True if `--raise-limits` would raise the limit that its peak is near. Only a snapshot's plan has it. */
   readonly canRaiseLimit?: true;
   /** The workload's cut is safe only together with the raise of another workload, so no alert asks its team for it. */
   readonly needsOtherRaise?: true;
-  /** The workload gets an amount only with this flag of the review. */
+  /** The review recommends a request for this workload only if it is run with this flag. */
   readonly sizingFlag?: string;
   /** Views for people show this fix instead of the patch, which would keep the limit that kills the pods. */
   readonly killFix?: KillFix;

@@ -136,12 +136,14 @@ export function* reviewInSteps(
     isMixed ? { ...one, isDoubted: true } : one,
   );
   const exceptionOf = exceptionLookup(exceptions);
+  const target = { kubectlFlags: snapshot.kubectlFlags ?? [], ownFlags: snapshot.ownFlags ?? [] };
   const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {
     // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
+      target,
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, capacityOf),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
@@ -150,6 +152,7 @@ export function* reviewInSteps(
       summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canBeKilled = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return extend(sized, {
+      target,
       alternatives: alternativesOf(sized, facts, settings),
       withRaisedLimits: withRaisedLimits(sized, facts, settings),
       smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),

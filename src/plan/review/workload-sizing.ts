@@ -4,6 +4,7 @@ import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
+import { kubectl, needsOptions, type Target } from '../../explain/advice/remedies/commands.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing/gate.ts';
 import { noWorkloadHistory } from '../../explain/sizing/history.ts';
@@ -88,6 +89,8 @@ export interface SizedWorkload extends SummarizedWorkload {
   readonly revisions?: RevisionNotes | undefined;
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly hours: readonly number[] | undefined;
+  /** The cluster that was reviewed, for the command in the workload's question. */
+  readonly target?: Target;
 }
 
 export function sizeWorkload(
@@ -242,5 +245,7 @@ const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 
 export function questionAbout(workload: SizedWorkload): OwnerQuestion | undefined {
   if (!workload.largeRaise && !workload.rarePeak) return undefined;
   const { requestBytes: recommendedRequestBytes, abstention } = workload.recommendation;
-  return ownerQuestion({ ...workload, recommendedRequestBytes, abstention }, { margin: workload.margin });
+  const { margin, target = {} } = workload;
+  const commandOf = needsOptions(target) ? (words: readonly string[]) => kubectl(words, target) : undefined;
+  return ownerQuestion({ ...workload, recommendedRequestBytes, abstention }, { margin, commandOf });
 }

@@ -444,8 +444,8 @@ async function output(...args: string[]): Promise<string> {
 }
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
-  const question =
-    'on most days, it peaks about as high; if it needs that much, request 12032Mi (see evictrank review apps/leak-and-rollouts --include-large); if not, set a limit against a leak or a runaway';
+  const check = `kubectl evictrank review apps/leak-and-rollouts --include-large --prometheus.url=${prometheus.url}`;
+  const question = `on most days, it peaks about as high; if it needs that much, request 12032Mi (see ${check}); if not, set a limit against a leak or a runaway`;
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });

@@ -50,6 +50,11 @@ export const cautions = {
 export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags' | 'sourceKind'> &
   Partial<Pick<Snapshot, 'workloads' | 'storeLagSeconds'>>;
 
+/** Whether commands need options, such as `--context`, to reach the target. */
+export function needsOptions({ kubectlFlags = [], ownFlags = [] }: Target): boolean {
+  return kubectlFlags.length + ownFlags.length > 0;
+}
+
 /** A review of containers and their patches needs a Prometheus. */
 export function canReview({ sourceKind, ownFlags = [] }: Target): boolean {
   if (ownFlags.includes('--prometheus.service=none') && sourceKind !== 'prometheus') return false;

@@ -1,7 +1,7 @@
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { type LargeRaise, largeRaiseFlag } from '../../sizing/large-raise.ts';
 import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
-import { type Action, canReview, kubectl, type Target } from './commands.ts';
+import { type Action, canReview, kubectl, needsOptions, type Target } from './commands.ts';
 
 /** Roles and groups add a few characters to the names that Kubernetes allows. */
 const workloadName = /^[a-z\d][\w.:=+-]*$/i;
@@ -46,8 +46,8 @@ export function largeRaiseCommand(
  * Turns a note of the plan into a sentence. If the target has options, the sentence names only the flag instead of a whole
  * command, because that command would lack those options.
  */
-export function noteFor(note: string, { kubectlFlags = [], ownFlags = [] }: Target): string {
-  if (kubectlFlags.length + ownFlags.length === 0) return noteSentence(note);
+export function noteFor(note: string, target: Target): string {
+  if (!needsOptions(target)) return noteSentence(note);
   return noteSentence(note.replace(new RegExp(`^${flagNotePattern}$`), '$1: the review needs $2'));
 }
 

@@ -46,7 +46,7 @@ export function nearLimitText({ limitPeak, isNearLimit }: LimitFacts): string | 
   if (limitPeak === undefined || !isNearLimit) return undefined;
   const { container, peakBytes, limitBytes } = limitPeak;
   const subject = container === undefined ? 'Its peak' : `The peak of container ${container}`;
-  return `${subject} is ${percentText(Math.min(1, peakBytes / limitBytes))} of its limit of ${formatAmount(limitBytes)}.`;
+  return `${subject} is ${percentText(peakBytes / limitBytes)} of its limit of ${formatAmount(limitBytes)}.`;
 }
 
 /** Adds the flag that raises that limit, unless the plan's note names it already. */

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec } from '../../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../../demo/cluster/units.ts';
-import { nearLimitAdvice } from '../../../src/explain/sizing/limit-peak.ts';
+import { nearLimitAdvice, nearLimitText } from '../../../src/explain/sizing/limit-peak.ts';
 import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { ago, deployed, nowMs } from '../../rank/ledger/world.ts';
 import { startSession } from '../../show/cli/session.ts';
@@ -81,4 +81,9 @@ test('the screen names the flag only if the review then raises the limit', async
   expect(await raisesLimit('near')).toBe(true);
   expect(await run('shop/flat')).not.toContain('--raise-limits');
   expect(await raisesLimit('flat')).toBe(false);
+});
+
+test('a peak from before the limit was lowered keeps its true share', () => {
+  const limitPeak = { container: undefined, peakBytes: mi(2700), limitBytes: mi(2500) };
+  expect(nearLimitText({ limitPeak, isNearLimit: true })).toBe('Its peak is 108% of its limit of 2500Mi.');
 });

@@ -27,6 +27,8 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
   ];
 }
 
+const unknownFiller: Cause = { ...unknownCause, sentence: 'What filled the node is unknown.' };
+
 const isDueToNode = ({ cause, node, kill = {} }: PodEnd): boolean =>
   cause === 'oom_killed' && node !== undefined && killCause(kill) === 'node';
 
@@ -44,7 +46,7 @@ export function outOfMemoryDangers({ recentEnds = [], evaluatedAtMs }: WatchedSn
       kind: 'oom_killed',
       ...afterTheFact(ends),
       ...doing('ran out of memory'),
-      cause: sentence ? { type: 'node', name: killCauseNames.node, pod, sentence } : unknownCause,
+      cause: sentence ? { type: 'node', name: killCauseNames.node, pod, sentence } : unknownFiller,
     };
   });
 }

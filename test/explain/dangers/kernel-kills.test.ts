@@ -78,6 +78,7 @@ describe('after an OOM kill', () => {
     const snapshot = { ...calm, recentEnds: [killed('x', 10, ofNode)] };
     const { screen, overview, nodes, metrics, api } = viewsOf(snapshot, 'x');
     expect(screen).toMatch(/^KILLED RECENTLY: x ran out of memory\..* killed jobs\/worker when 10 min ago/);
+    expect(screen).toContain('What filled the node is unknown.');
     expect(screen).not.toContain('OOM-killed');
     expect(overview).toContain('The kernel killed container app on x. The node ran out of memory');
     expect(nodes).toContain('In the last hour, x ran out of memory.');

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { hourMs, minuteMs } from '../../../demo/cluster/units.ts';
 import { askHostPeak } from '../../../src/rank/inputs/incidents/host-usage.ts';
 import { createKillNodeFinder } from '../../../src/rank/inputs/incidents/kill-nodes.ts';
+import { nodeQueries } from '../../../src/rank/inputs/incidents/node-hour.ts';
 import { narrow } from '../../../src/rank/inputs/queries/scope.ts';
 import { findScrapedKills } from '../../../src/sources/incidents/series-kills.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
@@ -104,4 +105,12 @@ it("finds a node's exporter by its host name, its address or its label", async (
   const question = { client: clientFor(prometheus.url), scope: plainScope, timeMs: nowMs };
   const peaks = [...Object.keys(hosts), 'calm-1'].map((node) => askHostPeak(node, '3m', question));
   expect(await Promise.all(peaks)).toEqual([3, 6, 9, undefined]);
+});
+
+it("finds a node's usage by its IPv6 address", async () => {
+  const question = { client: clientFor(prometheus.url), scope: plainScope, timeMs: nowMs };
+  const queriesOf = await nodeQueries({ name: 'v6', cluster: undefined }, question);
+  const query = queriesOf('node_working_set').join(' or ');
+  const { rows } = await question.client.instant({ id: 'usage', query, timeMs: nowMs });
+  expect(rows.map(({ value }) => value)).toEqual([6]);
 });

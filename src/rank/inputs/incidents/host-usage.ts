@@ -1,8 +1,8 @@
 /** The usage of one node from node-exporter, for collectors that drop the root cgroup. */
-import { groupBy, labelMatcher, maxBy, oneOf, quoteRegex } from '../../../base/prometheus/promql.ts';
+import { groupBy, maxBy, oneOf } from '../../../base/prometheus/promql.ts';
 import { workingSetFromMeminfo } from '../catalogue/node-inputs.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
-import { onKubelets, shortHostName } from '../queries/host-name.ts';
+import { atHosts, onKubelets, shortHostName } from '../queries/host-name.ts';
 import { narrow, series } from '../queries/scope.ts';
 
 /**
@@ -23,8 +23,7 @@ export async function askHostPeak(
     groupBy(['instance'], series(scope, 'node_uname_info', onKubelets('nodename', [node]))),
   ]);
   const hosts = [node, shortHostName(node), ...addresses.flatMap(({ labels }) => Object.values(labels))];
-  const atAddress = labelMatcher('instance', '=~', `\\[?(${hosts.map(quoteRegex).join('|')})\\]?(:[^:]+)?`);
   const peakOf = (matcher: string): string =>
     maxBy([], `max_over_time((${workingSetFromMeminfo(narrow(scope, [matcher]))})[${range}:5s])`);
-  return (await ask([onKubelets(cadvisor.node, [node]), atAddress].map(peakOf)))[0]?.value;
+  return (await ask([onKubelets(cadvisor.node, [node]), atHosts(hosts)].map(peakOf)))[0]?.value;
 }

@@ -8,13 +8,12 @@ import {
   maxBy,
   oneOf,
   overRange,
-  quoteRegex,
 } from '../../../base/prometheus/promql.ts';
 import { rangeUntil, type Steps } from '../../../base/prometheus/range-until.ts';
 import { inputCatalogue } from '../catalogue/catalogue.ts';
 import { nodeInputs } from '../catalogue/node-inputs.ts';
 import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
-import { onKubelets } from '../queries/host-name.ts';
+import { atHosts, onKubelets } from '../queries/host-name.ts';
 import {
   askOfEach,
   type CreatedPod,
@@ -67,9 +66,9 @@ export async function nodeQueries(
   const info = series(scope, 'kube_node_info', labelMatcher(scope.labels.ksm.node, '=', node));
   const addresses = await askSamples('node_hour', groupBy(['internal_ip'], info), question);
   // Series have either the node's name or its address.
-  const instances = [node, ...valuesOf(addresses, 'internal_ip').filter(Boolean)].map(quoteRegex).join('|');
+  const hosts = [node, ...valuesOf(addresses, 'internal_ip').filter(Boolean)];
   const byName = narrow(scope, [onKubelets(scope.labels.cadvisor.node, [node])]);
-  const byInstance = narrow(scope, [labelMatcher('instance', '=~', `(?:${instances})(?::[0-9]+)?`)]);
+  const byInstance = narrow(scope, [atHosts(hosts)]);
   return (id) => inputCatalogue[id].sources.map(({ query }) => `(${query(byName)} or ${query(byInstance)})`);
 }
 

@@ -72,6 +72,13 @@ describe('35 MiB before an eviction for nodefs', () => {
     );
   });
 
+  it('prints one word for each name', async () => {
+    const renamed = files('near', (objects) =>
+      Object.assign(objects, JSON.parse(JSON.stringify(objects).replaceAll('"innocent"', '"a --all"'))),
+    );
+    expect(await text('pods', '--signal=disk', '-oname', ...renamed)).toMatch(/^pod\/a\uFFFD--all\n/);
+  });
+
   it.each([
     ['35Mi', []],
     ['60Mi', ['innocent', 'disk-emptydir']],

@@ -9,7 +9,7 @@ import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PlaceRow } from '../../answers/signals/disk-and-pids.ts';
 import type { SignalSimulation } from '../../answers/signals/signal-simulation.ts';
-import { type Answer, csvText, dataFormats } from '../terminal/output.ts';
+import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { type Column, sizeCell, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
 import type { Selection } from './selection.ts';
@@ -41,7 +41,11 @@ export function placeFormats(pods: readonly PlaceRow[], nearLimits: readonly Lim
   return {
     table: (layout) =>
       [...table(columns, pods, layout), ...nearLimitLines(nearLimits, layout), ''].join('\n'),
-    name: () => pods.map(({ pod }) => `pod/${pod}\n`).join(''),
+    name: () =>
+      nameLines(
+        'pod',
+        pods.map(({ pod }) => pod),
+      ),
     ...dataFormats({ pods, nearLimits }),
     csv: () => csvOf(pods),
   };

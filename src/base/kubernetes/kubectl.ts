@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { inScratchFolder, withCleanup } from '../foundation/scratch-folder.ts';
+import { sentences } from '../foundation/words.ts';
 import { apiOver, type KubernetesApi, KubernetesApiError } from './api.ts';
 
 /** The effect of each missing permission. */
@@ -106,7 +107,8 @@ function apiOfProxy(socketPath: string, timeoutMs: number): KubernetesApi {
       if (why.includes('dial tcp 127.0.0.1:8080'))
         return 'kubectl found no kubeconfig; set --kubeconfig, or pass --prometheus.url';
       if (status === 401) return 'log in again, for example with kubectl get nodes';
-      return status === 403 ? `you need permission to ${permission}; ${uses[permission]}` : undefined;
+      if (status !== 403) return undefined;
+      return sentences(`you need permission to ${permission}`, uses[permission]).join('; ');
     },
     open: async (path, signal) => request({ socketPath, path, signal }),
   });

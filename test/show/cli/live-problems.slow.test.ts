@@ -181,6 +181,14 @@ describe('a cluster with problems', () => {
     expect(shown.join('')).toContain('To sign in, open https://login.example\n');
   });
 
+  it('names a missing permission whose effect is not described', async () => {
+    const { kubeconfig } = await startRecordedApi(session, (response) => sendJson(response, {}, 403));
+    await withKubectl({ flags: [`--kubeconfig=${kubeconfig}`], environment, show() {} }, async (api) => {
+      const remedy = 'you need permission to list persistentvolumes';
+      await expect(api('/api/v1/persistentvolumes')).rejects.toMatchObject({ remedy });
+    });
+  });
+
   it('is watched despite a temporary error', async () => {
     let looks = 0;
     const { kubeconfig } = await startRecordedApi(session, (response, request, count) => {

@@ -78,7 +78,7 @@ export const nodeRules: readonly WireRule[] = [
     rows: perNode((node) => [[exporterOf(node), 0]]),
   },
   {
-    matches: /changes\(kube_node_status_condition/,
+    matches: /(?:changes|stddev_over_time)\(kube_node_status_condition/,
     rows: perNode(({ name }, i) => (isFull(i) ? [[{ node: name }, 2]] : [])),
   },
   {

@@ -18,7 +18,7 @@ export interface NodeUsage {
   readonly podsWorkingSetBytes?: number | undefined;
   /** A node may return under its name with another size. */
   readonly capacityBytes?: number | undefined;
-  /** How often MemoryPressure began or ended. It also shows a shortage between two scrapes. */
+  /** Above 0 if MemoryPressure began or ended. It also shows a shortage between two scrapes. */
   readonly pressureChanges?: number | undefined;
 }
 

@@ -38,7 +38,8 @@ export function nodeUsageQueries(scope: QueryScope, rangeMs?: number): Partial<R
     podsWorkingSetBytes: byNode(cadvisor, [highest(cgroups, `id=~"${podsCgroups}"`)]),
     ...(range !== undefined && {
       capacityBytes: byNode(ksm, [highest('kube_node_status_capacity', 'resource="memory"')]),
-      pressureChanges: byNode(ksm, [], `changes(${pressure}[${range}]) > 0`),
+      // `changes` would mark every new node, because VictoriaMetrics counts the first sample of a series as a change.
+      pressureChanges: byNode(ksm, [], `ceil(stddev_over_time(${pressure}[${range}])) > 0`),
     }),
   };
 }

@@ -82,7 +82,7 @@ async function ask(
   };
   const isOfKills = (id: string): boolean => id.startsWith('oom_kill');
   const isOfWindow = (id: string): boolean => /_peak$|^pod_specs$|^owner_history$/.test(id);
-  const ledger = createLedgerReader({ client, scope, windowMs, isKept: true });
+  const ledger = createLedgerReader({ client, scope, windowMs, isLongLived: true });
   const refreshAt = async (timeMs: number): Promise<Snapshot> => {
     const snapshot = await refreshOnce(
       {

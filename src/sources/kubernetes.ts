@@ -14,7 +14,7 @@ import { type History, noHistory } from '../explain/sizing/history.ts';
 import { withEligibleRoom } from '../plan/placement/eligible-room.ts';
 import { buildSnapshot } from '../plan/review/sized-snapshot.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
-import { ownerText, workloadText } from '../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../rank/cluster/workloads/workload.ts';
 import { snapshotSettings } from '../rank/ranking/build-snapshot.ts';
 import {
   type LiveSource,
@@ -22,7 +22,7 @@ import {
   type Needs,
   type SourceContext,
   SourceError,
-  type SourceOfNow,
+  type SourceWithoutHistory,
 } from './source.ts';
 
 /** The objects of a running cluster, with the thresholds of its kubelets. */
@@ -87,7 +87,7 @@ function subjectOf(name: string): string {
  * @throws SourceError if there is no data to rank pods by.
  */
 export function joinObjects(
-  { kind, config }: SourceOfNow,
+  { kind, config }: SourceWithoutHistory,
   objects: ClusterObjects & { readonly kubelets?: KubeletThresholds },
   evaluatedAtMs: number,
 ): LoadOutcome {
@@ -110,17 +110,19 @@ export function joinObjects(
   // In a running cluster, pods start and end between two answers.
   const notes = kind === 'live' ? failures : [...failures, ...joinNotes(kubernetes)];
   const objectsOfPods = [...kubernetes.resources.values()].flat();
-  const limits = new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), memoryLimit(object.spec)]));
+  const limits = new Map(
+    objectsOfPods.map(({ pod, object }) => [ownerKeyText(pod), memoryLimit(object.spec)]),
+  );
   const history: History = {
     ...noHistory,
-    ofWorkload: (one) => ({ facts: { limitBytes: limits.get(workloadText(one)) } }),
+    ofWorkload: (one) => ({ facts: { limitBytes: limits.get(workloadKeyText(one)) } }),
   };
   const ranked = buildSnapshot(
     { cluster: kubernetes.cluster, history, inputs: [], kubelets },
     { ...snapshotSettings(config), hasClusterLabel: false },
   );
   const snapshot = withEligibleRoom(ranked, {
-    rules: new Map(objectsOfPods.map(({ pod, object }) => [ownerText(pod), object.rules])),
+    rules: new Map(objectsOfPods.map(({ pod, object }) => [ownerKeyText(pod), object.rules])),
     labelsOf: (node) => kubernetes.nodeObjects.get(node)?.scheduling.labels,
   });
   const namespaceObjects = {

@@ -9,7 +9,7 @@ import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { compareText } from '../../src/base/foundation/text.ts';
 import { isDanger } from '../../src/rank/ranking/worst-signal.ts';
-import { nodeDanger } from '../../src/show/answers/signals/nearest-threat.ts';
+import { nearestDangerOf } from '../../src/show/answers/signals/nearest-threat.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
@@ -728,7 +728,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     const rows = await rowsOf('cluster.json', 'Nodes');
     const firstRows = await rowsOf('cluster.json', 'First in line on each node');
     for (const ranked of store.snapshot.nodes) {
-      if (isDanger(nodeDanger(ranked).state)) continue;
+      if (isDanger(nearestDangerOf(ranked).state)) continue;
       const { node, complete, pods, podCounts } = ranked;
       const row = rows.find(({ Node }) => Node === node.name);
       const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);

@@ -14,7 +14,7 @@ interface Waiting<Query, Row> {
 }
 
 /** Joins the queries that are sent in the same turn of the event loop. Use it only for queries with small answers. */
-export function together(client: PrometheusClient): PrometheusClient {
+export function joiningSameQueries(client: PrometheusClient): PrometheusClient {
   return {
     instant: joining((query: InstantQuery) => client.instant(query)),
     range: joining((query: RangeQuery) => client.range(query)),
@@ -22,11 +22,11 @@ export function together(client: PrometheusClient): PrometheusClient {
 }
 
 /**
- * Like `together`, but also joins instant queries with different ids, so they succeed or fail together. The signals of single
+ * Like `joiningSameQueries`, but also joins instant queries with different ids, so they succeed or fail together. The signals of single
  * queries are dropped, so only closing `client` cancels them.
  */
-export function inRounds(client: PrometheusClient): PrometheusClient {
-  const joined = together(client);
+export function joiningAllQueries(client: PrometheusClient): PrometheusClient {
+  const joined = joiningSameQueries(client);
   return {
     instant: ({ query, timeMs, isHistory = false }) =>
       joined.instant({ id: 'joined', query, timeMs, isHistory }),

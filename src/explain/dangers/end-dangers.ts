@@ -6,7 +6,7 @@ import { killCause } from '../../base/kubelet/kill-cause.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { killCauseNames, killSentence } from '../advice/words/kill-wording.ts';
 import { endedFor } from '../incidents/ended-for.ts';
 import { isEviction, momentOf, newestFirst, type PodEnd } from '../incidents/pod-end.ts';
@@ -19,7 +19,7 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
   const evictions = groupBy(recent.filter(isEviction), ({ cluster, node }) => joinKey(cluster, node));
   const kills = groupBy(
     recent.filter(({ cause }) => cause === 'oom_killed'),
-    (end) => workloadText(workloadOf(end)),
+    (end) => workloadKeyText(workloadOf(end)),
   );
   return [
     ...[...evictions.values()].map(evictedDanger),

@@ -6,7 +6,7 @@
 import { type KillCause, killCause } from '../../base/kubelet/kill-cause.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PodEnd } from '../incidents/pod-end.ts';
 import { recentMs } from './danger.ts';
 import { workloadOf } from './end-dangers.ts';
@@ -51,7 +51,7 @@ const keptMs = 25 * 3_600_000;
 export function countKills(before: KillCounts, kills: readonly PodEnd[], nowMs: number): KillCounts {
   const { startMs = nowMs } = before;
   const keyOf = ({ workload, container }: Pick<KillCount, 'workload' | 'container'>): string =>
-    joinKey(workloadText(workload), container);
+    joinKey(workloadKeyText(workload), container);
   const kept = before.counts.filter(({ killedAtMs }) => killedAtMs > nowMs - keptMs);
   const counts = new Map(kept.map((one) => [keyOf(one), { ...one, lastHour: noKills }]));
   const counted = new Map([...before.counted].filter(([, atMs]) => atMs > nowMs - 2 * recentMs));

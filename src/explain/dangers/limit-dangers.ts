@@ -4,7 +4,7 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { heldOf } from '../../rank/cluster/pods/memory-limits.ts';
-import { ownerText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { FoundPod, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { judgePods } from '../advice/threats/judge-pod.ts';
 import {
@@ -31,7 +31,9 @@ export function limitDangers(nodes: readonly RankedNode[]): readonly Danger[] {
       for (const threat of threats) if (isLimit(threat.cause)) pods.push({ found: { node, ranked }, threat });
   }
   pods.sort((a, b) => nearestFirst(a.threat, b.threat));
-  const replicas = groupBy(pods, ({ found, threat }) => joinKey(threat.cause, ownerText(found.ranked.pod)));
+  const replicas = groupBy(pods, ({ found, threat }) =>
+    joinKey(threat.cause, ownerKeyText(found.ranked.pod)),
+  );
   return [...replicas.values()].map((same) => {
     const { found, threat } = same[0] as PodAtLimit;
     return { ...limitDanger(found, threat), hit: same.map((one) => one.found.ranked.pod) };

@@ -7,7 +7,7 @@ import { compareValues } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { trendOf } from '../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -89,7 +89,7 @@ export function afterKill(danger: Danger, ends: Danger['ends']): Danger {
 }
 
 function subjectKey({ cluster, node, workload }: Danger): string {
-  return workload === undefined ? joinKey(cluster, node) : workloadText(workload);
+  return workload === undefined ? joinKey(cluster, node) : workloadKeyText(workload);
 }
 
 function soonestFirst(a: Danger, b: Danger): number {

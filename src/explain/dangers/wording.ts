@@ -3,7 +3,7 @@
 import { count, enumerate } from '../../base/foundation/words.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Danger, DangerTime, HitPod } from './danger.ts';
 import { lastEndMs } from './end-dangers.ts';
@@ -45,9 +45,9 @@ export function stakeLookup({ workloads }: Snapshot): (danger: Danger) => string
     if (first?.workload === undefined) return '';
     if (first.workload.kind === 'Pod') return 'which no controller replaces';
     single ??= new Set(
-      workloads.flatMap(({ workload, replicas }) => (replicas === 1 ? workloadText(workload) : [])),
+      workloads.flatMap(({ workload, replicas }) => (replicas === 1 ? workloadKeyText(workload) : [])),
     );
-    const isAlone = single.has(workloadText({ cluster, namespace: first.namespace, ...first.workload }));
+    const isAlone = single.has(workloadKeyText({ cluster, namespace: first.namespace, ...first.workload }));
     return isAlone ? 'its only replica' : '';
   };
 }

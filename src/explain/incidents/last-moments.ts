@@ -3,7 +3,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
 import type { PodIdentity } from '../../rank/cluster/pods/pod-identity.ts';
-import { ownerText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { CloseSamples, UsageSample } from '../../rank/inputs/incidents/close-samples.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';
@@ -152,7 +152,7 @@ function isPredecessor(pod: PodIdentity, { eviction, evictions }: LastMoments): 
   const earlier = evictions.find((one) => mayBeSamePod(one, pod));
   return (
     earlier !== undefined &&
-    ownerText(earlier) === ownerText(eviction) &&
+    ownerKeyText(earlier) === ownerKeyText(eviction) &&
     earlier.afterMs <= (eviction.createdAtMs ?? 0)
   );
 }

@@ -3,7 +3,7 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { History } from '../sizing/history.ts';
 import type { PodEnd } from './pod-end.ts';
 
@@ -26,7 +26,7 @@ export function killsByOwner(
     const key = { cluster, namespace, ...workload };
     return countedOwnerOf(key, familyOf?.(key));
   });
-  return [...groupBy(owners, workloadText).values()].flatMap((same) =>
+  return [...groupBy(owners, workloadKeyText).values()].flatMap((same) =>
     same.slice(0, 1).map((owner) => ({ owner, count: same.length })),
   );
 }

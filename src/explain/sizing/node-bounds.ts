@@ -9,7 +9,7 @@ import type { Node } from '../../rank/cluster/nodes/cluster.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { largestNodeForPodBytes } from '../../rank/cluster/pools/node-supply.ts';
 import { isMadeForPod } from '../../rank/cluster/pools/pools.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { GateFacts } from './gate.ts';
 
 export type NodeBounds = Pick<GateFacts, 'largestNodeBytes' | 'nodeRoomBytes'>;
@@ -95,14 +95,15 @@ function inCluster(
   for (const { pods, roomBytes } of sized) {
     for (const { pod } of pods) {
       if (!isDaemon(pod)) continue;
-      const key = ownerText(pod);
+      const key = ownerKeyText(pod);
       daemonRooms.set(key, Math.min(roomBytes + (pod.requestBytes ?? 0), daemonRooms.get(key) ?? Infinity));
     }
   }
   const roomOf = toleratedRoomLookup(sized);
   const passingBytes = passingRoomBytes(nodes, isScaledToZero);
   return (workload) => {
-    const daemonBytes = workload.kind === 'DaemonSet' ? daemonRooms.get(workloadText(workload)) : undefined;
+    const daemonBytes =
+      workload.kind === 'DaemonSet' ? daemonRooms.get(workloadKeyText(workload)) : undefined;
     return {
       largestNodeBytes,
       nodeRoomBytes: ifKnown(daemonBytes ?? Math.max(roomOf(workload), passingBytes)),
@@ -132,13 +133,13 @@ function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKe
   const tolerated = new Map<string, readonly string[]>();
   for (const { pods, taints } of nodes) {
     for (const { pod } of pods) {
-      const key = ownerText(pod);
+      const key = ownerKeyText(pod);
       const known = valueAt(tolerated, key, () => taints);
       if (taints.some((taint) => !known.includes(taint))) tolerated.set(key, [...known, ...taints]);
     }
   }
   return (workload) => {
-    const tolerations = tolerated.get(workloadText(workload));
+    const tolerations = tolerated.get(workloadKeyText(workload));
     // The tolerations of a workload without pods are unknown, so it gets the largest room of any node.
     return (
       (tolerations && pools.find(({ taints }) => taints.every((one) => tolerations.includes(one))))

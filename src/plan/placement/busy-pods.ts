@@ -4,7 +4,7 @@
  */
 
 import { sortBy } from '../../base/foundation/sort.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import {
   type Amounts,
@@ -76,7 +76,7 @@ export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose)
 function jobsOf(scaledToZero: readonly ScaledToZeroWorkload[], runs: readonly ModelPod[]): readonly Job[] {
   const jobs = [
     ...scaledToZero.map(({ workload, requestBytes = 0, peakBytes = 0 }) => ({
-      key: workloadText(workload),
+      key: workloadKeyText(workload),
       requestBytes,
       peakBytes,
     })),

@@ -1,14 +1,14 @@
 import { extend } from '../../base/foundation/objects.ts';
 import type { LabelMap, SchedulingRules } from '../../base/kubernetes/scheduling-rules.ts';
 import { lastingTaints, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { nodeObstacle } from './node-filters.ts';
 
 interface KnownRules {
-  /** By `workloadText`. */
+  /** By `workloadKeyText`. */
   readonly rules: ReadonlyMap<string, SchedulingRules | undefined>;
   readonly labelsOf: (node: string) => LabelMap | undefined;
 }
@@ -28,7 +28,7 @@ export function withEligibleRoom(snapshot: Snapshot, known: KnownRules): Snapsho
     }))
     .sort((a, b) => b.roomBytes - a.roomBytes || 0);
   const workloads = snapshot.workloads.map((summary): WorkloadSummary => {
-    const key = workloadText(summary.workload);
+    const key = workloadKeyText(summary.workload);
     const rules = known.rules.get(key);
     const pod = podsOf.get(key)?.[0]?.pod;
     if (rules === undefined || summary.workload.kind === 'DaemonSet') return summary;

@@ -3,7 +3,7 @@ import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import { cgroupRequest } from '../../base/kubelet/request.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
-import { ownerText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { WorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode, isReserved, taintGroups } from './node-pools.ts';
@@ -106,9 +106,9 @@ function cpuLookup(
     if (spec === undefined) continue;
     const cores = quantityToNumber(cgroupRequest(spec, 'cpu'));
     coresByPod.set(pod, cores);
-    ofWorkload.set(ownerText(pod), Math.max(cores, ofWorkload.get(ownerText(pod)) ?? 0));
+    ofWorkload.set(ownerKeyText(pod), Math.max(cores, ofWorkload.get(ownerKeyText(pod)) ?? 0));
   }
-  return (pod) => coresByPod.get(pod) ?? ofWorkload.get(ownerText(pod));
+  return (pod) => coresByPod.get(pod) ?? ofWorkload.get(ownerKeyText(pod));
 }
 
 /** What a pod requests, or what a node has left. */

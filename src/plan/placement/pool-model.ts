@@ -15,7 +15,7 @@ import { restrictionScheduling, type SchedulingFacts } from '../../rank/cluster/
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { type Constraints, unknownConstraints } from '../../rank/cluster/pools/constraints.ts';
 import { isControlPlane } from '../../rank/cluster/pools/pools.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { idleWorkloads } from '../../rank/ranking/idle-workloads.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -119,12 +119,12 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
   const { facts } = constraintsOf(snapshot, all);
   const { workloadOf, affinitiesAmong } = modelRules(all, facts);
   const peaks = new Map(
-    snapshot.workloads?.map(({ workload, peakBytes }) => [workloadText(workload), peakBytes]),
+    snapshot.workloads?.map(({ workload, peakBytes }) => [workloadKeyText(workload), peakBytes]),
   );
   const jobs = new Set(
     snapshot.workloads
       ?.filter((summary) => summary.workload.kind === 'Job' || comesInRuns(summary))
-      .map(({ workload }) => workloadText(workload)),
+      .map(({ workload }) => workloadKeyText(workload)),
   );
   const scaledToZero = idleWorkloads(snapshot).filter(({ workload }) => workload.cluster === cluster);
 

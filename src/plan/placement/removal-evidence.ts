@@ -2,7 +2,7 @@
 
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
-import { ownerTextLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
 import type { Pool } from './cluster-pools.ts';
@@ -54,7 +54,7 @@ function hasGrown(past: readonly Moment[], now: Moment): boolean {
 export function awaitsSamples({ nodes }: Pool, { workloads = [] }: PoolSnapshot): boolean {
   const late = new Set(
     workloads.flatMap(({ workload, abstention }) =>
-      abstention === 'history_late' ? workloadText(workload) : [],
+      abstention === 'history_late' ? workloadKeyText(workload) : [],
     ),
   );
   const keyOf = ownerTextLookup();

@@ -2,7 +2,7 @@
  * The review holds back a lower limit that it has doubts about, and leaves the decision to the user. If the repository declares a
  * heap that is too large for that limit, the user is told to lower the heap first.
  */
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { WorkloadReview } from '../review/review.ts';
 import type { Tools } from './edit.ts';
 import type { OpenedTree } from './files/working-tree.ts';
@@ -29,16 +29,16 @@ export async function findHeapsAboveHeldLimits(
   }: { readonly running: readonly RunningWorkload[]; readonly chosen: readonly WorkloadReview[] },
   { programs, charts, releases }: Tools,
 ): Promise<ReadonlyMap<WorkloadReview, string>> {
-  const reviews = new Map(chosen.map((one) => [workloadText(one.workload), one]));
+  const reviews = new Map(chosen.map((one) => [workloadKeyText(one.workload), one]));
   const lowered = running.map((one) => {
-    const review = reviews.get(workloadText(one.workload));
+    const review = reviews.get(workloadKeyText(one.workload));
     return { ...one, changes: review === undefined ? [] : heldChanges(review) };
   });
   if (lowered.every(({ changes }) => changes.length === 0)) return new Map();
   const state = await renderRepository(new Renderer(programs, charts), opened, releases);
   return new Map(
     [...findPlaces(lowered, state, opened.scope)].flatMap(([{ workload }, place]) => {
-      const review = reviews.get(workloadText(workload));
+      const review = reviews.get(workloadKeyText(workload));
       return review && 'heap' in place && place.heap ? [[review, place.heap] as const] : [];
     }),
   );

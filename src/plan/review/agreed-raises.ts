@@ -1,6 +1,6 @@
 /** `--include-large` is an owner's answer to the question about a large raise, so it holds only for the chosen workloads. */
 
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import type { Review } from './review.ts';
@@ -11,13 +11,13 @@ import type { Review } from './review.ts';
  */
 export function withAgreedRaises(snapshot: Snapshot, { workloads: chosen, all = chosen }: Review): Snapshot {
   const keys = new Set(
-    chosen.flatMap(({ workload, family = workload }) => [workloadText(workload), workloadText(family)]),
+    chosen.flatMap(({ workload, family = workload }) => [workloadKeyText(workload), workloadKeyText(family)]),
   );
   const asked = new Set(
-    chosen.flatMap(({ workload, largeRaise }) => (largeRaise ? workloadText(workload) : [])),
+    chosen.flatMap(({ workload, largeRaise }) => (largeRaise ? workloadKeyText(workload) : [])),
   );
   function agreed<Summary extends WorkloadSummary>(summary: Summary): Summary {
-    const key = workloadText(summary.workload);
+    const key = workloadKeyText(summary.workload);
     // A review of all workloads also agrees for those without pods that it doesn't list, because their pools keep room for them.
     const isChosen = keys.has(key) || chosen.length === all.length;
     if (!summary.isUnbounded || !isChosen) return summary;

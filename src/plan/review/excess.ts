@@ -10,7 +10,7 @@ import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { isOptedOut, teamOf } from '../../rank/cluster/workloads/teams.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
@@ -59,11 +59,11 @@ export interface JudgedWorkload extends WorkloadWithPods {
 
 /** Also judges the workloads without pods. A family is judged with the pods of its runs. */
 export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWithPods[]): JudgedWorkload[] {
-  const runsOf = groupBy(running, ({ summary: { family } }) => (family ? workloadText(family) : ''));
+  const runsOf = groupBy(running, ({ summary: { family } }) => (family ? workloadKeyText(family) : ''));
   const workloads = running.concat(
     (snapshot.scaledToZero ?? []).map((summary) => ({
       summary,
-      pods: runsOf.get(workloadText(summary.workload))?.flatMap(({ pods }) => pods) ?? [],
+      pods: runsOf.get(workloadKeyText(summary.workload))?.flatMap(({ pods }) => pods) ?? [],
     })),
   );
   const providerOf = providerLookup(snapshot.nodes.map(({ node }) => node));
@@ -79,7 +79,7 @@ export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWith
       ? {
           summary,
           pods,
-          entry: snapshot.plan?.get(workloadText(workload)),
+          entry: snapshot.plan?.get(workloadKeyText(workload)),
           ...exposureOf(pods, nodes, snapshot),
         }
       : { summary, pods };
@@ -131,7 +131,7 @@ function mayHaveBeenTight({ days, signals }: RankedNode): boolean {
 function joinSiblings(snapshot: Snapshot, over: readonly JudgedWorkload[]): void {
   const groups = groupBy(over, ({ summary: { workload, family } }) => {
     const shared = workload.kind === 'Pod' || family ? undefined : possibleFamilyOf(workload);
-    return shared ? joinKey(workloadText(shared), teamOf(snapshot, workload)) : '';
+    return shared ? joinKey(workloadKeyText(shared), teamOf(snapshot, workload)) : '';
   });
   for (const [key, siblings] of groups) {
     if (key === '') continue;

@@ -6,7 +6,7 @@ import type { ContainerSpec, PodSpec, ResourceList } from '../../base/kubelet/po
 import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
 import type { History, PodTemplate, WorkloadHistory } from '../../explain/sizing/history.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { hasNoResources } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { TemplateContainer, TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -33,7 +33,7 @@ export function buildFacts(sources: FactSources): ReviewFacts {
     | { key: string; past: WorkloadHistory; templates: ReadonlyMap<string, PodTemplate> | undefined }
     | undefined;
   function opened(workload: WorkloadKey): NonNullable<typeof open> {
-    const key = workloadText(workload);
+    const key = workloadKeyText(workload);
     if (open?.key === key) return open;
     const past = ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
     open = { key, past, templates: past.podTemplates?.() };

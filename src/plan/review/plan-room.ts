@@ -5,7 +5,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { rolloutModels } from '../placement/pool-model.ts';
 import { type RehearsedChanges, rehearseChanges, type Shortage } from '../rehearsal/changes.ts';
 import { type Changes, changesIn, type PoolModel, podsOf } from '../rehearsal/model.ts';
@@ -58,7 +58,7 @@ interface FlaggedChanges {
   readonly awaited: AwaitedRaises;
 }
 
-const keyOf = ({ review }: ReviewPatch): string => workloadText(review.workload);
+const keyOf = ({ review }: ReviewPatch): string => workloadKeyText(review.workload);
 
 export const isRaise = (change: ReviewPatch): boolean => highestBytes(change) > change.requestBytes;
 

@@ -14,7 +14,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { fitsNodes } from '../../explain/sizing/gate.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { type Decision, decisionOn } from './decision.ts';
 import { findDependentCuts } from './dependent-cuts.ts';
 import { jointStep } from './joint-changes.ts';
@@ -62,14 +62,14 @@ export function entryOf(workload: WorkloadReview, review: Review): PlanEntry | u
   return review.source === 'snapshot' ? undefined : planOf(review).get(workload)?.entry;
 }
 
-/** Returns the entries by `workloadText`. */
+/** Returns the entries by `workloadKeyText`. */
 export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
   return new Map(
     [...plan].flatMap(([{ workload }, { entry, change }]) => {
       if (entry === undefined) return [];
       const hasPatch = entry.requestBytes !== undefined;
       const kept = hasPatch ? extend(entry, { patchJson: JSON.stringify(change?.patch) }) : entry;
-      return [[workloadText(workload), kept] as const];
+      return [[workloadKeyText(workload), kept] as const];
     }),
   );
 }

@@ -12,7 +12,7 @@ import {
 import { type WorkloadPatch, workloadPatch } from '../../explain/sizing/workload-patch.ts';
 import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
@@ -41,7 +41,7 @@ export function protectionPatches(
   const podsOf = groupPods(nodes);
   return changes.map((change) => {
     const { newRequestBytes, newPriorityClass } = change;
-    const spec = busiestSpec(change, podsOf.get(workloadText(change)) ?? [], facts);
+    const spec = busiestSpec(change, podsOf.get(workloadKeyText(change)) ?? [], facts);
     const allowedBytes = Math.min(newRequestBytes ?? 0, spec === undefined ? 0 : highestRequest(spec));
     const raised = spec && raiseRequestTo(spec, allowedBytes);
     const patch = workloadPatch(change, {
@@ -64,7 +64,7 @@ export function boundsExceededByProtection(
   const raises = changes.flatMap((change): Raise[] => {
     const { cluster, namespace, kind, name, newRequestBytes } = change;
     if (newRequestBytes === undefined) return [];
-    const pods = podsOf.get(workloadText(change)) ?? [];
+    const pods = podsOf.get(workloadKeyText(change)) ?? [];
     const before = busiestSpec(change, pods, facts);
     const after = before && raiseRequestTo(before, Math.min(newRequestBytes, highestRequest(before)))?.spec;
     return [
@@ -112,7 +112,7 @@ export function nodesNeeded(
 ): NodesNeeded | undefined {
   const podsOf = groupPods(nodes);
   const workloads = changes.map((change) => ({
-    pods: podsOf.get(workloadText(change)) ?? [],
+    pods: podsOf.get(workloadKeyText(change)) ?? [],
     recommendation: { requestBytes: change.newRequestBytes },
   }));
   const estimate = estimateNodes(nodes, workloads, facts);

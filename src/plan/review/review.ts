@@ -12,7 +12,7 @@ import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { largestLike } from '../../rank/cluster/pools/node-supply.ts';
 import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { PriorityCount, Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -140,7 +140,7 @@ export function* reviewInSteps(
   const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {
     // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
-    const pods = podsOf.get(workloadText(summary.workload)) ?? [];
+    const pods = podsOf.get(workloadKeyText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
       target,
@@ -249,9 +249,9 @@ function summarizeScaledToZero(
   { scaledToZeroWorkloads, historyOf }: ReviewFacts,
 ): SummarizedWorkload[] {
   const boundsOf = nodeBoundsLookup(nodes, { isScaledToZero: true });
-  const sized = new Map(scaledToZero.map((summary) => [workloadText(summary.workload), summary]));
+  const sized = new Map(scaledToZero.map((summary) => [workloadKeyText(summary.workload), summary]));
   return scaledToZeroWorkloads.flatMap((workload): SummarizedWorkload | [] => {
-    const summary = sized.get(workloadText(workload));
+    const summary = sized.get(workloadKeyText(workload));
     if (summary?.requestBytes !== undefined) return summary;
     // A snapshot lacks a job whose runs were never sampled, but its kills still count.
     const { facts, hours = [], requestRatios, lastRequestBytes: requestBytes } = historyOf(workload);

@@ -5,7 +5,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { joinKey } from '../cluster/names/keys.ts';
 import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import type { MergedTemplate } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { isService, type Template } from './ledger.ts';
@@ -33,7 +33,7 @@ export interface ChangedRequest {
 
 /** @param stem tells the roles of an operator's pods apart. */
 export function creatorKey(creator: WorkloadKey, stem: string | undefined): string {
-  return joinKey(workloadText(creator), stem);
+  return joinKey(workloadKeyText(creator), stem);
 }
 
 function creatorOf({ spec: { cluster, namespace, creator } }: Template): WorkloadKey {

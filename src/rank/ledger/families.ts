@@ -16,7 +16,7 @@ import { looksGenerated } from '../cluster/names/generated-name.ts';
 import { withRole } from '../cluster/names/role.ts';
 import type { WorkloadKey } from '../cluster/pods/pod.ts';
 import { possibleFamilyOf } from '../cluster/workloads/run-family.ts';
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { createRowPool, type HourRow, highest, listHours, peakAt, type RowPool, raise } from './hour-rows.ts';
 import type { Template } from './ledger.ts';
 import { noteLastNode } from './ledger.ts';
@@ -76,12 +76,12 @@ export interface Families {
   familyOf(workload: WorkloadKey): Family | undefined;
 }
 
-/** The keys of `owners` come from `workloadText`. */
+/** The keys of `owners` come from `workloadKeyText`. */
 export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursKept: number): Families {
   const candidates = new Map<string, { key: WorkloadKey; members: OwnerTemplates[] }>();
   for (const member of owners.values()) {
     const key = possibleFamilyOf(member.owner);
-    if (key) valueAt(candidates, workloadText(key), () => ({ key, members: [] })).members.push(member);
+    if (key) valueAt(candidates, workloadKeyText(key), () => ({ key, members: [] })).members.push(member);
   }
   const rows = createRowPool(hoursKept);
   const byMember = new Map<string, Family>();
@@ -104,8 +104,8 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
         key: { ...key, name },
         templates: [...alike.values()].map((parts) => merge(parts, rows)),
       };
-      byMember.set(workloadText(family.key), family);
-      for (const { owner } of size.runs) byMember.set(workloadText(owner), family);
+      byMember.set(workloadKeyText(family.key), family);
+      for (const { owner } of size.runs) byMember.set(workloadKeyText(owner), family);
       if (sizes.length === 1) withOneSize.set(text, family);
     }
   }
@@ -113,10 +113,10 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
     families: [...new Set(byMember.values())],
     familyOf(workload) {
       if (byMember.size === 0) return undefined;
-      const key = workloadText(workload);
+      const key = workloadKeyText(workload);
       if (byMember.has(key) || owners.has(key)) return byMember.get(key);
       // This run is too new to have been read, so its size is unknown.
-      return withOneSize.get(workloadText(possibleFamilyOf(workload) ?? workload));
+      return withOneSize.get(workloadKeyText(possibleFamilyOf(workload) ?? workload));
     },
   };
 }

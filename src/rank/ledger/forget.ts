@@ -1,7 +1,7 @@
 /** What the ledger drops, so that its memory is bounded. */
 
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';
@@ -115,7 +115,7 @@ function forgetTemplates(ledger: Ledger, { first, maxSpareEntries }: Retention):
     for (const row of rowsOf(template)) ledger.rows.release(row);
   }
   const creators = new Set(
-    [...ledger.templates.values()].map(({ spec }) => workloadText({ ...spec, ...spec.creator })),
+    [...ledger.templates.values()].map(({ spec }) => workloadKeyText({ ...spec, ...spec.creator })),
   );
   for (const key of ledger.owners.keys()) if (!creators.has(key)) ledger.owners.delete(key);
 }

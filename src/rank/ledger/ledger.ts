@@ -138,7 +138,7 @@ export interface Ledger {
   readonly templates: Map<string, Template>;
   /** By cluster, namespace and name. */
   readonly pods: Map<string, NamedPods>;
-  /** The owners of ReplicaSets, ReplicationControllers and Jobs, keyed by the `workloadText` of the owned controller. */
+  /** The owners of ReplicaSets, ReplicationControllers and Jobs, keyed by the `workloadKeyText` of the owned controller. */
   readonly owners: Map<string, WorkloadRef>;
   /** Holds one copy of each node's name, which all lives on that node share. */
   readonly nodeNames: Map<string, string>;

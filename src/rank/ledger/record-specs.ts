@@ -9,7 +9,7 @@ import { clusterOf, podKey } from '../cluster/names/keys.ts';
 import { nameStem } from '../cluster/names/role.ts';
 import type { WorkloadKey, WorkloadRef } from '../cluster/pods/pod.ts';
 import { controllerOf, ownerIn, topController } from '../cluster/workloads/owner.ts';
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { type OwnedKind, ownedLabels } from '../inputs/ledger/past-owners.ts';
 import type { SpecPart } from '../inputs/ledger/spec-inputs.ts';
 import type { HourlySeries } from '../inputs/queries/hours.ts';
@@ -44,7 +44,7 @@ export function withoutOwner(
   const names = new Set<string>();
   for (const series of specs) {
     const controller = controllerOf(series);
-    if (controller?.kind === kind && !owners.has(workloadText(keyIn(series, keys, controller))))
+    if (controller?.kind === kind && !owners.has(workloadKeyText(keyIn(series, keys, controller))))
       names.add(controller.name);
   }
   return [...names];
@@ -59,7 +59,7 @@ export function recordOwners(
   for (const sample of owners) {
     const name = sample.labels[ownedLabels[kind]] ?? '';
     const owner = ownerIn(sample);
-    if (owner !== undefined) ledger.owners.set(workloadText(keyIn(sample, keys, { kind, name })), owner);
+    if (owner !== undefined) ledger.owners.set(workloadKeyText(keyIn(sample, keys, { kind, name })), owner);
   }
 }
 
@@ -217,7 +217,7 @@ function specOf({ owners }: Ledger, reading: SpecReading): TemplateSpec {
     controller,
     // A ReplicaSet is a revision, so its owner is looked up when the ledger is read.
     (kind, name) =>
-      kind === 'Job' ? owners.get(workloadText(keyIn(info, keys, { kind, name }))) : undefined,
+      kind === 'Job' ? owners.get(workloadKeyText(keyIn(info, keys, { kind, name }))) : undefined,
     { groupLabels: addedLabels(info, 'pod_group'), roleLabels: addedLabels(info, 'pod_role') },
   );
   const { cluster, namespace, kind, name } = keyIn(info, keys, creator);

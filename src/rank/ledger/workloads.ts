@@ -4,7 +4,7 @@ import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { rolesOfSiblings } from '../cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { type Families, findFamilies } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';
@@ -30,7 +30,7 @@ export function ownerOfTemplate(
   { spec: { cluster, namespace, creator } }: Template,
 ): WorkloadKey {
   const directOwner = { cluster, namespace, ...creator };
-  return { ...directOwner, ...owners.get(workloadText(directOwner)) };
+  return { ...directOwner, ...owners.get(workloadKeyText(directOwner)) };
 }
 
 export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex {
@@ -38,7 +38,7 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
   const byOwner = new Map<string, { owner: WorkloadKey; templates: Template[] }>();
   for (const template of ledger.templates.values()) {
     const owner = ownerOf(template);
-    valueAt(byOwner, workloadText(owner), () => ({ owner, templates: [] })).templates.push(template);
+    valueAt(byOwner, workloadKeyText(owner), () => ({ owner, templates: [] })).templates.push(template);
   }
   const ownedBy = (key: string): Template[] => byOwner.get(key)?.templates ?? [];
   const { families, familyOf } = findFamilies(byOwner, ledger.rows.hoursKept);
@@ -51,7 +51,10 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
       const current = [...new Set(lives.flatMap((life) => life?.specs.at(-1)?.template ?? []))];
       // Also look up the owners of the running pods' templates, because a workload's name depends on which sibling roles are
       // running.
-      const keys = new Set([workloadText(workload), ...current.map((one) => workloadText(ownerOf(one)))]);
+      const keys = new Set([
+        workloadKeyText(workload),
+        ...current.map((one) => workloadKeyText(ownerOf(one))),
+      ]);
       const family = families.length > 0 ? familyOf(current[0] ? ownerOf(current[0]) : workload) : undefined;
       const owned = [...keys].flatMap(ownedBy).concat(family?.templates ?? []);
       const all = withoutOtherRoles(owned, current, window);

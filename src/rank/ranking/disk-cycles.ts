@@ -1,7 +1,7 @@
 /**
  * Image garbage collection and log rotation fill and empty a disk in cycles. Such growth is expected to end where it did before.
  */
-import type { Growth } from './signal-row.ts';
+import type { HourlyGrowth } from './signal-row.ts';
 
 /** A level at which a disk stopped filling by itself. */
 interface TurningPoint {
@@ -51,7 +51,11 @@ interface DiskLevel {
  * Sets the expected growth to 0 if the disk has filled about as fast before, and stopped harmlessly at this level or a fuller
  * one.
  */
-export function withPrecedents(growth: Growth, now: DiskLevel, points: readonly TurningPoint[]): Growth {
+export function withPrecedents(
+  growth: HourlyGrowth,
+  now: DiskLevel,
+  points: readonly TurningPoint[],
+): HourlyGrowth {
   const isPrecedent = ({ available, hourlyFall }: TurningPoint): boolean =>
     available > now.available - now.headroom &&
     available <= now.available + toleratedShare * now.capacity &&

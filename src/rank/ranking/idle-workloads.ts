@@ -1,4 +1,4 @@
-import { workloadText } from '../cluster/workloads/workload.ts';
+import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { ScaledToZeroWorkload } from './workload-size.ts';
 
@@ -7,6 +7,6 @@ export function idleWorkloads({
   workloads = [],
   scaledToZero = [],
 }: Partial<Pick<Snapshot, 'workloads' | 'scaledToZero'>>): readonly ScaledToZeroWorkload[] {
-  const running = new Set(workloads.flatMap(({ family }) => (family ? workloadText(family) : [])));
-  return scaledToZero.filter(({ workload }) => !running.has(workloadText(workload)));
+  const running = new Set(workloads.flatMap(({ family }) => (family ? workloadKeyText(family) : [])));
+  return scaledToZero.filter(({ workload }) => !running.has(workloadKeyText(workload)));
 }

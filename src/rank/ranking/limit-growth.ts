@@ -66,14 +66,14 @@ const minNoticeSeconds = 7 * 60;
  * Whether growth is a warm-up: earlier pods of the workload stopped at a higher level, and were not killed.
  * A level near the limit proves nothing, because a leak that a rollout ended looks the same.
  */
-export function isWarmUp(growth: Growth, usualBytes: number | undefined): boolean {
+export function isWarmUp(growth: ContainerGrowth, usualBytes: number | undefined): boolean {
   const { usedBytes, limitBytes, secondsLeft } = growth;
   if (usualBytes === undefined || secondsLeft < minNoticeSeconds) return false;
   return usedBytes <= Math.min(usualBytes + 5 * noiseRatio * limitBytes, nearLimitRatio * limitBytes);
 }
 
 /** The growth of a container toward its limit. */
-export interface Growth {
+export interface ContainerGrowth {
   readonly usedBytes: number;
   readonly limitBytes: number;
   readonly secondsLeft: number;

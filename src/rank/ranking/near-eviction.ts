@@ -3,7 +3,7 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { conditionOf } from '../../base/kubelet/conditions.ts';
 import { subtract } from '../../base/kubelet/headroom.ts';
-import type { Growth, SignalAmounts } from './signal-row.ts';
+import type { HourlyGrowth, SignalAmounts } from './signal-row.ts';
 import { tightAmount } from './signal-state.ts';
 import type { Trend } from './trend.ts';
 
@@ -96,8 +96,8 @@ function withoutStarts(fallenBytes: number, containers: readonly GrowingContaine
 export function projectGrowth(
   fallen: GrowthBySpan,
   containers: readonly GrowingContainer[] = [],
-): Growth | undefined {
-  const projections = spanMinutes.flatMap((minutes, span): Growth[] => {
+): HourlyGrowth | undefined {
+  const projections = spanMinutes.flatMap((minutes, span): HourlyGrowth[] => {
     const fallenBytes = fallen[span];
     if (fallenBytes === undefined) return [];
     const perHour = (bytes = 0): number => Math.round((bytes * horizonMinutes) / minutes);
@@ -125,11 +125,11 @@ export function projectGrowth(
  * limits that a container cannot reach before the node is full.
  */
 export function withRecentRate(
-  growth: Growth,
+  growth: HourlyGrowth,
   { headroom }: Pick<Trend, 'headroom'>,
   [fallenBytes]: GrowthBySpan,
   containers: readonly GrowingContainer[] = [],
-): Growth {
+): HourlyGrowth {
   const unstopped = containers.map((container) =>
     container.roomBytes < headroom ? container : { ...container, roomBytes: Number.POSITIVE_INFINITY },
   );

@@ -6,7 +6,7 @@ import type { Node } from '../cluster/nodes/cluster.ts';
 import type { KeptScheduling } from '../cluster/nodes/scheduling.ts';
 import type { Pod } from '../cluster/pods/pod.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
-import type { ByDiskOrPidSignal, Growth, RowSignal, SignalRows } from './signal-row.ts';
+import type { ByDiskOrPidSignal, HourlyGrowth, RowSignal, SignalRows } from './signal-row.ts';
 import type { PastTrends } from './trend.ts';
 
 /** `now` = current working set; `peak` = highest of the window. */
@@ -78,14 +78,14 @@ export interface RankedNode {
   /** The scheduler's facts about the node and its pods. Read them with `keptScheduling`. */
   readonly scheduling?: KeptScheduling | undefined;
   /** The growth of each disk signal that is close enough to its threshold for growth to matter. */
-  readonly diskGrowth?: Readonly<ByDiskOrPidSignal<Growth>> | undefined;
+  readonly diskGrowth?: Readonly<ByDiskOrPidSignal<HourlyGrowth>> | undefined;
   /**
    * Set only by snapshot files of earlier releases, and kept so that copying such a file loses nothing. Nothing else reads it.
    */
   readonly alerts?: readonly string[] | undefined;
   // The remaining fields are about memory.
   /** Undefined without history, or with too much headroom for growth to matter. */
-  readonly growth?: Growth | undefined;
+  readonly growth?: HourlyGrowth | undefined;
   readonly days?: NodeDays | undefined;
   /** True if usage and requests are known, so that the order can be trusted. */
   readonly complete: boolean;

@@ -26,7 +26,7 @@ export interface PodInOrder {
 }
 
 /** How much more a node uses in an hour, if the recent growth continues. */
-export interface Growth {
+export interface HourlyGrowth {
   /** The growth if limits are ignored. */
   readonly hourly: number;
   /** The growth if every container stops at its own limit. */
@@ -60,7 +60,7 @@ export interface SignalAmounts {
   /** The amount left until a soft threshold; undefined unless that threshold is met first. */
   readonly softHeadroom: number | undefined;
   /** Growth is undefined without history, or with too much headroom for growth to matter. */
-  readonly growth: Growth | undefined;
+  readonly growth: HourlyGrowth | undefined;
 }
 
 export interface SignalRow extends SignalAmounts {

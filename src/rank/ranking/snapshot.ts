@@ -48,7 +48,7 @@ export interface Sizes {
 
 /** Which requests to change, and which nodes can go. */
 interface Plan {
-  /** The entry of each workload that needs a change, keyed by `workloadText`. */
+  /** The entry of each workload that needs a change, keyed by `workloadKeyText`. */
   readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
   /** The workloads that are new or have changed since the plan was made, so that it says nothing about them. */
   readonly unplanned?: ReadonlySet<string> | undefined;

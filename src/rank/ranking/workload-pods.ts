@@ -1,11 +1,11 @@
 import { groupBy } from '../../base/foundation/maps.ts';
-import { ownerText } from '../cluster/workloads/workload.ts';
+import { ownerKeyText } from '../cluster/workloads/workload.ts';
 import type { RankedNode, RankedPod } from './ranked-node.ts';
 
-/** Groups the pods of these nodes by workload. The key is from `workloadText`. */
+/** Groups the pods of these nodes by workload. The key is from `workloadKeyText`. */
 export function groupPods(nodes: readonly RankedNode[]): ReadonlyMap<string, readonly RankedPod[]> {
   return groupBy(
     nodes.flatMap(({ pods }) => pods),
-    ({ pod }) => ownerText(pod),
+    ({ pod }) => ownerKeyText(pod),
   );
 }

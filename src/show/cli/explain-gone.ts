@@ -7,7 +7,7 @@ import type { CommandContext } from './command-context.ts';
 import { explainEnd, listEndsOfNode } from './explain-end.ts';
 import { explainPending } from './explain-pending.ts';
 import { explainScaledToZero } from './explain-scaled-to-zero.ts';
-import { advises, type GoneSubject } from './find-subject.ts';
+import { type GoneSubject, includesAdvice } from './find-subject.ts';
 import { answerFromEither } from './first-answer.ts';
 import { type LoadedSource, sourceContext } from './load-source.ts';
 
@@ -41,7 +41,7 @@ async function explainFrom(
   const { source } = reading;
   if (source.kind === 'snapshot') throw unknown;
   const explainIfPending = async (kind: 'pod' | 'workload'): Promise<boolean> =>
-    advises(given) &&
+    includesAdvice(given) &&
     !isMisspelled &&
     explainPending({ name, namespace: given.namespace, isOwner: kind === 'workload' }, reading, context);
 
@@ -72,7 +72,7 @@ async function explainIdleWorkload(
   const { namespace } = asPodName(name, given.namespace);
   const { kubernetes } = reading.loaded;
   return (
-    advises(given) &&
+    includesAdvice(given) &&
     namespace !== undefined &&
     explainScaledToZero({ name, namespace, kubernetes }, source, context)
   );

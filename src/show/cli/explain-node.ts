@@ -7,7 +7,7 @@ import type { Basis, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { withRecentEnds } from '../../sources/incidents/recent-ends.ts';
 import { type NodeHistory, readNodeHistory } from '../../sources/node-history.ts';
-import { isOfNow, type Source, sourceAfter } from '../../sources/source.ts';
+import { isWithoutHistory, type Source, sourceAfter } from '../../sources/source.ts';
 import { type OutlookFacts, outlookFacts } from '../answers/nodes/node-outlook.ts';
 import { clusterField, written } from '../answers/schema.ts';
 import { nodesInOrder, signalChoice } from '../answers/signals/signal-choice.ts';
@@ -42,7 +42,7 @@ export async function explainNodes(
   const chosenNodes = chooseNodes(snapshot, node && wholeNodeName(snapshot.nodes, node));
   const nodes = nodesInOrder(chosenNodes, given.signal && signalChoice(given.signal));
   const choice = { signal: given.signal, basis, layout };
-  if (isOfNow(source)) for (const one of nodes) requireLayout(one, choice);
+  if (isWithoutHistory(source)) for (const one of nodes) requireLayout(one, choice);
   const histories = await Promise.all(
     nodes.map((ranked) =>
       node === undefined

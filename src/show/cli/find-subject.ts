@@ -70,7 +70,7 @@ export async function findSubject(question: NameQuestion, context: CommandContex
   if (named.type === 'node') return { ...named, given, reading: await withNodeTrends(reading, context) };
   if (named.type === 'pod') {
     const withWeek =
-      advises(given) && !prefers ? await findInOwnPrometheus(named.path, reading, context) : undefined;
+      includesAdvice(given) && !prefers ? await findInOwnPrometheus(named.path, reading, context) : undefined;
     return { ...named, given, reading: withWeek ?? reading };
   }
   const unknown =
@@ -85,7 +85,7 @@ export async function findSubject(question: NameQuestion, context: CommandContex
  * Whether the answer includes advice from the history. Only a table without `--at` does, because the fields of JSON and YAML must
  * not change.
  */
-export function advises({ output, at }: NameOptions): boolean {
+export function includesAdvice({ output, at }: NameOptions): boolean {
   return output === 'table' && at === undefined;
 }
 

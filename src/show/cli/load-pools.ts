@@ -4,14 +4,14 @@ import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { poolNames } from '../../sources/extras/pool-facts.ts';
 import { applyExtrasOnce } from '../../sources/extras/snapshot-extra.ts';
-import type { Source, SourceOfNow } from '../../sources/source.ts';
+import type { Source, SourceWithoutHistory } from '../../sources/source.ts';
 import type { PoolNames } from '../answers/pools/pool-rows.ts';
 import type { CommandContext } from './command-context.ts';
 import { withBackend } from './prometheus-source.ts';
 
 interface PoolSource {
   readonly snapshot: Snapshot;
-  readonly source: Exclude<Source, SourceOfNow>;
+  readonly source: Exclude<Source, SourceWithoutHistory>;
   readonly context: CommandContext;
 }
 

@@ -2,7 +2,7 @@
 
 import { mayCutsCompete } from '../../plan/review/new-requests.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { readNeededNodes } from '../../sources/load.ts';
@@ -56,11 +56,11 @@ function dependsOnOtherCuts(snapshot: Snapshot, { settings, tuning }: PreviewQue
       .flatMap(({ alerts }) => alerts.filter(({ reason }) => reason === 'unused'))
       .flatMap(
         ({ cluster, namespace, workloadKind: kind, workload: name }) =>
-          podsOf.get(workloadText({ cluster, namespace, kind, name })) ?? [],
+          podsOf.get(workloadKeyText({ cluster, namespace, kind, name })) ?? [],
       ),
   );
   for (const { workload, recommendedRequestBytes = Infinity, requestBytes = 0 } of snapshot.workloads) {
-    const key = workloadText(workload);
+    const key = workloadKeyText(workload);
     if (recommendedRequestBytes < requestBytes && snapshot.plan?.get(key)?.status === 'unsafe')
       for (const ranked of podsOf.get(key) ?? []) cutPods.add(ranked);
   }

@@ -1,5 +1,5 @@
 import { type ReviewNeeds, type ReviewReading, readForReview } from '../../sources/review/review.ts';
-import type { Source, SourceOfNow } from '../../sources/source.ts';
+import type { Source, SourceWithoutHistory } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { withTarget } from './command-target.ts';
 import { sourceContext } from './load-source.ts';
@@ -7,7 +7,7 @@ import { keepHeapSmall } from './review-heap.ts';
 
 /** Reads what a review needs, with progress in the terminal. @throws PrometheusError, SnapshotFileError */
 export async function loadReview(
-  source: Exclude<Source, SourceOfNow>,
+  source: Exclude<Source, SourceWithoutHistory>,
   context: CommandContext,
   needs: ReviewNeeds = {},
 ): Promise<ReviewReading> {

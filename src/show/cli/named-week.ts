@@ -10,7 +10,7 @@ import { mergeKills } from '../../explain/incidents/kills.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -79,8 +79,8 @@ export function withPresentFacts(
   present: Loaded,
 ): RevisedWeek {
   const { snapshot } = week;
-  const key = ownerText(pod);
-  const summary = snapshot.workloads.find(({ workload }) => workloadText(workload) === key);
+  const key = ownerKeyText(pod);
+  const summary = snapshot.workloads.find(({ workload }) => workloadKeyText(workload) === key);
   if (summary === undefined) return { snapshot, isOvertaken: false };
   const { requestBytes = 0, recommendedRequestBytes = Infinity, oomKills = 0 } = summary;
   const usageBytes = highestReplicaUsage(key, snapshot);
@@ -101,7 +101,7 @@ export function withPresentFacts(
 }
 
 function highestReplicaUsage(key: string, { nodes }: Snapshot): number {
-  const replicas = nodes.flatMap(({ pods }) => pods.filter(({ pod }) => ownerText(pod) === key));
+  const replicas = nodes.flatMap(({ pods }) => pods.filter(({ pod }) => ownerKeyText(pod) === key));
   return replicas.reduce((most, { pod }) => Math.max(most, pod.usageBytes ?? 0), 0);
 }
 

@@ -19,7 +19,7 @@ import { noteNamespace } from './selection.ts';
 import { type Answer, dataFormats, print } from './terminal/output.ts';
 import { limitDangerLines } from './views/containers.ts';
 import { podFormats, podRow } from './views/pods.ts';
-import { describeIdleRanks } from './views/ratio-screen.ts';
+import { describeNodesWithoutThreshold } from './views/ratio-screen.ts';
 import { nearLimitLines } from './views/signal-cells.ts';
 import { placeFormats } from './views/signal-pods.ts';
 
@@ -27,7 +27,7 @@ import { placeFormats } from './views/signal-pods.ts';
 const dataOutputs: readonly string[] = ['json', 'yaml', 'csv'];
 
 /** Prints each pod's place in the order for memory. Without `--signal`, tables show its place for its nearest danger instead. */
-export function printReleased(
+export function printStableFormats(
   pods: ChosenPods,
   { given, peaks }: PodsQuestion,
   context: CommandContext,
@@ -44,7 +44,7 @@ export function printReleased(
   if (sorted.length === 0) noteEmptyList(pods, given, context);
   else if (output === 'table' && given.headers) context.note('-o wide adds the ratio, QoS class and group');
   // These tables have no legend, so a note says if their ranks don't apply because a node has no memory threshold.
-  const idleRanks = ['table', 'wide'].includes(output) && describeIdleRanks(pods.nodes);
+  const idleRanks = ['table', 'wide'].includes(output) && describeNodesWithoutThreshold(pods.nodes);
   if (idleRanks) context.note(idleRanks);
   if (given.signal === undefined) noteWorseSignals(pods, showsDanger, context);
   noteNamespace(pods.loaded.snapshot, given, context);

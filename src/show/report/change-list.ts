@@ -27,7 +27,7 @@ import { downtimeText, type RolloutNeeds } from '../../plan/review/plan-room.ts'
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import { isGroup } from '../../rank/cluster/names/role.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
 import { shortNameOf, withoutFurtherRuns } from './text.ts';
@@ -152,13 +152,13 @@ function groupOf({ entry: { status, killFix, changeBytes }, cut }: Change): Grou
 
 function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
   const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
-    workloadText(workloadOf(eviction)),
+    workloadKeyText(workloadOf(eviction)),
   );
   return withoutFurtherRuns(report.workloads).flatMap((review) => {
     const entry = entryOf(review, report);
     if (entry === undefined) return [];
     const { workload, hourly, requestBytes = 0, replicas, oomKills = 0, effect } = review;
-    const evictions = evicted.get(workloadText(workload))?.length ?? 0;
+    const evictions = evicted.get(workloadKeyText(workload))?.length ?? 0;
     const cut = flaggedCutOf(review, report);
     return {
       review,

@@ -10,7 +10,7 @@ import { noRoomText } from '../../explain/advice/planner/trial.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { tryNewRequests } from '../../plan/review/new-requests.ts';
 import { planPatchSet } from '../../plan/review/patch-set.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 
@@ -45,8 +45,8 @@ const maxPods = 20_000;
 export function* tradeOffInSteps(review: ScopedReview, snapshot: Snapshot): Steps<TradeOff | undefined> {
   const { filters, workloads, matching = workloads } = review;
   if (filters === undefined || clustersIn(snapshot.nodes).length > 1) return undefined;
-  const chosen = new Set(matching.map(({ workload }) => workloadText(workload)));
-  const isChosen = (pod: RankedPod['pod']): boolean => chosen.has(ownerText(pod));
+  const chosen = new Set(matching.map(({ workload }) => workloadKeyText(workload)));
+  const isChosen = (pod: RankedPod['pod']): boolean => chosen.has(ownerKeyText(pod));
   const nodes = snapshot.nodes.filter(({ pods }) =>
     pods.some(({ pod }) => isChosen(pod) && !isCriticalPod(pod)),
   );

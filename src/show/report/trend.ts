@@ -9,7 +9,7 @@ import { planReviewPatch } from '../../plan/review/patch-plan.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { clusterNames } from '../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { costAside, type Price } from './price.ts';
 
 /** All amounts are per pod. */
@@ -115,7 +115,8 @@ type Named = Pick<EarlierWorkload, 'workload'>;
 /** A cluster label may have been added or removed between the reviews. So if there is only one cluster, the key ignores it. */
 function keyFor(...sides: readonly (readonly Named[])[]): (one: Named) => string {
   const clusters = sides.flatMap((side) => clusterNames(side.map(({ workload }) => workload)));
-  return ({ workload }) => workloadText(clusters.length > 1 ? workload : { ...workload, cluster: undefined });
+  return ({ workload }) =>
+    workloadKeyText(clusters.length > 1 ? workload : { ...workload, cluster: undefined });
 }
 
 type Adoption = 'adopted' | 'partly' | 'open';

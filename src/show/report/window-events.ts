@@ -12,7 +12,7 @@ import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Report, Section } from './report.ts';
@@ -50,11 +50,11 @@ export function workloadOf({ cluster, namespace, workload }: ScrapedEviction): W
 /** A report on namespaces includes their workloads that no longer exist. */
 export function ownEvictions(report: Report): readonly ScrapedEviction[] {
   const { evictions, filters, workloads, matching = workloads } = report;
-  const chosen = new Set(matching.map(({ workload }) => workloadText(workload)));
+  const chosen = new Set(matching.map(({ workload }) => workloadKeyText(workload)));
   return (evictions?.evictions ?? []).filter((one) =>
     isOfNamespaces(filters)
       ? (filters?.namespaces.includes(one.namespace) ?? true)
-      : chosen.has(workloadText(workloadOf(one))),
+      : chosen.has(workloadKeyText(workloadOf(one))),
   );
 }
 
@@ -84,11 +84,13 @@ export function ownKills({
 }: Report): readonly CountedKills[] {
   const killed = withoutFurtherRuns(matching).filter(({ oomKills }) => oomKills);
   if (kills === undefined || !isOfNamespaces(filters)) return killsOf(killed);
-  const byOwner = groupBy(killed, ({ workload, family }) => workloadText(countedOwnerOf(workload, family)));
+  const byOwner = groupBy(killed, ({ workload, family }) =>
+    workloadKeyText(countedOwnerOf(workload, family)),
+  );
   return kills
     .filter(({ owner }) => filters?.namespaces.includes(owner.namespace) ?? true)
     .flatMap(({ owner: workload, count }) => {
-      const ofRoles = killsOf(byOwner.get(workloadText(workload)) ?? []);
+      const ofRoles = killsOf(byOwner.get(workloadKeyText(workload)) ?? []);
       return sumOf(ofRoles) === count ? ofRoles : { workload, name: nameOf({ workload }), count };
     });
 }

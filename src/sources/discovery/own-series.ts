@@ -7,7 +7,7 @@ import { enumerate } from '../../base/foundation/words.ts';
 import type { ClusterIdentity, KnownPod } from '../../base/kubernetes/cluster-identity.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import { countBy, labelMatcher, oneOf } from '../../base/prometheus/promql.ts';
-import { together } from '../../base/prometheus/together.ts';
+import { joiningSameQueries } from '../../base/prometheus/together.ts';
 import { inputCatalogue } from '../../rank/inputs/catalogue/catalogue.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { type LabelKeys, narrow, series } from '../../rank/inputs/queries/scope.ts';
@@ -125,7 +125,7 @@ async function askNamesakes(pods: readonly KnownPod[], question: Question): Prom
     keys.pod,
     pods.map(({ name }) => name),
   );
-  const joined = { ...question, client: together(question.client) };
+  const joined = { ...question, client: joiningSameQueries(question.client) };
   const ask = (metric: string, uid: '=' | '!='): Promise<readonly Sample[]> =>
     askSamples('discovery_pods', series(scope, metric, names, labelMatcher(keys.uid, uid, '')), joined);
   const own: Sample[] = [];

@@ -9,7 +9,7 @@ import {
   restrictionScheduling,
   type SchedulingFacts,
 } from '../../rank/cluster/nodes/scheduling.ts';
-import { ownerText, ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
 import { collectCpu, collectNodeCpu } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
@@ -19,7 +19,7 @@ import { keyOfNode } from '../outlook/node-usage.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
 
 /**
- * The keys come from `workloadText`. A pod with devices also has an entry under `keyOfPod`, because other pods of its workload
+ * The keys come from `workloadKeyText`. A pod with devices also has an entry under `keyOfPod`, because other pods of its workload
  * may have no devices.
  */
 type WorkloadCpu = ReadonlyMap<string, PodScheduling>;
@@ -74,7 +74,7 @@ function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<Wo
   const workloads = new Map<string, PodScheduling>();
   for (const [index, { pod }] of nodes.flatMap(({ pods }) => pods).entries()) {
     if (index % podsAtOnce === 0) yield;
-    const key = ownerText(pod);
+    const key = ownerKeyText(pod);
     const [known, largest] = [facts.ofPod(pod), workloads.get(key)];
     if (hasDevices(known)) {
       workloads.set(keyOfPod(pod), known);

@@ -1,6 +1,6 @@
 /** What a single moment doesn't show of a node: growth, containers near their limits, and daily peaks. */
 
-import { together } from '../../base/prometheus/together.ts';
+import { joiningSameQueries } from '../../base/prometheus/together.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { type DailyPeaks, withDays } from '../../rank/ranking/node-days.ts';
@@ -62,7 +62,7 @@ function nodeExtra<Value, Memory>({
 
 const joining = (question: NodesQuestion): NodesQuestion => ({
   ...question,
-  client: together(question.client),
+  client: joiningSameQueries(question.client),
 });
 
 export const growth: SnapshotExtra = nodeExtra({

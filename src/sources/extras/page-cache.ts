@@ -9,7 +9,7 @@ import { hourAt } from '../../base/foundation/time.ts';
 import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { isPodOf, type PodPrefixes, prefixLookup } from '../../rank/cluster/workloads/pod-prefixes.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import { askCacheAtPeaks, askLargestCaches, type PeakHour } from '../../rank/inputs/workloads/page-cache.ts';
@@ -35,7 +35,7 @@ interface CacheAtPeak extends Peak {
   readonly cacheBytes: number | undefined;
 }
 
-/** The keys come from `workloadText`. */
+/** The keys come from `workloadKeyText`. */
 type Caches = ReadonlyMap<string, CacheAtPeak>;
 
 interface Suspect extends Peak, PeakHour {
@@ -84,7 +84,7 @@ function cacheExtra(checksLimits: boolean): SnapshotExtra<Caches> {
 
 function withCache<Summary extends WorkloadSummary>(summary: Summary, caches: Caches): Summary {
   const { excess, limitPeak, family, workload } = summary;
-  const known = (excess ?? limitPeak) && caches.get(workloadText(family ?? workload));
+  const known = (excess ?? limitPeak) && caches.get(workloadKeyText(family ?? workload));
   if (known === undefined) return summary;
   const { cacheBytes, mayBeCache } = known;
   if (excess && cacheBytes && explainsExcess(cacheBytes, summary))
@@ -118,7 +118,7 @@ async function findSuspects(
   const running = groupPods(cacheOf.size === 0 && !subjects.some(isNearLimit) ? [] : snapshot.nodes);
   const all = sortBy(subjects, (summary) => -excessBytesOf(summary)).map((summary) => ({
     summary,
-    pods: running.get(workloadText(summary.workload))?.map(({ pod }) => pod) ?? [],
+    pods: running.get(workloadKeyText(summary.workload))?.map(({ pod }) => pod) ?? [],
   }));
   // The cache may be smaller now than at the peak, so a quarter of the excess is enough to check a workload.
   // One without pods has no cache now, so it is always a candidate.
@@ -144,7 +144,7 @@ async function findSuspects(
       const hour = hourAt(question.timeMs) - hours.length + 1 + hours.lastIndexOf(highest(hours));
       return {
         ...workload,
-        key: workloadText(workload),
+        key: workloadKeyText(workload),
         prefixes,
         podPrefix: prefixes.own,
         hour,

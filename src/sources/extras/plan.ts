@@ -16,7 +16,7 @@ import {
 } from '../../plan/review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
 import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-pods.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
@@ -33,7 +33,7 @@ import { todaysRequests } from './todays-requests.ts';
 
 /** A plan, and what it was made from. */
 interface MadePlan {
-  /** Both maps are keyed by `workloadText`. */
+  /** Both maps are keyed by `workloadKeyText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
   readonly workloadFingerprints: ReadonlyMap<string, string>;
   readonly policies: Policies | undefined;
@@ -108,7 +108,7 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
     // The rehearsal can take long, so it runs after the ledger has been released.
     const entries = servedEntries(await finishInBackground(planInSteps(narrow(review))));
     const workloadFingerprints = new Map(
-      allWorkloads(snapshot).map((sized) => [workloadText(sized.workload), workloadFingerprint(sized)]),
+      allWorkloads(snapshot).map((sized) => [workloadKeyText(sized.workload), workloadFingerprint(sized)]),
     );
     return {
       entries,
@@ -149,17 +149,17 @@ export function servedEntries(made: Plan): ReadonlyMap<string, PlanEntry> {
   const entries = new Map(planEntries(made));
   for (const [review, { change, offer }] of made) {
     const { workload, family } = review;
-    const planned = entries.get(workloadText(workload));
+    const planned = entries.get(workloadKeyText(workload));
     if (planned === undefined) continue;
     const limitFlag = heldCutFlag(review, planned, offer);
     const flagged = limitFlag === undefined ? planned : extend(planned, { limitFlag });
     const canRaiseLimit = planned.status !== 'unsafe' && !planned.isRefused && canRaiseNearLimit(review);
     const entry = canRaiseLimit ? extend(flagged, { canRaiseLimit }) : flagged;
-    entries.set(workloadText(workload), entry);
+    entries.set(workloadKeyText(workload), entry);
     const notes = change && entry.patchJson ? [...injectedRaiseNotes(change), ...reachNotes(change)] : [];
-    if (notes.length > 0) entries.set(workloadText(workload), extend(entry, { reachNotes: notes }));
-    if (family && entries.get(workloadText(family))?.status !== 'unsafe')
-      entries.set(workloadText(family), entry);
+    if (notes.length > 0) entries.set(workloadKeyText(workload), extend(entry, { reachNotes: notes }));
+    if (family && entries.get(workloadKeyText(family))?.status !== 'unsafe')
+      entries.set(workloadKeyText(family), entry);
   }
   return entries;
 }
@@ -200,7 +200,7 @@ function workloadFingerprint(summary: WorkloadSummary): string {
 
 function changedSince({ workloadFingerprints }: MadePlan, snapshot: Snapshot): ReadonlySet<string> {
   const changed = allWorkloads(snapshot).filter(
-    (summary) => workloadFingerprints.get(workloadText(summary.workload)) !== workloadFingerprint(summary),
+    (summary) => workloadFingerprints.get(workloadKeyText(summary.workload)) !== workloadFingerprint(summary),
   );
-  return new Set(changed.map(({ workload }) => workloadText(workload)));
+  return new Set(changed.map(({ workload }) => workloadKeyText(workload)));
 }

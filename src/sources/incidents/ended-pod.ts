@@ -7,7 +7,7 @@ import type { PodName } from '../../rank/cluster/pods/pod-identity.ts';
 import type { WantedPod } from '../../rank/inputs/incidents/last-samples.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
-import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
+import type { Loaded, Source, SourceContext, SourceWithoutHistory } from '../source.ts';
 import { findKills } from './kill-list.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { findEndHistory, findLives, findSampledEnd } from './series-ends.ts';
@@ -85,7 +85,7 @@ interface PodInObjects {
  */
 export async function findPodInObjects(
   wanted: string,
-  source: SourceOfNow,
+  source: SourceWithoutHistory,
   context: HistoryContext,
 ): Promise<PodInObjects> {
   const { ends, active, failures, limit } = await readObjectEnds(source, context, {});

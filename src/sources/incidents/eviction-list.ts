@@ -8,7 +8,7 @@ import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { withPrometheus } from '../backend.ts';
 import { partsByPrefix, prefixOfPod } from '../ledger/selection.ts';
-import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import type { PrometheusSource, SourceContext, SourceWithoutHistory } from '../source.ts';
 import type { HistoryContext } from './object-ends.ts';
 import {
   type EndSearch,
@@ -39,7 +39,7 @@ export interface FoundEvictions {
  * @throws PrometheusError, SourceError, KubernetesApiError
  */
 export async function listEvictions(
-  source: PrometheusSource | SourceOfNow,
+  source: PrometheusSource | SourceWithoutHistory,
   search: EndSearch,
   context: HistoryContext,
 ): Promise<FoundEvictions> {

@@ -6,7 +6,7 @@ import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts'
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { withPrometheus } from '../backend.ts';
 import { createShortageReader } from '../outlook/shortages.ts';
-import type { PrometheusSource, SourceOfNow } from '../source.ts';
+import type { PrometheusSource, SourceWithoutHistory } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
 import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
@@ -26,7 +26,7 @@ const onlyLast =
 
 /** @param search its `name` may name a pod or a workload. @throws PrometheusError, SourceError, KubernetesApiError */
 export async function listKills(
-  source: PrometheusSource | SourceOfNow,
+  source: PrometheusSource | SourceWithoutHistory,
   search: EndSearch,
   context: HistoryContext,
 ): Promise<FoundKills> {

@@ -8,7 +8,7 @@ import { isEviction, isScrapedEviction, type PodEnd } from '../../explain/incide
 import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import { withPrometheus } from '../backend.ts';
 import { refreshParts } from '../prometheus.ts';
-import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import type { PrometheusSource, SourceContext, SourceWithoutHistory } from '../source.ts';
 import { UnusableInputsError } from '../unusable-inputs.ts';
 import { type FoundKills, findKills, reportedKills } from './kill-list.ts';
 import type { HistoryContext } from './object-ends.ts';
@@ -42,7 +42,7 @@ export interface NamedEnd {
 
 /** @throws NotFoundError, UsageError, PrometheusError, SourceError, KubernetesApiError */
 export async function findNamedEnd(
-  source: PrometheusSource | SourceOfNow,
+  source: PrometheusSource | SourceWithoutHistory,
   search: NamedSearch,
   context: HistoryContext,
 ): Promise<NamedEnd> {

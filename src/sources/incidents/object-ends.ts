@@ -5,7 +5,7 @@ import type { Kill } from '../../explain/incidents/kills.ts';
 import { endsInObjects, killsInObjects } from '../../explain/incidents/object-ends.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { describeFailures, withLiveApi } from '../kubernetes.ts';
-import { readingText, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
+import { readingText, type SourceContext, SourceError, type SourceWithoutHistory } from '../source.ts';
 
 export interface HistoryContext extends SourceContext {
   /** Call it if a file that the user named could not be read, although there is still an answer. */
@@ -31,7 +31,7 @@ const eventsMissing = 'deleted pods are missing: add --events (kubectl get event
 
 /** How pods ended, without Prometheus. @throws SourceError if nothing could be read, KubernetesApiError */
 export async function readObjectEnds(
-  source: SourceOfNow,
+  source: SourceWithoutHistory,
   context: SourceContext,
   scope: EndingScope,
 ): Promise<ObjectEnds> {

@@ -10,7 +10,12 @@ import type { EndingScope } from '../../base/kubernetes/live-endings.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { asPodName } from '../../rank/cluster/names/workload-name.ts';
 import { DiscoveryError } from '../discovery/discover.ts';
-import { type PrometheusSource, type SourceContext, SourceError, type SourceOfNow } from '../source.ts';
+import {
+  type PrometheusSource,
+  type SourceContext,
+  SourceError,
+  type SourceWithoutHistory,
+} from '../source.ts';
 import { type HistoryContext, type ObjectEnds, readObjectEnds } from './object-ends.ts';
 
 export interface EndSearch extends EndingScope {
@@ -32,7 +37,7 @@ interface OwnObjects extends ReportedEnds, Pick<ObjectEnds, 'active' | 'limit'> 
 
 /** Reads pods and events when they are the source that the user chose. @throws SourceError, KubernetesApiError */
 export async function readOwnObjects(
-  source: SourceOfNow,
+  source: SourceWithoutHistory,
   search: EndSearch,
   isWanted: (end: PodEnd) => boolean,
   context: HistoryContext,
@@ -82,7 +87,7 @@ export function inPeriod({ sinceMs }: EndSearch): (end: PodEnd) => boolean {
 
 /** Undefined if the running cluster has no usable Prometheus. The answer from pods and events states its own limits. */
 export async function ifPrometheusIsFound<Result>(
-  source: SourceOfNow,
+  source: SourceWithoutHistory,
   context: SourceContext,
   ask: (prometheus: PrometheusSource) => Promise<Result>,
 ): Promise<Result | undefined> {

@@ -8,7 +8,7 @@ import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { askSamples, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';
 import { withPrometheus } from '../backend.ts';
-import type { PrometheusSource, SourceContext, SourceOfNow } from '../source.ts';
+import type { PrometheusSource, SourceContext, SourceWithoutHistory } from '../source.ts';
 import { ifPrometheusIsFound } from './records.ts';
 
 interface SoughtName {
@@ -22,10 +22,10 @@ interface SoughtName {
  * nor events to search.
  */
 export async function recordsOfName(
-  source: PrometheusSource | SourceOfNow,
+  source: PrometheusSource | SourceWithoutHistory,
   sought: SoughtName,
   context: SourceContext,
-): Promise<PrometheusSource | SourceOfNow | undefined> {
+): Promise<PrometheusSource | SourceWithoutHistory | undefined> {
   if (source.kind === 'files') return source;
   const ask = (prometheus: PrometheusSource): Promise<boolean> =>
     withPrometheus(prometheus, context, ({ client, scope }) =>

@@ -67,7 +67,7 @@ function isRead(reading: LedgerReading, target: ReadTarget, what: 'usage' | 'kil
 
 function canCheck(reading: LedgerReading, target: ReadTarget): boolean {
   return (
-    reading.isKept &&
+    reading.isLongLived &&
     reading.ledger.partialHours.size === 0 &&
     isRead(reading, target, 'usage') &&
     isRead(reading, target, 'kills')

@@ -26,7 +26,7 @@ export const coreTasks = {
     ...aboutPeaks,
     steps(reading, target, timer) {
       const { peaks, usage } = reading.ledger.cursors;
-      const isOpenDue = reading.isKept
+      const isOpenDue = reading.isLongLived
         ? followedUntilMs(reading, target) === undefined
         : target.evaluatedAtMs > Math.max(peaks.untilMs, usage.untilMs);
       const unread = hoursIn(completeHours(reading, target)).filter(
@@ -44,7 +44,7 @@ export const coreTasks = {
     ...aboutPeaks,
     steps(reading, target, timer) {
       const { evaluatedAtMs: timeMs } = target;
-      const isNeeded = reading.isKept && !reading.extras.haveSettled();
+      const isNeeded = reading.isLongLived && !reading.extras.haveSettled();
       if (!isNeeded || reading.backlog.checkedTurn === undefined)
         reading.backlog.checkedTurn = turnAt(timeMs);
       return timer.isDue(timeMs) && isNeeded ? [() => takeOverUpkeep(reading, target)] : [];
@@ -57,10 +57,10 @@ export const coreTasks = {
  * after a long pause.
  */
 function followedUntilMs(
-  { isKept, ledger, backlog }: LedgerReading,
+  { isLongLived, ledger, backlog }: LedgerReading,
   { evaluatedAtMs }: ReadTarget,
 ): number | undefined {
-  return isKept && evaluatedAtMs - ledger.cursors.peaks.untilMs < hourMs
+  return isLongLived && evaluatedAtMs - ledger.cursors.peaks.untilMs < hourMs
     ? backlog.sampledUntilMs.peaks
     : undefined;
 }

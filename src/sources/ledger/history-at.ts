@@ -7,7 +7,7 @@ import type { History } from '../../explain/sizing/history.ts';
 import { readLedger } from '../../explain/sizing/workload-history.ts';
 import { type InputProblem, problem } from '../../rank/cluster/problems/problem.ts';
 import { isLagging, type StoreLag } from '../../rank/cluster/problems/store-lag.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
 import type { TaskName } from '../../rank/inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
@@ -107,7 +107,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
       hasUsageOfNow: usage.untilMs === timeMs,
       stillExists: facts.stillExists,
       leaks: facts.leaks ?? new Map(),
-      hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadText(workload)),
+      hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadKeyText(workload)),
     }),
     killsSince: (afterMs) => describeKills(ledger, afterMs),
     coverageRatio: coverageRatio * share,

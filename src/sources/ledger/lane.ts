@@ -51,7 +51,7 @@ interface DueStep {
 
 interface StepFacts {
   readonly atMs: number;
-  readonly isKept: boolean;
+  readonly isLongLived: boolean;
   readonly stepsLeft?: number;
 }
 
@@ -129,7 +129,7 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     state.step = { name, atMs };
     servedAtMs = atMs;
     try {
-      await runStep(next, { atMs, isKept: reading.isKept, stepsLeft: due.length - 1 });
+      await runStep(next, { atMs, isLongLived: reading.isLongLived, stepsLeft: due.length - 1 });
     } finally {
       state.step = undefined;
     }
@@ -138,7 +138,7 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
 
   async function runStep(
     { name, task, step }: DueStep,
-    { atMs, isKept, stepsLeft }: StepFacts,
+    { atMs, isLongLived, stepsLeft }: StepFacts,
   ): Promise<void> {
     const startedMs = performance.now();
     try {
@@ -147,7 +147,7 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
       logger.debug({ step: name, stepsLeft }, 'history read');
     } catch (error) {
       // The service records any error and keeps running. A command rethrows all but failed queries, so that a bug is reported.
-      if (!(error instanceof (isKept ? Error : PrometheusError))) throw error;
+      if (!(error instanceof (isLongLived ? Error : PrometheusError))) throw error;
       logger.debug(
         { kind: error instanceof PrometheusError ? error.kind : error.name },
         describeError(error),
@@ -183,7 +183,7 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     for (const [name, task] of listed) {
       const step = task.stepBetweenParts?.(reading, target, timerOf(name));
       if (step !== undefined)
-        await runStep({ name, task, step }, { atMs: servedAtMs, isKept: reading.isKept });
+        await runStep({ name, task, step }, { atMs: servedAtMs, isLongLived: reading.isLongLived });
     }
   }
 

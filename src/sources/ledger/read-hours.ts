@@ -51,7 +51,7 @@ export async function readUsageHours(
   for (const part of target.selection.partsFor(Math.max(minHours, hours.last - hours.first + 1)))
     await runPart(() => readUsage(question, part));
   if (target.selection.asksForGaps) await addOtherPods(question, question.totals.podPeaks);
-  if (reading.isKept) await confirmIfEmpty(question, question.totals.podPeaks);
+  if (reading.isLongLived) await confirmIfEmpty(question, question.totals.podPeaks);
   await change(() => {
     forgetCauses(
       reading,

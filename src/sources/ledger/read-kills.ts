@@ -41,7 +41,7 @@ export async function readKillHours(
   const complete = { first: hours.first, last: Math.min(hours.last, completeHours(reading, target).last) };
   // Read the total before the search, so that samples that arrive in between make the next check find a difference.
   const total =
-    reading.isKept && (await readTotal(reading, target, { name: 'killSamples', hours: complete }));
+    reading.isLongLived && (await readTotal(reading, target, { name: 'killSamples', hours: complete }));
   const period = {
     sinceMs: (hours.first - 1) * hourMs,
     untilMs: Math.min(target.evaluatedAtMs, hours.last * hourMs),

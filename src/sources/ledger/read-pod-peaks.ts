@@ -45,7 +45,7 @@ export async function readPeakHours(
     await readRequests(question, valuesOf(resized, scope.labels.ksm.pod));
   }
   if (target.selection.asksForGaps) await addOtherPods(question, total);
-  if (reading.isKept) await confirmIfEmpty(question, total);
+  if (reading.isLongLived) await confirmIfEmpty(question, total);
   await change(() => {
     const complete = markRead(reading, target, { what: 'peaks', hours });
     // If the extras have read an hour, its total is left alone. It records what the templates were given, which the check of the

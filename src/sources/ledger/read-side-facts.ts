@@ -36,7 +36,7 @@ export async function readRevisions(
   target: ReadTarget,
   runPart: RunPart,
 ): Promise<void> {
-  const { ledger, subject, isKept, change } = reading;
+  const { ledger, subject, isLongLived, change } = reading;
   if (subject === 'running') return;
   const { first } = windowAt(ledger, target.evaluatedAtMs);
   const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
@@ -44,5 +44,5 @@ export async function readRevisions(
     if (!part.isOnlyPeaks) await runPart(() => readEarlierSpecs(question, part));
   }
   // Only the templates of these pods are needed.
-  if (isKept) await change(() => forget(ledger, question.timeMs, question.running));
+  if (isLongLived) await change(() => forget(ledger, question.timeMs, question.running));
 }

@@ -50,7 +50,7 @@ export interface ReaderSettings extends Backend {
    * True for the service, which keeps its reader between refreshes. Such a reader follows the schedule and checks its hours.
    * Otherwise each `advance` reads the usage of all pods.
    */
-  readonly isKept?: boolean;
+  readonly isLongLived?: boolean;
   /** How far reading may be behind a refresh before it counts as late. */
   readonly slackMs?: number;
   /** The core's queries use this client, so that they don't wait for the connections of the others. */
@@ -112,7 +112,7 @@ interface LaneOrder {
 const settlingMs = 10 * 60_000;
 
 export function createLedgerReader(settings: ReaderSettings): LedgerReader {
-  const { scope, windowMs, subject = 'all', isKept = false, slackMs = 0 } = settings;
+  const { scope, windowMs, subject = 'all', isLongLived = false, slackMs = 0 } = settings;
   const { isCoreOnly = () => false, file, onProgress, logger = silentLogger } = settings;
   const withLock = pLimit(1);
   let reading: LedgerReading = {
@@ -120,8 +120,8 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     scope,
     windowMs,
     subject,
-    isKept,
-    usageIntervalMs: isKept ? schedule.usage.intervalMs : 0,
+    isLongLived,
+    usageIntervalMs: isLongLived ? schedule.usage.intervalMs : 0,
     facts: {},
     extras: {
       haveSettled: () =>
@@ -175,7 +175,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     }
     reading = { ...reading, ledger: saved };
     // A command's cache has been checked already.
-    if (isKept) for (const hour of saved.cursors.usage.hours) reading.backlog.doubted.set(hour, 0);
+    if (isLongLived) for (const hour of saved.cursors.usage.hours) reading.backlog.doubted.set(hour, 0);
   }
 
   async function prepare(current: ReadTarget): Promise<LedgerReading> {
@@ -257,14 +257,14 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   return {
     advance(refresh) {
       const target = targetOf(refresh);
-      if (isKept) noteClusters(reading, refresh);
+      if (isLongLived) noteClusters(reading, refresh);
       previousAtMs = latest?.evaluatedAtMs ?? 0;
       latest = {
         evaluatedAtMs: target.evaluatedAtMs,
         sampledUntilMs: target.sampledUntilMs,
         lag: target.lag,
       };
-      return (isKept || isCoreOnly() ? readCoreFirst(target) : readAll(target)).then(saveIfDue);
+      return (isLongLived || isCoreOnly() ? readCoreFirst(target) : readAll(target)).then(saveIfDue);
     },
     hasCaughtUp: () => extras.state.caughtUpAtMs !== undefined,
     peaksRead: () => coreWork,

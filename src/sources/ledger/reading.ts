@@ -39,7 +39,7 @@ export interface ReadTarget extends LedgerRefresh {
 
 /** Facts that are read along with the ledger, but not saved with it. Undefined = not read yet. */
 interface SideFacts {
-  /** The workloads that are autoscaled on memory, by `workloadText`. */
+  /** The workloads that are autoscaled on memory, by `workloadKeyText`. */
   autoscaled?: ReadonlySet<string>;
   stillExists?: ExistenceLookup;
   areKillsExported?: boolean;
@@ -118,7 +118,7 @@ export interface LedgerReading extends Backend, LedgerAccess {
   readonly subject: PodSelection;
   readonly windowMs: number;
   /** True for the service. A command reads each hour once, so it needs neither updates nor checks. */
-  readonly isKept: boolean;
+  readonly isLongLived: boolean;
   /** How often the open hours of all pods are read. */
   readonly usageIntervalMs: number;
   readonly facts: SideFacts;

@@ -110,7 +110,7 @@ export const ledgerTasks = {
       const ranges = dueRanges(reading, target, 'kills', true).filter(({ last }) => last < running);
       if (!timer.isDue(target.evaluatedAtMs, true)) return [];
       const steps = ranges.map((hours) => killStep(reading, target, hours));
-      return reading.isKept || target.pods.length > maxPodsSideBySide ? steps : sideBySide(steps);
+      return reading.isLongLived || target.pods.length > maxPodsSideBySide ? steps : sideBySide(steps);
     },
   },
   lastingOwners: {
@@ -167,8 +167,8 @@ function newKillSteps(reading: LedgerReading, target: ReadTarget, timer: Timer):
   return isDue && hours !== undefined ? [killStep(reading, target, hours)] : [];
 }
 
-function isBeforeFirstUsage({ ledger, isKept }: LedgerReading): boolean {
-  return isKept && ledger.cursors.usage.untilMs === 0;
+function isBeforeFirstUsage({ ledger, isLongLived }: LedgerReading): boolean {
+  return isLongLived && ledger.cursors.usage.untilMs === 0;
 }
 
 function isUsageOld({ ledger, backlog, usageIntervalMs }: LedgerReading, timeMs: number): boolean {
@@ -190,7 +190,7 @@ function dueRanges(
   const { hoursAtOnce } = target.selection;
   const open = isOpenDue ? hoursIn(openHours(reading, target)) : [];
   const hours = [...unreadHours(reading, target, what), ...open];
-  if (!reading.isKept || hours.length <= hoursAtOnce) return rangesOf(hours, hoursAtOnce);
+  if (!reading.isLongLived || hours.length <= hoursAtOnce) return rangesOf(hours, hoursAtOnce);
   const isLatest = (hour: number): boolean => hour > hourAt(target.evaluatedAtMs) - firstHours;
   return [
     ...rangesOf(hours.filter(isLatest)),

@@ -7,8 +7,8 @@ import { rangeUntil } from '../../base/prometheus/range-until.ts';
 import { containerRunsQuery } from '../../rank/inputs/containers/limit-queries.ts';
 import { askByName, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import {
+  type ContainerGrowth,
   earliestSeconds,
-  type Growth,
   secondsUntilLimit,
   timeScales,
 } from '../../rank/ranking/limit-growth.ts';
@@ -73,7 +73,7 @@ export function growthAt(
   atMs: number,
   limitBytes: number,
   unsureBytes = 0,
-): Growth | undefined {
+): ContainerGrowth | undefined {
   const [run, ...earlier] = [...(runs?.values() ?? [])]
     .filter((one) => startOf(one) <= atMs)
     .sort((a, b) => startOf(b) - startOf(a));

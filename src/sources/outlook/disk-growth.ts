@@ -17,7 +17,7 @@ import {
   withRecentRate,
 } from '../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
-import { type ByDiskOrPidSignal, type Growth, rowOf } from '../../rank/ranking/signal-row.ts';
+import { type ByDiskOrPidSignal, type HourlyGrowth, rowOf } from '../../rank/ranking/signal-row.ts';
 import type { DiskHoursReader } from './disk-cycles.ts';
 import { atSpanStarts } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
@@ -32,9 +32,9 @@ interface NodeDisk {
 export async function readDiskGrowth(
   question: NodesQuestion,
   readHours: DiskHoursReader,
-): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<Growth>>> {
+): Promise<ReadonlyMap<RankedNode, ByDiskOrPidSignal<HourlyGrowth>>> {
   const disks = question.nodes.flatMap(disksWithinReach);
-  const growths = new Map<RankedNode, ByDiskOrPidSignal<Growth>>();
+  const growths = new Map<RankedNode, ByDiskOrPidSignal<HourlyGrowth>>();
   if (disks.length === 0) return growths;
   const mountPoints = [...new Set(disks.map(({ mountPoint }) => mountPoint))];
   const earlier = await atSpanStarts(question, (then) => readAvailable(mountPoints, then));

@@ -12,7 +12,7 @@ import { kindsAndLimitsQuery, podKindsAndLimitsQuery } from '../../rank/inputs/c
 import { askByName, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { fieldsIn } from '../../rank/inputs/queries/memory-kinds.ts';
 import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
-import { type Growth, isWarmUp, watchedRatio } from '../../rank/ranking/limit-growth.ts';
+import { type ContainerGrowth, isWarmUp, watchedRatio } from '../../rank/ranking/limit-growth.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { growthAt, type Runs, splitAtStarts } from './container-runs.ts';
 import { type LimitQuestion, type LimitScan, type LimitScanner, scanLimits } from './limit-scan.ts';
@@ -141,7 +141,7 @@ function sharedCgroup(cgroups: readonly Cgroup[], containers: readonly Cgroup[])
 interface GrowingContainer {
   readonly pod: Pod;
   readonly cgroup: Cgroup;
-  readonly growth: Growth;
+  readonly growth: ContainerGrowth;
 }
 
 async function usualLevelOf(

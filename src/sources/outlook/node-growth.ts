@@ -38,7 +38,7 @@ import {
 } from '../../rank/ranking/near-eviction.ts';
 import { headroomWith, type NodeUsage } from '../../rank/ranking/node-days.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
-import type { Growth } from '../../rank/ranking/signal-row.ts';
+import type { HourlyGrowth } from '../../rank/ranking/signal-row.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import type { Trend } from '../../rank/ranking/trend.ts';
 import { keyOfNode, type NodesQuestion, readNodeUsage } from './node-usage.ts';
@@ -61,7 +61,7 @@ interface NodeFall extends NodeTrend {
 /** Omits nodes with too much headroom for growth to matter. @throws PrometheusError */
 export async function readGrowth(
   question: NodesQuestion,
-): Promise<ReadonlyMap<RankedNode, Growth | undefined>> {
+): Promise<ReadonlyMap<RankedNode, HourlyGrowth | undefined>> {
   const nodes = fullestWithinReach(question.nodes);
   if (nodes.length === 0) return new Map();
   const falls = await readFalls(nodes, question);
@@ -112,7 +112,7 @@ function needsContainers({ trend, fallenBytes }: NodeFall): boolean {
 }
 
 /** Projects a node's growth, and names the pod that causes most of it, if there is one. */
-function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): Growth | undefined {
+function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): HourlyGrowth | undefined {
   const { ranked, trend, fallenBytes, sinceScrapeBytes } = fall;
   const podKeys = needsContainers(fall) ? ranked.pods.map(({ pod }) => keyOfPod(pod)) : [];
   const containers = podKeys.flatMap((key) => podsGrowth.get(key) ?? []);
@@ -144,7 +144,7 @@ function wasRelieved({ capacity }: Trend, [recentBytes = 0]: GrowthBySpan, since
   return -sinceScrapeBytes > Math.max(tightAmount(capacity), recentBytes);
 }
 
-function causesGrowth(containers: readonly GrowingContainer[], ofNode: Growth): boolean {
+function causesGrowth(containers: readonly GrowingContainer[], ofNode: HourlyGrowth): boolean {
   const grown = spanMinutes.map((_minutes, span) => summedGrowth(containers, span));
   return ofNode.expected > 0 && (projectGrowth(grown, containers)?.expected ?? 0) > ofNode.expected / 2;
 }

@@ -4,7 +4,7 @@
  */
 
 import { formatDuration } from '../../base/foundation/time.ts';
-import { inRounds } from '../../base/prometheus/together.ts';
+import { joiningAllQueries } from '../../base/prometheus/together.ts';
 import { diskFinder, type FindDisks } from '../../rank/cluster/join/disk-series.ts';
 import { type FindNode, nodeFinder } from '../../rank/cluster/join/nodes.ts';
 import { witnessPods } from '../../rank/cluster/pods/witness-pods.ts';
@@ -26,7 +26,7 @@ interface ScrapedNodes {
 
 /** @throws SourceError if Prometheus is behind, PrometheusError */
 export async function readScrapedNodes(nodes: readonly RankedNode[], given: Question): Promise<ScrapedNodes> {
-  const question = { ...given, client: inRounds(given.client) };
+  const question = { ...given, client: joiningAllQueries(given.client) };
   const [scraped] = await Promise.all([readNames(question), requireCurrent(nodes, question)]);
   return scraped;
 }

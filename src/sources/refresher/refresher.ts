@@ -7,7 +7,7 @@ import { createPodSpecWatch } from '../../base/kubernetes/pod-spec-watch.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import {
@@ -79,7 +79,7 @@ export function createRefresher(
     coreClient: createClient('history'),
     scope: backend.scope,
     windowMs,
-    isKept: true,
+    isLongLived: true,
     isCoreOnly,
     // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the
     // interval.
@@ -113,7 +113,7 @@ export function createRefresher(
     workloadHours({ nodes, evaluatedAtMs }, workload) {
       const running =
         groupPods(nodes)
-          .get(workloadText(workload))
+          .get(workloadKeyText(workload))
           ?.map(({ pod }) => pod) ?? [];
       return ledger.read(evaluatedAtMs, (history) => history.ofWorkload(workload, running).measuredHours);
     },

@@ -8,7 +8,7 @@ import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-po
 import { noFacts, type ReviewFacts } from '../../plan/review/workload-sizing.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { joinWorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -23,7 +23,7 @@ import { loadSnapshot } from '../load.ts';
 import { readPodSpecs } from '../pod-specs.ts';
 import { measuredSpec } from '../pods/measured-spec.ts';
 import { readPrometheus } from '../prometheus.ts';
-import type { Loaded, Source, SourceContext, SourceOfNow } from '../source.ts';
+import type { Loaded, Source, SourceContext, SourceWithoutHistory } from '../source.ts';
 import { withClusterConstraints } from './constraints.ts';
 import { readHighWaterMarks } from './high-water-marks.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
@@ -49,7 +49,7 @@ export interface ReviewNeeds {
  * SnapshotFileError
  */
 export async function readForReview(
-  source: Exclude<Source, SourceOfNow>,
+  source: Exclude<Source, SourceWithoutHistory>,
   context: SourceContext,
   { needsNodeDays = false, needsPools = true, needsWeek = false, needsMarks = false }: ReviewNeeds = {},
 ): Promise<ReviewReading> {
@@ -105,7 +105,7 @@ export async function withMarks(
 
 /** A copy of the history that a snapshot was ranked with. It stays valid when the ledger changes. */
 export interface SnapshotHistory {
-  /** By `workloadText`. */
+  /** By `workloadKeyText`. */
   readonly workloads: ReadonlyMap<string, WorkloadHistory>;
   readonly withoutPods: readonly WorkloadKey[];
   readonly kills: readonly OwnerKills[] | undefined;
@@ -114,14 +114,16 @@ export interface SnapshotHistory {
 
 export function copyHistory(history: LedgerHistory, snapshot: Snapshot): Omit<SnapshotHistory, 'podSpecs'> {
   const running = groupPods(snapshot.nodes);
-  const withoutPods = history.owners().filter((one) => getsPodsAgain(one) && !running.has(workloadText(one)));
+  const withoutPods = history
+    .owners()
+    .filter((one) => getsPodsAgain(one) && !running.has(workloadKeyText(one)));
   const all = [
     ...snapshot.workloads.map(({ workload }) => workload),
     ...withoutPods,
     ...familiesBetweenRuns(snapshot),
   ];
   const workloads = all.map((workload): [string, WorkloadHistory] => {
-    const key = workloadText(workload);
+    const key = workloadKeyText(workload);
     const workloadHistory = history.ofWorkload(workload, running.get(key)?.map(({ pod }) => pod) ?? []);
     const containers = workloadHistory.containerHours?.();
     const templates = workloadHistory.podTemplates?.();
@@ -156,7 +158,7 @@ export async function readReviewFacts(
   return buildFacts({
     snapshot,
     podSpecs,
-    ofWorkload: (workload) => workloads.get(workloadText(workload)) ?? noWorkloadHistory,
+    ofWorkload: (workload) => workloads.get(workloadKeyText(workload)) ?? noWorkloadHistory,
     queried: { ...joined, source: 'prometheus', scaledToZeroWorkloads },
   });
 }

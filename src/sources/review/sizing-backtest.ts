@@ -5,7 +5,7 @@ import { dayMs, formatMoment, hourMs } from '../../base/foundation/time.ts';
 import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
 import { type LaterUsage, type SizingTrial, trySizing } from '../../plan/review/sizing-trial.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { series } from '../../rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
@@ -140,11 +140,11 @@ function laterUsageLookup(reading: PrometheusReading): (workload: WorkloadKey) =
   const partlyMeasured = new Set(
     snapshot.workloads
       .filter(({ replicas, seenReplicas }) => seenReplicas < replicas)
-      .map(({ workload }) => workloadText(workload)),
+      .map(({ workload }) => workloadKeyText(workload)),
   );
   const running = groupPods(snapshot.nodes);
   return (workload) => {
-    const key = workloadText(workload);
+    const key = workloadKeyText(workload);
     const { facts, measuredHours = [] } = history.ofWorkload(
       workload,
       running.get(key)?.map(({ pod }) => pod) ?? [],

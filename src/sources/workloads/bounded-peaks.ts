@@ -6,7 +6,7 @@ import { forHistory } from '../../base/prometheus/history-client.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
-import { ownerText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { askPodPeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
@@ -24,7 +24,7 @@ export interface Reading extends Backend {
 }
 
 interface BoundedPeaks {
-  /** The upper bound of each workload, by `ownerText`. */
+  /** The upper bound of each workload, by `ownerKeyText`. */
   readonly peaks: Map<string, WorkloadPeak>;
   /** The workloads whose upper bound is more than `closeRatio` times their lower bound. */
   readonly doubtful: Set<string>;
@@ -38,12 +38,12 @@ const closeRatio = 1.02;
 export async function readBoundedPeaks(pods: readonly Pod[], reading: Reading): Promise<BoundedPeaks> {
   const { refresh, windowMs } = reading;
   const window = windowAt(createLedger(windowMs), refresh.evaluatedAtMs);
-  const wanted = new Set(pods.filter(({ requestBytes }) => requestBytes !== undefined).map(ownerText));
+  const wanted = new Set(pods.filter(({ requestBytes }) => requestBytes !== undefined).map(ownerKeyText));
   const bounds = peakBounds(await readPodHours(wanted, window, reading), refresh.pods, window);
 
   const peaks = new Map<string, WorkloadPeak>();
   const doubtful = new Set<string>();
-  for (const [key, replicas] of groupBy(refresh.pods, ownerText)) {
+  for (const [key, replicas] of groupBy(refresh.pods, ownerKeyText)) {
     if (!wanted.has(key)) continue;
     const lowerBytes = highest(replicas.map((pod) => bounds.ofPod(pod) ?? 0));
     const upper = upperBoundOf(replicas, bounds.upperHours(replicas), lowerBytes);
@@ -70,7 +70,7 @@ async function readPodHours(
   window: HourRange,
   { client, scope, refresh }: Reading,
 ): Promise<ReadonlyMap<string, NamedHours>> {
-  const workloadsOf = (pod: Pod): boolean => wanted.has(ownerText(pod));
+  const workloadsOf = (pod: Pod): boolean => wanted.has(ownerKeyText(pod));
   // Most of the cluster is read faster without names.
   const isMost = refresh.pods.filter(workloadsOf).length > refresh.pods.length / 2;
   const { hoursAtOnce, partsFor } = select(isMost ? 'all' : { workloadsOf }, refresh.pods);

@@ -3,7 +3,7 @@ import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import { clusterOf, joinKey, podKey } from '../../rank/cluster/names/keys.ts';
 import type { LabelValues } from '../../rank/cluster/workloads/teams.ts';
 import { commonestValue } from '../../rank/cluster/workloads/teams.ts';
-import { ownerTextLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Backend, Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { maxObjectsByName } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { LabelQuestion } from '../../rank/inputs/workloads/pod-labels.ts';
@@ -83,7 +83,7 @@ export function createLabelReader(key: string, ledger?: Kills): LabelReader {
   let current: LabelValues | undefined;
   const pastIn = ({ scaledToZero = [], evaluatedAtMs }: Snapshot): PastWorkload[] =>
     [...killedWorkloads(ledger, evaluatedAtMs), ...scaledToZero].filter(
-      ({ workload }) => !current?.workloads.has(workloadText(workload)),
+      ({ workload }) => !current?.workloads.has(workloadKeyText(workload)),
     );
   return {
     isBehind: (snapshot) => ofPods.isBehind(snapshot) || ofPast.isBehind(pastIn(snapshot)),

@@ -8,7 +8,7 @@ import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { prefixOf, prefixOfFamily } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { commonestValue } from '../../rank/cluster/workloads/teams.ts';
-import { workloadLookup, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText, workloadLookup } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { collectOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { askPastLabels, exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
@@ -27,12 +27,12 @@ interface PastLabelReader {
   isBehind(workloads: readonly PastWorkload[]): boolean;
   /** Forgets all other workloads. @throws PrometheusError */
   read(workloads: readonly PastWorkload[], question: Question): Promise<void>;
-  /** By `workloadText`. */
+  /** By `workloadKeyText`. */
   values(): ReadonlyMap<string, string>;
 }
 
 const byText = (workloads: readonly PastWorkload[]): ReadonlyMap<string, PastWorkload> =>
-  new Map(workloads.map((past) => [workloadText(past.workload), past]));
+  new Map(workloads.map((past) => [workloadKeyText(past.workload), past]));
 
 /** The last sample of a pod's usage can fall into the hour after that of its labels. */
 const range = '70m';
@@ -53,7 +53,7 @@ export function createPastLabelReader(key: string): PastLabelReader {
         const timeMs = Math.min(question.timeMs, Number(hour) * hourMs);
         const values = await readHour(key, sameHour, { ...question, timeMs });
         for (const [i, { workload, lastHour }] of sameHour.entries())
-          known.set(workloadText(workload), { lastHour, value: values[i] });
+          known.set(workloadKeyText(workload), { lastHour, value: values[i] });
       }
     },
     values: () =>
@@ -80,11 +80,11 @@ async function readHour(
     owner: { cluster: clusterOf(pod, keys), namespace: pod.labels[keys.namespace] ?? '', ...ownerOf(pod) },
     value: ofPod.get(podKey(pod, keys)),
   }));
-  const byOwner = groupBy(pods, ({ owner }) => workloadText(owner));
-  const byFamily = groupBy(pods, ({ owner }) => workloadText(possibleFamilyOf(owner) ?? owner));
+  const byOwner = groupBy(pods, ({ owner }) => workloadKeyText(owner));
+  const byFamily = groupBy(pods, ({ owner }) => workloadKeyText(possibleFamilyOf(owner) ?? owner));
   return workloads.map(({ workload, family }) => {
     const values =
-      (family ? byFamily : byOwner).get(workloadText(workload))?.flatMap(({ value }) => value ?? []) ?? [];
+      (family ? byFamily : byOwner).get(workloadKeyText(workload))?.flatMap(({ value }) => value ?? []) ?? [];
     // The finished pods of earlier runs are still listed. Their names have the time of the run.
     return workload.kind === 'CronJob' ? values.at(-1) : commonestValue(values);
   });

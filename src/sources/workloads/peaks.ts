@@ -12,7 +12,7 @@ import { type ReadSizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { prefixOfFamily } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { KnownPeaks, WorkloadPeak } from '../../rank/ranking/workload-standings.ts';
@@ -35,7 +35,7 @@ interface PeaksQuestion {
   readonly pods: readonly Pod[];
   /** Also reads the families of runs and the workloads without pods, in one namespace or in all. */
   readonly runs?: RunChoice | undefined;
-  /** Returns the workloads that get a row with these peaks, as `workloadText`. Omitted = all. */
+  /** Returns the workloads that get a row with these peaks, as `workloadKeyText`. Omitted = all. */
   readonly shownWith?: ((known: KnownPeaks) => readonly string[]) | undefined;
 }
 
@@ -59,7 +59,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
     readBoundedPeaks(pods, reading),
     findRuns(question, reading),
   ]);
-  const podsOf = groupBy(refresh.pods, ownerText);
+  const podsOf = groupBy(refresh.pods, ownerKeyText);
   const idle = new Map<string, WorkloadPeak>();
   const known = (): KnownPeaks => ({
     peaks: [...peaks.values(), ...idle.values()],
@@ -82,7 +82,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
     if (history.failure !== undefined) return { ...known(), failure: history.failure };
     const isCovered = coverageTest(prefixes);
     for (const summary of history.workloads) {
-      const key = workloadText(summary.workload);
+      const key = workloadKeyText(summary.workload);
       if (summary.peakBytes === undefined || !podsOf.get(key)?.map(prefixOfPod).every(isCovered)) continue;
       peaks.set(key, summary);
       doubtful.delete(key);
@@ -90,7 +90,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
     for (const summary of history.scaledToZero ?? []) {
       const { workload } = summary;
       if (isCovered({ ...workload, prefix: prefixOfFamily(workload) }))
-        idle.set(workloadText(workload), summary);
+        idle.set(workloadKeyText(workload), summary);
     }
   }
 }

@@ -11,7 +11,7 @@ import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { controllerOf, ownerIn } from '../../rank/cluster/workloads/owner.ts';
 import { prefixOf } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { namePrefixOf, possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
-import { ownerText, workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
 import { askPodCreators, collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
@@ -43,7 +43,7 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
     askPodCreators(question, formatDuration(given.windowMs), [...lastingKinds]),
     collectLastingOwners(question),
   ]);
-  const withPods = new Set(running.map(ownerText));
+  const withPods = new Set(running.map(ownerKeyText));
   const ofRuns = creators.flatMap((sample) => {
     const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = sample.labels;
     const workload = controllerOf(sample) ?? { kind: 'Pod', name };
@@ -52,7 +52,9 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
   const ofIdleOwners = owners.flatMap((sample) => {
     const [owner, namespace = ''] = [ownerIn(sample), sample.labels[keys.namespace]];
     const workload = owner && { cluster: clusterOf(sample, keys), namespace, ...owner };
-    return workload && !withPods.has(workloadText(workload)) ? { namespace, prefix: prefixOf(workload) } : [];
+    return workload && !withPods.has(workloadKeyText(workload))
+      ? { namespace, prefix: prefixOf(workload) }
+      : [];
   });
   return rarestPrefixes([...ofRuns, ...ofIdleOwners]);
 }

@@ -15,7 +15,7 @@ import {
 } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { prefixLookup } from '../../rank/cluster/workloads/pod-prefixes.ts';
-import { workloadText } from '../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { fewNamesBytes } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
@@ -44,7 +44,7 @@ const retriedHours = 3;
 const dayOf = (hour: number): number => Math.floor(hour / 24);
 
 const keyOf = ({ workload, family, requestBytes }: WorkloadSummary): string =>
-  joinKey(workloadText(family ?? workload), String(requestBytes));
+  joinKey(workloadKeyText(family ?? workload), String(requestBytes));
 const needsShare = (summary: WorkloadSummary): boolean =>
   summary.excess !== undefined && !isRunOfFamily(summary);
 
@@ -123,7 +123,7 @@ function* subjectsOf(
   const subjects: Subject[] = [];
   for (const [index, summary] of due.entries()) {
     if (index % workloadsAtOnce === 0) yield;
-    const pods = running.get(workloadText(summary.workload))?.map(({ pod }) => pod) ?? [];
+    const pods = running.get(workloadKeyText(summary.workload))?.map(({ pod }) => pod) ?? [];
     const prefixes = findPrefixes(
       summary.workload,
       pods.map(({ name }) => name),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { together } from '../../../src/base/prometheus/together.ts';
+import { joiningSameQueries } from '../../../src/base/prometheus/together.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { clientFor } from './settings.ts';
@@ -30,6 +30,6 @@ test.each([
     Promise.all(queries.map(async (query) => (await through.instant({ id: 'test', query, timeMs })).rows));
   const expected = await ask(client);
   const instant = vi.spyOn(client, 'instant');
-  expect(await ask(together(client))).toEqual(expected);
+  expect(await ask(joiningSameQueries(client))).toEqual(expected);
   expect(instant).toHaveBeenCalledTimes(requests);
 });

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
-import { nodeDanger, podDanger, podsInDanger } from '../../../src/show/answers/signals/nearest-threat.ts';
+import {
+  nearestDangerOf,
+  podDanger,
+  podsInDanger,
+} from '../../../src/show/answers/signals/nearest-threat.ts';
 import { fromStored } from '../../../src/sources/snapshot-file/from-stored.ts';
 import { storedJson } from '../../../src/sources/snapshot-file/to-stored.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
@@ -107,12 +111,12 @@ it.each([
   [{ disk: 40, left: { hungry: 1 } }, ['nodefs.available', 'evicting', -60, 'writer']],
   [{ left: { hungry: 30, writer: 20 } }, ['memory_limit', 'tight', 20, 'writer']],
 ])('the nearest danger of a node is a signal in danger, then a limit: %j', (situation, expected) => {
-  const { cause, state, distance, pod } = nodeDanger(nodeWith(situation));
+  const { cause, state, distance, pod } = nearestDangerOf(nodeWith(situation));
   expect([cause, state, distance, pod?.name]).toEqual(expected);
 });
 
 it('a snapshot file keeps the memory limits that are near', () => {
   const stored = storedJson({ ...snapshotOf([]), nodes: [nodeWith({ left: { hungry: 30 } })] });
   const { nodes } = fromStored(JSON.parse(stored));
-  expect(nodes.map(nodeDanger)).toMatchObject([{ cause: 'memory_limit', distance: 30 }]);
+  expect(nodes.map(nearestDangerOf)).toMatchObject([{ cause: 'memory_limit', distance: 30 }]);
 });

@@ -4,7 +4,7 @@ import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec } from '../../../demo/cluster/pod.ts';
 import { mi, minuteMs } from '../../../demo/cluster/units.ts';
 import { nearLimitAdvice, nearLimitText } from '../../../src/explain/sizing/limit-peak.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { ago, deployed, nowMs } from '../../rank/ledger/world.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { loopAt, named } from '../../show/service/loop-at.ts';
@@ -57,7 +57,7 @@ test('the service says it of the largest container, and not of page cache', asyn
   const { snapshot, gauges } = await loopAt(prometheus.url, { 'window.duration': '12h' }).at(0);
   const texts = snapshot.workloads.map((one) => [
     one.workload.name,
-    nearLimitAdvice(one, snapshot.plan?.get(workloadText(one.workload))),
+    nearLimitAdvice(one, snapshot.plan?.get(workloadKeyText(one.workload))),
   ]);
   expect(Object.fromEntries(texts)).toEqual({
     near: `${sentence} ${flag}`,

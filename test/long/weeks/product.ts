@@ -8,7 +8,7 @@ import { silentLogger } from '../../../src/base/foundation/logger.ts';
 import { parseQuantity, quantityToNumber } from '../../../src/base/foundation/quantity.ts';
 import { createPrometheusClient } from '../../../src/base/prometheus/http-client.ts';
 import { podActions } from '../../../src/explain/advice/planner/actions.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
@@ -123,7 +123,7 @@ async function answersOf(snapshot: Snapshot, { url }: Store, stepMs: number): Pr
       screen: (await session.run(`${namespace}/${name}`)).stdout,
       alertBytes: advisedBytes,
       apiBytes: requestAdviceOf(summary, snapshot)?.requestBytes ?? undefined,
-      apiStatus: snapshot.plan?.get(workloadText(summary.workload))?.status,
+      apiStatus: snapshot.plan?.get(workloadKeyText(summary.workload))?.status,
       commandBytes: actions
         .flatMap(({ command }) => /--requests=memory=(\w+)/.exec(command)?.[1] ?? [])
         .map(bytesOf),

@@ -6,7 +6,7 @@ import { loseNodes } from '../../../src/plan/placement/node-loss.ts';
 import { weekFigures } from '../../../src/plan/placement/pool-moments.ts';
 import { joinKey } from '../../../src/rank/cluster/names/keys.ts';
 import { type NodeTraits, poolNameOf } from '../../../src/rank/cluster/pools/pools.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { capacityRows } from '../../../src/show/answers/pools/pool-rows.ts';
 import { widePoolTable } from '../../../src/show/answers/pools/pool-table.ts';
@@ -74,7 +74,7 @@ test.each([20, 400])('the spare nodes among %i agree with lose-node', (length) =
 test('the table shows what the plan changes, and what is unknown', () => {
   const { nodes, workloads } = clusterOf([9, 9, 9]);
   const entry = { status: 'ready', note: undefined, requestBytes: gi(4), changeBytes: -gi(5) } as const;
-  const plan = new Map(workloads.map(({ workload }) => [workloadText(workload), entry]));
+  const plan = new Map(workloads.map(({ workload }) => [workloadKeyText(workload), entry]));
   const { columns, rows } = widePoolTable(
     capacityRows(finishAtOnce(capacityInSteps({ nodes, plan })), 86_400),
     86_400,

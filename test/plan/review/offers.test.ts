@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { reviewStep } from '../../../src/explain/advice/remedies/review-step.ts';
 import { findOffers } from '../../../src/plan/review/offers.ts';
 import { entryOf, planEntries, planOf } from '../../../src/plan/review/plan.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { written } from '../../../src/show/answers/schema.ts';
@@ -91,7 +91,7 @@ function viewsOf(workload: Partial<SampleWorkload>) {
   const served = { ...snapshot, plan: servedEntries(planOf(report)) };
   const [summary] = served.workloads as [WorkloadSummary];
   const metrics = Buffer.concat([...renderSnapshot(served)]).toString();
-  const entry = served.plan.get(workloadText(summary.workload));
+  const entry = served.plan.get(workloadKeyText(summary.workload));
   const rows = written<WorkloadList>(workloadListOf(served, {})).workloads;
   const cells = withStatuses.filter(({ label }) => label === 'Status' || label === 'Recommended');
   return {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../../demo/cluster/units.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { prometheusSource } from '../../../src/show/cli/source-options.ts';
 import { previewPlan } from '../../../src/sources/extras/plan.ts';
 import { policies } from '../../../src/sources/extras/policies.ts';
@@ -77,8 +77,9 @@ test("the service's planner patches only in the cluster that has series of limit
   );
   const statuses = ['a', 'b'].map(
     (name) =>
-      snapshot.plan?.get(workloadText({ cluster: name, namespace: 'shop', kind: 'Deployment', name: 'api' }))
-        ?.status,
+      snapshot.plan?.get(
+        workloadKeyText({ cluster: name, namespace: 'shop', kind: 'Deployment', name: 'api' }),
+      )?.status,
   );
   expect(statuses).toEqual(['ready', 'needs_decision']);
 });

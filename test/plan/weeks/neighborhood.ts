@@ -8,7 +8,7 @@ import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { planEntries, planOf } from '../../../src/plan/review/plan.ts';
 import { type Review, reviewCapacity } from '../../../src/plan/review/review.ts';
 import type { PoolCapacity } from '../../../src/rank/cluster/pools/pool-figures.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { PlanEntry } from '../../../src/rank/cluster/workloads/workload-figures.ts';
 import { allWorkloads, type Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
@@ -134,7 +134,7 @@ function outcomeOf({ snapshot: given, facts }: SizedCluster, { namespaces, names
   const review = reviewOf(decided);
   const plan = planEntries(planOf(review));
   const entries = allWorkloads(decided).flatMap((summary) => {
-    const entry = plan.get(workloadText(summary.workload));
+    const entry = plan.get(workloadKeyText(summary.workload));
     return entry ? [[idOf(summary), entry] as const] : [];
   });
   const asked = (review.all ?? []).filter(({ largeRaise }) => largeRaise).map(idOf);

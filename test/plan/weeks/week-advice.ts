@@ -9,7 +9,7 @@ import { buildSnapshot } from '../../../src/plan/review/sized-snapshot.ts';
 import type { ReviewFacts } from '../../../src/plan/review/workload-sizing.ts';
 import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { allWorkloads, type Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
@@ -39,7 +39,7 @@ export function adviceFor(week: Week, moment: Moment): WeekAdvice {
   const { step, note } = requestAdviceOf(summary, { ...snapshot, plan }) ?? {};
   return {
     summary,
-    entry: plan.get(workloadText(summary.workload)),
+    entry: plan.get(workloadKeyText(summary.workload)),
     question: ownerQuestion(summary)?.step,
     step: `${step ?? ''}. ${note ?? ''}`,
   };

@@ -6,7 +6,7 @@ import type { History } from '../../../src/explain/sizing/history.ts';
 import { findLeak, type LeakTrend } from '../../../src/explain/sizing/leaks.ts';
 import { readLedger } from '../../../src/explain/sizing/workload-history.ts';
 import type { WorkloadRef } from '../../../src/rank/cluster/pods/pod.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { KillStep } from '../../../src/rank/inputs/incidents/kill-series.ts';
 import type { HourlySeries } from '../../../src/rank/inputs/queries/hours.ts';
 import { listHours } from '../../../src/rank/ledger/hour-rows.ts';
@@ -99,7 +99,7 @@ function templateSpecOf(week: Week): TemplateSpec {
 }
 
 function recordOwner({ owners }: Ledger, { creator, namespace }: TemplateSpec, owner: WorkloadRef): void {
-  owners.set(workloadText({ cluster: undefined, namespace, ...creator }), owner);
+  owners.set(workloadKeyText({ cluster: undefined, namespace, ...creator }), owner);
 }
 
 function recordLife(ledger: Ledger, spec: TemplateSpec, pod: WeekPod): void {

@@ -18,7 +18,12 @@ test('each refresh reads new OOM kills and their workloads, while a read of usag
   const { at, backend } = await service(url, minutesAgo(30), { 'window.duration': '3h' });
   const { nodes }: Snapshot = await at(minutesAgo(30));
   const pods = nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
-  const reader = createLedgerReader({ ...backend, windowMs: 3 * 3_600_000, isKept: true, slackMs: 180_000 });
+  const reader = createLedgerReader({
+    ...backend,
+    windowMs: 3 * 3_600_000,
+    isLongLived: true,
+    slackMs: 180_000,
+  });
   const advance = (minutes: number) =>
     reader.advance({ evaluatedAtMs: minutesAgo(minutes), pods, usageMetric: undefined });
   const errors = () => reader.extraStates(minutesAgo(2)).map(({ name, error }) => [name, error]);

@@ -42,7 +42,7 @@ describe('a refresh', () => {
 
   it('of the service queries only the last minutes, until the running hour is due', async () => {
     const standIn = await startStandIn([hourly('db-0', 30)], { leftOpen: false });
-    const reader = windowOver(standIn.url, { windowMs: 24 * hourMs, isKept: true });
+    const reader = windowOver(standIn.url, { windowMs: 24 * hourMs, isLongLived: true });
     await reader.update(refreshAt(noonMs - 30 * minuteMs, [podOf('db-0')]));
     standIn.asked.length = 0;
     for (const minutes of [29, 26, 15]) {
@@ -66,7 +66,7 @@ describe('a refresh', () => {
       ]),
     );
     const standIn = await startStandIn(spikes, { leftOpen: false });
-    const reader = windowOver(standIn.url, { windowMs: hourMs, isKept: true });
+    const reader = windowOver(standIn.url, { windowMs: hourMs, isLongLived: true });
     const pods = Array.from({ length: 17_000 }, (_, i) => podOf(`db-${i}`));
     await reader.update(refreshAt(noonMs - 30 * minuteMs, pods));
     standIn.asked.length = 0;

@@ -9,7 +9,7 @@ test('a failure lasts through the pause before a retry, and ends once the task h
   const fail = () => Promise.reject(new Error('down'));
   const lane = createLane({
     logger: silentLogger,
-    prepare: async () => ({ isKept: true }) as LedgerReading,
+    prepare: async () => ({ isLongLived: true }) as LedgerReading,
     tasks: {
       podPeaks: {
         what: 'peaks',

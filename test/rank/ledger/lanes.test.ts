@@ -8,7 +8,7 @@ import { hourMs, minutely, minuteMs, noonMs, podInfo, podOf, refreshAt, windowOv
 const pod = podOf('db-0');
 const usage = minutely('db-0', noonMs - 3 * hourMs, noonMs + hourMs);
 const series = [usage, podInfo('db-0', pod.workload, usage.timesMs)];
-const settings = { windowMs: 2 * hourMs, isKept: true, slackMs: 5 * minuteMs };
+const settings = { windowMs: 2 * hourMs, isLongLived: true, slackMs: 5 * minuteMs };
 const at = (minutes: number) => refreshAt(noonMs + minutes * minuteMs, [pod]);
 
 test('the history of workloads is read while new peaks take longer than the interval', async () => {

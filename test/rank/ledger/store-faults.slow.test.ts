@@ -214,7 +214,7 @@ test('a slow search for kills does not starve the rest of the history', async ()
       return wire.client.instant(query);
     },
   };
-  const reader = createLedgerReader({ client, scope, windowMs: 24 * hourMs, isKept: true });
+  const reader = createLedgerReader({ client, scope, windowMs: 24 * hourMs, isLongLived: true });
   await reader.advance(refresh());
   // The first search has five queries.
   expect([peaksAsked.length, peaksAsked.indexOf(true)]).toEqual([20, 5]);
@@ -237,7 +237,7 @@ test('a kill is reported, with its workload, while older hours are still being r
   const { nodes } = await (await service(url, nowMs)).at(nowMs);
   // So many pods are read a day at a time.
   const pods = Array.from({ length: 5000 }, () => nodes[0]?.pods.map(({ pod }) => pod) ?? []).flat();
-  const reader = createLedgerReader({ client, scope, windowMs: 168 * hourMs, isKept: true });
+  const reader = createLedgerReader({ client, scope, windowMs: 168 * hourMs, isLongLived: true });
   const reading = reader.advance({ evaluatedAtMs: nowMs, pods, usageMetric: undefined });
   await expect.poll(() => isWaiting).toBe(true);
   await expect

@@ -11,7 +11,7 @@ import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
 import type { PlanEntry } from '../../../src/explain/sizing/plan-entry.ts';
 import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
@@ -361,7 +361,7 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
       changeBytes: 0,
       ...entry,
     };
-    const plan = entry && new Map(workloads.map(({ workload }) => [workloadText(workload), planned]));
+    const plan = entry && new Map(workloads.map(({ workload }) => [workloadKeyText(workload), planned]));
     return { ...snapshot, workloads, plan };
   }
   const leaking = { leak: { growthBytesPerHour: 9 } as WorkloadSummary['leak'] };

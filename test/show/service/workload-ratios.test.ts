@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PlanEntry } from '../../../src/explain/sizing/plan-entry.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
-import { workloadText } from '../../../src/rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
@@ -162,7 +162,7 @@ test('an amount that is set elsewhere is that of its note, and not the recommend
     changeBytes: 0,
     raiseByHandBytes: mi(1216),
   };
-  const planned = { ...snapshot, plan: new Map([[workloadText(keyOf('web')), entry]]) };
+  const planned = { ...snapshot, plan: new Map([[workloadKeyText(keyOf('web')), entry]]) };
   expect(workloadListOf(planned, { workload: 'web' }).workloads).toMatchObject([
     { advisedRequestBytes: mi(1216) },
   ]);

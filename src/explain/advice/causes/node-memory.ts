@@ -7,7 +7,7 @@ import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { minutesUntil, type NodeHour } from '../../../rank/inputs/incidents/node-hour.ts';
 import { startMinutes } from '../../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
-import { type Amount, highest, type NodeSums, sumUpNode } from './node-sums.ts';
+import { type Amount, highestAtEachTime, type NodeSums, sumUpNode } from './node-sums.ts';
 
 /** Smaller growth is not reported as a cause. */
 export const notableBytes = 128 * mebibyte;
@@ -28,7 +28,7 @@ export function explainNodeHour(
 ) {
   const times = timesUntil(minutesUntil(hour.endMs));
   const sums = sumUpNode([hour], times, { hasPods: pods.length > 0, endsWithEviction });
-  const cache = highest(hour.cache, times);
+  const cache = highestAtEachTime(hour.cache, times);
   const points = sums.totals.map((totals, i) => ({
     at: new Date(times[i] ?? 0).toISOString(),
     ...totals,
@@ -63,7 +63,7 @@ export function causeOfShortage(hour: NodeHour): ShortageCause | undefined {
     const [namespace = '', name = ''] = key.split('/');
     return { namespace, name };
   });
-  const cacheGrownBytes = growthOf(highest(hour.cache, times), times).grownBytes;
+  const cacheGrownBytes = growthOf(highestAtEachTime(hour.cache, times), times).grownBytes;
   const cause = causeOf(whatGrew(sums, times, pods), hour.usualOutsideBytes, cacheGrownBytes);
   if (cause === undefined) return undefined;
   const { namespace = '', pod: name, usedBytes } = cause;

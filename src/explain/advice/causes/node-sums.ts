@@ -37,11 +37,11 @@ export function sumUpNode(
   { hasPods = false, endsWithEviction = false }: Circumstances = {},
 ): NodeSums {
   const ofPods = byName(hours, times, ({ pods }) => pods);
-  const used = highest(
+  const used = highestAtEachTime(
     hours.flatMap(({ node }) => node),
     times,
   );
-  const together = highest(
+  const together = highestAtEachTime(
     hours.flatMap(({ allPods }) => allPods),
     times,
   );
@@ -95,7 +95,7 @@ function byName(
   return new Map(
     [...named].map(([name, ofName]) => [
       name,
-      highest(
+      highestAtEachTime(
         ofName.map(({ series }) => series),
         times,
       ),
@@ -108,7 +108,7 @@ function sum(amounts: readonly number[]): number {
 }
 
 /** The highest value of all series at each time; undefined if there is none. */
-export function highest(all: readonly Series[], times: readonly number[]): readonly Amount[] {
+export function highestAtEachTime(all: readonly Series[], times: readonly number[]): readonly Amount[] {
   const values = new Map<number, number>();
   for (const series of all) {
     for (const [i, time] of series.timesMs.entries()) {

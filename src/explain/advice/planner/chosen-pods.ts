@@ -4,7 +4,7 @@ import type { Steps } from '../../../base/foundation/steps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { hasInputDoubt } from '../../../rank/cluster/problems/order-doubts.ts';
-import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { exceptionReasons, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -38,7 +38,7 @@ type Summaries = ReadonlyMap<string, WorkloadSummary>;
 function withPastPeaks(node: RankedNode, isChosen: (pod: Pod) => boolean, summaries: Summaries): RankedNode {
   const pods = node.pods.map((ranked) => {
     if (!isChosen(ranked.pod)) return ranked;
-    const { usualPeakBytes, hourly } = summaries.get(ownerText(ranked.pod)) ?? {};
+    const { usualPeakBytes, hourly } = summaries.get(ownerKeyText(ranked.pod)) ?? {};
     const peakBytes = usualPeakBytes ?? hourly?.peakBytes ?? 0;
     if ((ranked.observedHours ?? 0) >= Math.min(24, hourly?.observedHours ?? 0)) return ranked;
     const { usageBytes = Number.POSITIVE_INFINITY } = ranked.peak;

@@ -1,7 +1,7 @@
 /** If there is a plan, a command that changes a pod's template is the plan's patch, with the plan's notes. */
 
 import { sentences } from '../../../base/foundation/words.ts';
-import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -30,7 +30,7 @@ const withoutHistory: readonly WorkloadSummary['abstention'][] = [
 export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedRaise | undefined {
   const summary = snapshot.plan && summaryOfPod(ranked, snapshot);
   if (summary === undefined || withoutHistory.includes(summary.abstention)) return undefined;
-  const key = ownerText(ranked.pod);
+  const key = ownerKeyText(ranked.pod);
   // A leak gets a patch only if that helps other pods, which a plan of one workload can't tell.
   const isUndecided = snapshot.isRoomUnchecked && summary.leak !== undefined;
   const entry = snapshot.plan?.get(key);

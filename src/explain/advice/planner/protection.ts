@@ -12,7 +12,7 @@ import { valueAt } from '../../../base/foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
 import { count, enumerate, requestText, sentences } from '../../../base/foundation/words.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
-import { ownerText, workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Basis, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { arePeaksKnown } from '../../../rank/ranking/window-coverage.ts';
@@ -84,7 +84,9 @@ export function* planInSteps(
   if (lossBytes !== undefined && lossBytes > largestBytes) {
     throw new UsageError(`no node has ${readableBytes(lossBytes)} of memory to lose`);
   }
-  const summaries = new Map(snapshot.workloads.map((summary) => [workloadText(summary.workload), summary]));
+  const summaries = new Map(
+    snapshot.workloads.map((summary) => [workloadKeyText(summary.workload), summary]),
+  );
   const given = { basis, lossBytes, summaries };
   const { pods, chosen, unprotected } = yield* findChosen(snapshot.nodes, isChosen, given);
   if (pods === 0) throw new NotFoundError('no pod that can be evicted matches the selection');
@@ -108,7 +110,7 @@ export function* planInSteps(
   const evicted = before.toSorted((a, b) => b.pod.priority - a.pod.priority);
   const atRisk = new Set(
     [...before, ...changes.flatMap(({ chosenPods }) => chosenPods.map(({ ranked }) => ranked))].map(
-      ({ pod }) => ownerText(pod),
+      ({ pod }) => ownerKeyText(pod),
     ),
   );
   const leaking = [...summaries].flatMap(([key, { workload, leak }]) =>
@@ -217,7 +219,9 @@ function withheldRequests(
   if (exceeding.length === 0) return [];
   const podsOf = groupPods(nodes);
   const withheld = new Map<FailedCheck, string[]>();
-  for (const [key, ranked] of new Map(exceeding.map((candidate) => [ownerText(candidate.pod), candidate]))) {
+  for (const [key, ranked] of new Map(
+    exceeding.map((candidate) => [ownerKeyText(candidate.pod), candidate]),
+  )) {
     const workload = { summary: summaries.get(key), replicas: podsOf.get(key) ?? [] };
     const failed = failedCheck(
       workload.summary,

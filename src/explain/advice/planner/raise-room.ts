@@ -1,16 +1,16 @@
 /** Without a plan, this is the only check that a higher request fits on nodes. */
 
 import { largestLike } from '../../../rank/cluster/pools/node-supply.ts';
-import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 
 /** Whether a node is known to lack room for the new request of the replicas that it runs now. */
 function mustMove({ ranked }: FoundPod, { nodes }: Snapshot, requestBytes: number): boolean {
-  const key = ownerText(ranked.pod);
+  const key = ownerKeyText(ranked.pod);
   return nodes.some(({ node, pods, requestsBytes = -Infinity }) => {
     const addedBytes = pods
-      .filter(({ pod }) => pod.workload.name === ranked.pod.workload.name && ownerText(pod) === key)
+      .filter(({ pod }) => pod.workload.name === ranked.pod.workload.name && ownerKeyText(pod) === key)
       .reduce((sum, { pod }) => sum + requestBytes - (pod.requestBytes ?? 0), 0);
     return addedBytes > 0 && requestsBytes + addedBytes > (node.allocatableBytes ?? Infinity);
   });

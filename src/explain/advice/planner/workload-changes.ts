@@ -5,7 +5,7 @@ import type { Steps } from '../../../base/foundation/steps.ts';
 import { leastFreed } from '../../../base/kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../../../base/kubelet/rank.ts';
 import type { PodCandidate } from '../../../rank/cluster/pods/memory-candidates.ts';
-import { ownerText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../../rank/ranking/workload-pods.ts';
@@ -39,7 +39,7 @@ export function* chooseChanges(
 ): Steps<readonly PlannedChange[]> {
   const podsOf = groupPods(snapshot.nodes);
   const planned: PlannedChange[] = [];
-  for (const [key, chosenPods] of groupBy(chosen, ({ ranked }) => ownerText(ranked.pod))) {
+  for (const [key, chosenPods] of groupBy(chosen, ({ ranked }) => ownerKeyText(ranked.pod))) {
     const summary = summaries.get(key);
     if (summary === undefined) continue;
     const isCovered = chosenPods.every(({ candidate: { usage = 0, request } }) => usage <= request);

@@ -1,7 +1,7 @@
 /** The request that keeps pods within their request. Every command gets it from here. */
 
 import type { OwnedPod } from '../../../rank/cluster/pods/pod.ts';
-import { ownerText, workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../../rank/ranking/workload-index.ts';
@@ -37,10 +37,10 @@ export function coveringRequestOfPod(ranked: RankedPod, snapshot: Snapshot): num
 }
 
 export function workloadOfPod(ranked: RankedPod, snapshot: Snapshot): KnownWorkload {
-  const key = ownerText(ranked.pod);
+  const key = ownerKeyText(ranked.pod);
   // Names are compared first, which is much faster on a large cluster.
   const isReplica = ({ pod }: RankedPod): boolean =>
-    pod.workload.name === ranked.pod.workload.name && ownerText(pod) === key;
+    pod.workload.name === ranked.pod.workload.name && ownerKeyText(pod) === key;
   return {
     summary: summaryOfPod(ranked, snapshot),
     replicas: snapshot.nodes.flatMap(({ pods }) => pods.filter(isReplica)),
@@ -51,9 +51,9 @@ export function summaryOfPod(
   { pod }: { readonly pod: OwnedPod },
   { workloads }: Snapshot,
 ): WorkloadSummary | undefined {
-  const key = ownerText(pod);
+  const key = ownerKeyText(pod);
   return workloadsNamedLike(pod.workload.name, { workloads }).find(
-    ({ workload }) => workloadText(workload) === key,
+    ({ workload }) => workloadKeyText(workload) === key,
   );
 }
 

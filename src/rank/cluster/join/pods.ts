@@ -13,7 +13,7 @@ import { dependsOnInitOrder, type NamedInitRequest, requestFromSeries } from '..
 import { type OrderDoubt, podSpecsRemedy } from '../problems/order-doubts.ts';
 import { assumptionProblems } from '../problems/pod-assumptions.ts';
 import { firstFew, type InputProblem, problem } from '../problems/problem.ts';
-import { ownerText, workloadLookup } from '../workloads/workload.ts';
+import { ownerKeyText, workloadLookup } from '../workloads/workload.ts';
 import type { PodSeries } from './pod-series.ts';
 
 /** Builds pods from their series, and collects problems. */
@@ -80,7 +80,7 @@ export function createPodMaker(
   ): void {
     if (inits.every(isSidecar)) return;
     const need = requestFromSeries({ containers: undefined, inits, overhead });
-    const key = ownerText(pod);
+    const key = ownerKeyText(pod);
     initNeedBytes.set(key, Math.max(need, initNeedBytes.get(key) ?? 0));
   }
 
@@ -145,7 +145,7 @@ export function createPodMaker(
     podOf,
     /** The requests of these pods may be wrong, for these reasons. */
     doubts,
-    /** The init containers of each workload's pods request at most this much. The key is from `ownerText`. */
+    /** The init containers of each workload's pods request at most this much. The key is from `ownerKeyText`. */
     initNeedBytes,
     unmappedClasses: classes.unmapped,
     problems: (): InputProblem[] => [

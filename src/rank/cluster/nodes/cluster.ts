@@ -90,7 +90,7 @@ export interface Cluster {
   readonly evaluatedAtMs: number;
   /** Sorted by cluster, name. */
   readonly nodes: readonly Node[];
-  /** The largest request due to init containers alone among a workload's pods, by `workloadText`. */
+  /** The largest request due to init containers alone among a workload's pods, by `workloadKeyText`. */
   readonly initNeedBytes: ReadonlyMap<string, number>;
   readonly problems: readonly InputProblem[];
 }

@@ -3,7 +3,7 @@ import { type LastingOwners, selfListedKinds } from '../../inputs/workloads/owne
 import { clusterOf, joinKey } from '../names/keys.ts';
 import { hasRole } from '../names/role.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
-import { workloadText } from './workload.ts';
+import { workloadKeyText } from './workload.ts';
 
 export type ExistenceLookup = (workload: WorkloadKey) => boolean;
 
@@ -18,7 +18,7 @@ export function existenceLookup({ keys, owners }: LastingOwners): ExistenceLooku
     listedKinds.add(joinKey(clusterOf(sample, keys), owner_kind));
   }
   return (workload) =>
-    existing.has(workloadText(workload)) ||
+    existing.has(workloadKeyText(workload)) ||
     (Object.hasOwn(selfListedKinds, workload.kind) &&
       !hasRole(workload.name) &&
       !listedKinds.has(joinKey(workload.cluster, workload.kind)));

@@ -5,7 +5,7 @@ import { longestPrefix } from '../names/generated-name.ts';
 import { joinKey } from '../names/keys.ts';
 import { ownerNameOf } from '../names/role.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
-import { workloadText } from './workload.ts';
+import { workloadKeyText } from './workload.ts';
 
 /** A pod belongs to the workload if its name starts with `own`, and with none of `others`. */
 export interface PodPrefixes {
@@ -52,7 +52,7 @@ export function prefixLookup(
     if (family !== undefined) return ofFamily(family);
     const own = prefixOf(workload);
     const rivals = (byNamespace.get(namespaceOf(workload)) ?? []).filter(
-      (one) => one.prefix.startsWith(own) && workloadText(one.workload) !== workloadText(workload),
+      (one) => one.prefix.startsWith(own) && workloadKeyText(one.workload) !== workloadKeyText(workload),
     );
     const others = [...new Set(rivals.map(({ prefix }) => prefix))];
     return podNames.every((name) => isPodOf({ own, others }, name)) ? { own, others } : undefined;

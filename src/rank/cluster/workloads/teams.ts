@@ -8,11 +8,11 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { joinKey } from '../names/keys.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
-import { workloadText } from './workload.ts';
+import { workloadKeyText } from './workload.ts';
 
 /** The values of one label. */
 export interface LabelValues {
-  /** The value that most pods of each workload have, keyed by `workloadText`. */
+  /** The value that most pods of each workload have, keyed by `workloadKeyText`. */
   readonly workloads: ReadonlyMap<string, string>;
   /** The value of each namespace, keyed by cluster and namespace. */
   readonly namespaces: ReadonlyMap<string, string>;
@@ -29,7 +29,7 @@ export const optOutLabel = { key: 'evictrank/ratio-alerts', value: 'disabled' } 
 /** Returns the value that a workload's pods have, or else that of its namespace. */
 function labelOf(values: LabelValues | undefined, workload: WorkloadKey): string | undefined {
   return (
-    values?.workloads.get(workloadText(workload)) ??
+    values?.workloads.get(workloadKeyText(workload)) ??
     values?.namespaces.get(joinKey(workload.cluster, workload.namespace))
   );
 }

@@ -9,25 +9,25 @@ import { nameStem, nameWithRole, rolesOfSiblings } from '../names/role.ts';
 import type { OwnedPod, WorkloadKey, WorkloadRef } from '../pods/pod.ts';
 import { controllerOf, ownerIn, topController } from './owner.ts';
 
-export function workloadText({ cluster, namespace, kind, name }: WorkloadKey): string {
+export function workloadKeyText({ cluster, namespace, kind, name }: WorkloadKey): string {
   return joinKey(cluster, namespace, kind, name);
 }
 
-/** `workloadText` of a pod's workload. */
-export function ownerText({ cluster, namespace, workload }: Omit<OwnedPod, 'name'>): string {
-  return workloadText({ cluster, namespace, kind: workload.kind, name: workload.name });
+/** `workloadKeyText` of a pod's workload. */
+export function ownerKeyText({ cluster, namespace, workload }: Omit<OwnedPod, 'name'>): string {
+  return workloadKeyText({ cluster, namespace, kind: workload.kind, name: workload.name });
 }
 
-type OwnerTextOf = typeof ownerText;
+type OwnerTextOf = typeof ownerKeyText;
 
-/** `ownerText` for many pods. Most pods of a workload share one object, which is faster to look up than a new string. */
+/** `ownerKeyText` for many pods. Most pods of a workload share one object, which is faster to look up than a new string. */
 export function ownerTextLookup(): OwnerTextOf {
   const known = new Map<WorkloadRef, Omit<OwnedPod, 'name'> & { readonly text: string }>();
   return (pod) => {
     const { cluster, namespace, workload } = pod;
     const last = known.get(workload);
     if (last?.namespace === namespace && last.cluster === cluster) return last.text;
-    const text = ownerText(pod);
+    const text = ownerKeyText(pod);
     known.set(workload, { cluster, namespace, workload, text });
     return text;
   };

@@ -4,7 +4,7 @@ import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample, Series } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
 import { rangeUntil } from '../../../base/prometheus/range-until.ts';
-import { together } from '../../../base/prometheus/together.ts';
+import { joiningSameQueries } from '../../../base/prometheus/together.ts';
 import { askByName, askInParts, askSamples, historySplits, type Question } from '../queries/ask-in-parts.ts';
 import { lengthOf, type Period as Piece, piecesOf } from '../queries/periods.ts';
 import { type LabelKeys, labelNames, narrow, series } from '../queries/scope.ts';
@@ -105,7 +105,7 @@ export async function collectEvictions(question: EvictionQuestion): Promise<Evic
   const limit = pLimit(periodsAtOnce);
   const periods = await Promise.all(
     periodsAround(changes, timeMs).map((period) =>
-      limit(() => collectPeriod(period, { ...question, client: together(client) })),
+      limit(() => collectPeriod(period, { ...question, client: joiningSameQueries(client) })),
     ),
   );
   const podNames = valuesOf(

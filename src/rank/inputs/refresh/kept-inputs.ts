@@ -1,7 +1,7 @@
 /** Updates the inputs that are kept between refreshes. */
 
 import type { PrometheusClient, Sample } from '../../../base/prometheus/client.ts';
-import { together } from '../../../base/prometheus/together.ts';
+import { joiningSameQueries } from '../../../base/prometheus/together.ts';
 import { type InputId, inputCatalogue } from '../catalogue/catalogue.ts';
 import type { Reread } from '../queries/source.ts';
 import {
@@ -61,7 +61,7 @@ async function updatePods(
   collection: Update,
 ): Promise<Partial<Rows>> {
   if (onlyPods.length === 0) return {};
-  const joined = together(collection.client);
+  const joined = joiningSameQueries(collection.client);
   const client: PrometheusClient = {
     ...joined,
     instant: (query) => joined.instant({ ...query, id: collection.changedId ?? 'changed_pods' }),

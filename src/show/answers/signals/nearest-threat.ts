@@ -104,7 +104,7 @@ export function podsInDanger(node: RankedNode): PodInDanger[] {
 }
 
 /** The worst signal if it is in danger, then the nearest limit of a pod, then memory. */
-export function nodeDanger(node: RankedNode): NodeDanger {
+export function nearestDangerOf(node: RankedNode): NodeDanger {
   const [near] =
     judgeNode(node).length > 0 ? [] : podsInDanger(node).sort((a, b) => nearestFirst(a.danger, b.danger));
   if (near !== undefined) {
@@ -130,7 +130,7 @@ export function podDangerFacts(found: FoundPod): Unwritten<PodDangerFacts> | und
 }
 
 export function nodeDangerFacts(ranked: RankedNode): Unwritten<z.infer<typeof nodeDangerField>> {
-  const { cause, state, distance, pod } = nodeDanger(ranked);
+  const { cause, state, distance, pod } = nearestDangerOf(ranked);
   const name = pod && { namespace: pod.namespace, pod: pod.name };
   return { cause, state, unit: unitOfCause(cause), distance, pod: name };
 }

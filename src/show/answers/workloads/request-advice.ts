@@ -29,7 +29,7 @@ import {
 import { fewPodsNote } from '../../../explain/sizing/pod-peaks.ts';
 import { recommendRequest, type requestSetters } from '../../../explain/sizing/recommendation.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull, type Unwritten } from '../schema.ts';
@@ -92,7 +92,7 @@ export function ownerQuestionOf(
   const request = summary.requestBytes ? formatMebibytes(summary.requestBytes) : 'no request';
   const today = `it has ${request}${isUnlimited ? ', and no known limit' : ''}`;
   const safeguard = isUnlimited && (largeRaise ? onlyLimitHelps : limitWouldHelp);
-  const placeNote = snapshot.plan?.get(workloadText(summary.workload))?.placeNote;
+  const placeNote = snapshot.plan?.get(workloadKeyText(summary.workload))?.placeNote;
   const place = placeNote && noteSentence(placeNote);
   const note = sentences(stepText(question), place, safeguard).join(' ');
   return {
@@ -167,7 +167,7 @@ function changeAdviceOf(
   snapshot: Snapshot,
   name?: string,
 ): AdviceInWords | undefined {
-  const key = workloadText(summary.workload);
+  const key = workloadKeyText(summary.workload);
   const planned = snapshot.plan?.get(key);
   const entry = planned && ordinaryEntry(planned);
   if (planned?.ordinary?.status === 'ready' && planned.requestBytes === undefined) return undefined;

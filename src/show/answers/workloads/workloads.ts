@@ -18,7 +18,7 @@ import { noFacts } from '../../../plan/review/workload-sizing.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import { kindMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { historyProgress, isHistoryKnown } from '../../../rank/ranking/window-coverage.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -166,7 +166,7 @@ export function workloadListOf(
   const chosen =
     named.length > 0 ? named : inScope.filter(({ summary }) => ownerNameOf(summary.workload.name) === name);
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
-    snapshot.plan?.get(workloadText(workload));
+    snapshot.plan?.get(workloadKeyText(workload));
   const workloads = chosen.map(({ summary, findings, amounts }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
     findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
@@ -208,7 +208,7 @@ interface Reviewed {
  * their findings, and the sums of their amounts.
  */
 function withFamilies(all: readonly Reviewed[]): readonly Reviewed[] {
-  const groups = groupBy(all, ({ summary }) => workloadText(summary.family ?? summary.workload));
+  const groups = groupBy(all, ({ summary }) => workloadKeyText(summary.family ?? summary.workload));
   return [...groups.values()].flatMap((members) => {
     const family = members.find(({ summary }) => summary.family && !isRunOfFamily(summary));
     if (family === undefined) return members;
@@ -277,7 +277,7 @@ export function workloadFigures(
   | keyof typeof planRow.shape
 > {
   const { workload, hourly, abstention } = summary;
-  const entry = snapshot.plan?.get(workloadText(workload));
+  const entry = snapshot.plan?.get(workloadKeyText(workload));
   const standing = standingIn(snapshot, workload);
   return {
     ...clusterField(workload.cluster),
@@ -303,7 +303,8 @@ export function workloadFigures(
     team: teamOf(snapshot, workload),
     killFixRequestBytes: entry?.killFix?.requestBytes,
     advisedRequestBytes: entry && advisedTotalBytes(entry),
-    isPlanPending: snapshot.plan === undefined || (snapshot.unplanned?.has(workloadText(workload)) ?? false),
+    isPlanPending:
+      snapshot.plan === undefined || (snapshot.unplanned?.has(workloadKeyText(workload)) ?? false),
     isNeverEvicted: summary.isStatic || (standing !== undefined && isNeverEvicted(standing)),
     higherPodRatio: standing?.higherPod && standing.ratio,
     higherPodRequestBytes: standing?.higherPod?.requestBytes,

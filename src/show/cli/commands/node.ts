@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
 import { wholeNodeName } from '../../../explain/advice/names/named-subject.ts';
-import { isOfNow } from '../../../sources/source.ts';
+import { isWithoutHistory } from '../../../sources/source.ts';
 import { signalNamed } from '../../answers/signals/signal-choice.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainNodes, type OrderOptions } from '../explain-node.ts';
@@ -63,7 +63,7 @@ ${limitHelp}`,
     if (basis === 'peak' && isDiskOrPidSignal(signal)) {
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }
-    if (needsHistory && isOfNow(source)) throw new UsageError(noPrometheus);
+    if (needsHistory && isWithoutHistory(source)) throw new UsageError(noPrometheus);
     const node = name ?? given.node;
     // The history of a named node is read separately.
     const needsNodeDays = given.history === true && node === undefined;

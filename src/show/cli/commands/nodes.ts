@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { withRecentEnds } from '../../../sources/incidents/recent-ends.ts';
-import { isOfNow } from '../../../sources/source.ts';
+import { isWithoutHistory } from '../../../sources/source.ts';
 import { signalChoice } from '../../answers/signals/signal-choice.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { prefersPrometheus } from '../first-answer.ts';
@@ -48,8 +48,8 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
     if (scope.nodeLabels !== undefined && source.kind !== 'live') {
       throw new UsageError('--selector works only with the running cluster: no other source has node labels');
     }
-    if (given.history && isOfNow(source)) throw new UsageError(noPrometheus);
-    const readsHistory = !isOfNow(source) && (given.history ?? given.output === 'wide');
+    if (given.history && isWithoutHistory(source)) throw new UsageError(noPrometheus);
+    const readsHistory = !isWithoutHistory(source) && (given.history ?? given.output === 'wide');
     const needs = {
       scope,
       needsWindow: readsHistory,

@@ -13,7 +13,7 @@ import { addPodChoice, chosenTeam } from '../pod-choice.ts';
 import { sortOption } from '../pod-order.ts';
 import type { PeakDemand, PodsOptions, PodsQuestion } from '../pods-question.ts';
 import { printRatios } from '../print-ratios.ts';
-import { printBySignal, printReleased } from '../print-released-pods.ts';
+import { printBySignal, printStableFormats } from '../print-released-pods.ts';
 import { addSelection } from '../selection.ts';
 import { diskOrPidName, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource } from '../source-options.ts';
@@ -77,7 +77,7 @@ async function printPods(loaded: Loaded, question: PodsQuestion, context: Comman
   const pods = await choosePods(loaded, question, context);
   if (signal !== undefined) printBySignal(pods, signal, given, context);
   else if (question.isForPeople) await printRatios(pods, question, context);
-  else printReleased(pods, question, context);
+  else printStableFormats(pods, question, context);
   noteProblems({ snapshot: loaded.snapshot, source, nodes: pods.nodes }, context);
 }
 

@@ -15,7 +15,7 @@ import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { readObjectBounds } from '../../../sources/namespaces/namespace-bounds.ts';
 import { objectLabels } from '../../../sources/pods/object-labels.ts';
 import { factsFromObjects } from '../../../sources/review/review.ts';
-import { isOfNow, type Source } from '../../../sources/source.ts';
+import { isWithoutHistory, type Source } from '../../../sources/source.ts';
 import { noteAssumedThreshold } from '../assumed-threshold.ts';
 import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
@@ -101,7 +101,7 @@ free by moving to other nodes. The simulator checks the result.`,
 }
 
 async function loadFacts(source: Source, context: CommandContext) {
-  if (!isOfNow(source)) {
+  if (!isWithoutHistory(source)) {
     const reading = await readHistory(source, context);
     const { snapshot } = reading;
     return { ...reading, labelsOf: objectLabels({ snapshot, kubernetes: undefined }) };

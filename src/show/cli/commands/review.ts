@@ -12,7 +12,7 @@ import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { clustersIn, type RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readTemplates } from '../../../sources/review/workload-templates.ts';
-import { isOfNow } from '../../../sources/source.ts';
+import { isWithoutHistory } from '../../../sources/source.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
@@ -115,7 +115,7 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
   );
   command.action(async (names: readonly string[], given: ReviewOptions) => {
     const source = chooseSource(given, context, { needsHistory: true });
-    if (isOfNow(source)) throw new UsageError(noPrometheus);
+    if (isWithoutHistory(source)) throw new UsageError(noPrometheus);
     const isWriting = writesFiles(given, source);
     const choice = choiceOf({ ...given, workload: names });
     const wishes = await reportWishes(given, context);

@@ -5,7 +5,7 @@ import { readText } from '../../../base/foundation/files.ts';
 import { parseDocuments } from '../../../base/foundation/parse-documents.ts';
 import { formatMoment } from '../../../base/foundation/time.ts';
 import { isOfNamespaces } from '../../../plan/review/choice.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { EarlierReview } from '../../report/trend.ts';
 
 const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
@@ -76,7 +76,7 @@ export async function readEarlierReview(file: string, nowMs: number): Promise<Ea
       workload: { cluster: cluster ?? undefined, namespace, kind, name },
     }),
   );
-  if (new Set(workloads.map(({ workload }) => workloadText(workload))).size < workloads.length)
+  if (new Set(workloads.map(({ workload }) => workloadKeyText(workload))).size < workloads.length)
     throw new FileError('lists a workload twice', { file, remedy });
   return { evaluatedAtMs, workloads, completeIn: completeIn(data) };
 }

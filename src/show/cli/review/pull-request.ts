@@ -13,7 +13,7 @@ import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';
@@ -152,7 +152,7 @@ function evidenceOf({ review }: ReviewPatch, { evictions }: PullRequest): readon
     .filter(isForMemory)
     .filter(
       ({ cluster, namespace, workload: owner }) =>
-        workloadText({ cluster, namespace, ...owner }) === workloadText(workload),
+        workloadKeyText({ cluster, namespace, ...owner }) === workloadKeyText(workload),
     );
   const over = hourly?.timeOverRequestRatio;
   const events = sentences(

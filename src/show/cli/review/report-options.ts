@@ -13,7 +13,7 @@ import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import type { ReportWeek } from '../../../sources/review/report-week.ts';
-import type { Source, SourceOfNow } from '../../../sources/source.ts';
+import type { Source, SourceWithoutHistory } from '../../../sources/source.ts';
 import { readTeams } from '../../../sources/workloads/owner-labels.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
 import type { Report } from '../../report/report.ts';
@@ -67,7 +67,7 @@ export async function reportWishes(given: ReportOptions, { clock }: CommandConte
 interface ReviewedSource {
   readonly snapshot: Snapshot;
   readonly week?: ReportWeek | undefined;
-  readonly source: Exclude<Source, SourceOfNow>;
+  readonly source: Exclude<Source, SourceWithoutHistory>;
   readonly context: CommandContext;
 }
 

@@ -20,7 +20,7 @@ import { type PatchSet, planPatchSet } from '../../../plan/review/patch-set.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { nameOf, type Review, type WorkloadReview } from '../../../plan/review/review.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { withPrometheus } from '../../../sources/backend.ts';
@@ -208,15 +208,19 @@ async function propose(
     ({ patch, review: { reach } }) =>
       patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator',
   );
-  const changes = new Map(editable.map((one) => [workloadText(one.review.workload), one]));
+  const changes = new Map(editable.map((one) => [workloadKeyText(one.review.workload), one]));
   const running = review.workloads.map((one) =>
-    runningWorkload(one, changes.get(workloadText(one.workload)), facts.defaultRequestsBytes(one.workload)),
+    runningWorkload(
+      one,
+      changes.get(workloadKeyText(one.workload)),
+      facts.defaultRequestsBytes(one.workload),
+    ),
   );
   const tools = { programs, charts, releases };
   const heaps = await findHeapsAboveHeldLimits(opened, { running, chosen: chosen.workloads }, tools);
   const { outcomes, ...rest } = await editRepository(opened, running, tools);
   const proposals = outcomes.flatMap((outcome): Proposal[] => {
-    const change = changes.get(workloadText(outcome.wanted.workload));
+    const change = changes.get(workloadKeyText(outcome.wanted.workload));
     return change === undefined ? [] : [{ ...outcome, change }];
   });
   return { ...rest, proposals, heaps };

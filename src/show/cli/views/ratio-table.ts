@@ -7,7 +7,7 @@ import { windowName } from '../../../base/foundation/words.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { hoursText, type RatioFacts, requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -92,10 +92,10 @@ export function workloadTable(
   windowSeconds: number | undefined,
   layout: Layout,
 ): string[] {
-  const namesakes = groupBy(rows, ({ workload }) => workloadText({ ...workload, kind: '' }));
+  const namesakes = groupBy(rows, ({ workload }) => workloadKeyText({ ...workload, kind: '' }));
   function nameOf({ workload, pods }: WorkloadRow): string {
     const { cluster, namespace, kind, name } = workload;
-    const isShared = namesakes.get(workloadText({ ...workload, kind: '' }))?.length !== 1;
+    const isShared = namesakes.get(workloadKeyText({ ...workload, kind: '' }))?.length !== 1;
     const path = fullName({ cluster, name: [namespace, ...(isShared ? [kind] : []), name].join('/') });
     return pods.length > 0 ? `${path} ×${pods.length}` : path;
   }

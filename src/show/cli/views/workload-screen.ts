@@ -16,7 +16,7 @@ import { nearLimitAdvice } from '../../../explain/sizing/limit-peak.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { peaksOverRequest } from '../../../explain/sizing/time-over.ts';
 import { firstPlaces } from '../../../plan/review/excess.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -54,7 +54,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
   const advice = adviceOf(facts);
   const [podVerdict = [], podAmounts = []] = podBlocks(facts, layout);
   const isUrgent = isBeingEnded(verdict);
-  const endsKills = snapshot.plan?.get(workloadText(summary.workload))?.killFix !== undefined;
+  const endsKills = snapshot.plan?.get(workloadKeyText(summary.workload))?.killFix !== undefined;
   const needsPodStep =
     summary.leak !== undefined ||
     (isUrgent &&
@@ -156,14 +156,18 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
 }
 
 function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
-  return snapshot.plan?.get(workloadText(summary.workload))?.needsLargerNodes === true;
+  return snapshot.plan?.get(workloadKeyText(summary.workload))?.needsLargerNodes === true;
 }
 
 function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   const { summary, snapshot } = facts;
   const { why, note } = questionOf(facts) || !advice ? {} : advice;
   return [
-    ...field('limit', nearLimitAdvice(summary, snapshot.plan?.get(workloadText(summary.workload))), layout),
+    ...field(
+      'limit',
+      nearLimitAdvice(summary, snapshot.plan?.get(workloadKeyText(summary.workload))),
+      layout,
+    ),
     ...field('amount', why ?? undefined, layout),
     ...field('note', !summary.leak && !needsLargerNodes(facts) && (note ?? undefined), layout),
     ...field('cache', cacheNote(summary), layout),
@@ -236,7 +240,7 @@ function stepsFor(
   advice: AdviceInWords | undefined,
 ): readonly Action[] {
   const { workload, oomKills, areKillsFixed, exception } = summary;
-  const entry = snapshot.plan?.get(workloadText(workload));
+  const entry = snapshot.plan?.get(workloadKeyText(workload));
   const review = reviewStep({ namespace: workload.namespace, workload }, entry, snapshot);
   if (advice !== undefined) return review;
   if (oomKills && !areKillsFixed) return killsStep(workload, snapshot);

@@ -9,7 +9,7 @@ import {
   type Removal,
 } from '../../../rank/cluster/pools/pool-figures.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
@@ -173,7 +173,7 @@ export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
     fit[requestBytes > peakBytes ? 'unusedBytes' : 'missingBytes'] +=
       replicas * Math.abs(requestBytes - peakBytes);
     if (snapshot.plan === undefined) continue;
-    const { changeBytes = 0 } = snapshot.plan.get(workloadText(workload)) ?? {};
+    const { changeBytes = 0 } = snapshot.plan.get(workloadKeyText(workload)) ?? {};
     fit.freedBytes = (fit.freedBytes ?? 0) + Math.max(0, -changeBytes);
   }
   return [...fits.values()];

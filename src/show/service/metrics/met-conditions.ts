@@ -1,7 +1,7 @@
 /** The service doesn't know the settings of the rules, so the web UI marks workloads by the default thresholds. */
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { belowRequestThresholds, overRequestThresholds } from '../../../plan/review/excess.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { ConditionLookup, RatioCondition } from '../../answers/workloads/workloads.ts';
 import {
@@ -34,9 +34,9 @@ export function conditionLookup(snapshot: Snapshot): ConditionLookup {
     const { workload } = candidate.summary;
     if (workload.namespace === 'kube-system') continue;
     if (typeof judgeOverRequest(candidate, overRule) === 'object')
-      conditions.set(workloadText(workload), 'over_request');
+      conditions.set(workloadKeyText(workload), 'over_request');
     else if (judgeBelowRequest(candidate, belowRule))
-      conditions.set(workloadText(workload), 'far_below_request');
+      conditions.set(workloadKeyText(workload), 'far_below_request');
   }
-  return ({ family, workload }) => conditions.get(workloadText(family ?? workload));
+  return ({ family, workload }) => conditions.get(workloadKeyText(family ?? workload));
 }

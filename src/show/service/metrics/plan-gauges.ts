@@ -9,7 +9,7 @@ import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../../explain/sizing/start-check.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { gaugesOf } from './gauge.ts';
@@ -30,7 +30,7 @@ export function plannedWorkloads({
   unplanned,
 }: Snapshot): readonly PlannedWorkload[] {
   const running = workloads.flatMap((summary) => {
-    const key = workloadText(summary.workload);
+    const key = workloadKeyText(summary.workload);
     const entry = plan?.get(key);
     const isPending = unplanned?.has(key) ?? false;
     return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
@@ -38,7 +38,7 @@ export function plannedWorkloads({
   return running.concat(
     scaledToZero.map((summary) => ({
       summary,
-      entry: plan?.get(workloadText(summary.workload)),
+      entry: plan?.get(workloadKeyText(summary.workload)),
       isPending: false,
     })),
   );

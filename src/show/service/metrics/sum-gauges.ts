@@ -3,7 +3,7 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { type JudgedWorkload, judgeExcesses, type WorkloadWithPods } from '../../../plan/review/excess.ts';
-import { ownerTextLookup, workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { ownerTextLookup, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { countQosInversions } from '../../../rank/ranking/qos-classes.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -15,7 +15,7 @@ export function workloadsWithPods({ nodes, workloads }: Snapshot): readonly Work
     nodes.flatMap(({ pods }) => pods),
     ({ pod }) => keyOf(pod),
   );
-  return workloads.map((summary) => ({ summary, pods: podsOf.get(workloadText(summary.workload)) ?? [] }));
+  return workloads.map((summary) => ({ summary, pods: podsOf.get(workloadKeyText(summary.workload)) ?? [] }));
 }
 
 /** Includes the workloads without pods. */

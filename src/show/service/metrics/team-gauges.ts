@@ -4,7 +4,7 @@ import type { ServedSnapshot } from '../../../explain/dangers/alert-state.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { keyOfPod } from '../../../rank/ledger/pod-peaks.ts';
 import { allWorkloads } from '../../../rank/ranking/snapshot.ts';
 import { gaugesOf } from './gauge.ts';
@@ -21,7 +21,7 @@ export function workloadTeams(
 ): Owned<WorkloadKey>[] {
   if (snapshot.teams === undefined) return [];
   const all = [...allWorkloads(snapshot).map(({ workload }) => workload), ...killed];
-  return [...new Map(all.map((one) => [workloadText(one), one])).values()].map((subject) => ({
+  return [...new Map(all.map((one) => [workloadKeyText(one), one])).values()].map((subject) => ({
     subject,
     team: teamOf(snapshot, subject),
   }));

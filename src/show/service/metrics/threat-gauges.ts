@@ -7,7 +7,7 @@ import { rowOf } from '../../../rank/ranking/signal-row.ts';
 import { isDanger, urgencyOf } from '../../../rank/ranking/worst-signal.ts';
 import {
   type NodeDanger,
-  nodeDanger,
+  nearestDangerOf,
   type PodInDanger,
   podsInDanger,
 } from '../../answers/signals/nearest-threat.ts';
@@ -25,7 +25,7 @@ const pod = gaugesOf<PodInDanger>('namespace', 'pod', 'node');
 export const maxPodsInDanger = 5000;
 
 export function withDangers(nodes: readonly RankedNode[]): readonly NodeWithDanger[] {
-  return nodes.map((ranked) => ({ ranked, danger: nodeDanger(ranked) }));
+  return nodes.map((ranked) => ({ ranked, danger: nearestDangerOf(ranked) }));
 }
 
 /**

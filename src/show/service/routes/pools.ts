@@ -1,5 +1,5 @@
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { poolList } from '../../answers/pools/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
@@ -19,7 +19,7 @@ export const listPools = operation({
     const inCluster = workloads.filter(
       ({ workload }) => cluster === undefined || workload.cluster === cluster,
     );
-    const entries = inCluster.flatMap(({ workload }) => plan?.get(workloadText(workload)) ?? []);
+    const entries = inCluster.flatMap(({ workload }) => plan?.get(workloadKeyText(workload)) ?? []);
     return {
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,

@@ -6,7 +6,7 @@ import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.
 import { nearLimitAdvice } from '../../../explain/sizing/limit-peak.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
-import { workloadText } from '../../../rank/cluster/workloads/workload.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
@@ -92,20 +92,20 @@ function leadOf(
   row: Unwritten<WorkloadRow>,
   snapshot: Snapshot,
 ): Unwritten<Pick<WorkloadList, 'advice' | 'nearLimit'>> {
-  const key = workloadText({
+  const key = workloadKeyText({
     cluster: row.cluster,
     namespace: row.namespace,
     kind: row.workloadKind,
     name: row.workload,
   });
-  const summary = allWorkloads(snapshot).find(({ workload }) => workloadText(workload) === key);
+  const summary = allWorkloads(snapshot).find(({ workload }) => workloadKeyText(workload) === key);
   const nearLimit = summary && nearLimitAdvice(summary, snapshot.plan?.get(key));
   return { advice: summary && adviceFor(summary, snapshot), ...(nearLimit && { nearLimit }) };
 }
 
 function adviceFor(summary: WorkloadSummary, snapshot: Snapshot): Unwritten<RequestAdvice> | undefined {
   const advice = requestAdviceOf(summary, snapshot);
-  const entry = snapshot.plan?.get(workloadText(summary.workload));
+  const entry = snapshot.plan?.get(workloadKeyText(summary.workload));
   const patchJson = entry && advisedChange(entry).patchJson;
   if (advice === undefined) return undefined;
   const withCache = (text: string | null | undefined): string | undefined =>

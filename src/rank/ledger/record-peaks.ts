@@ -38,7 +38,7 @@ export interface PeakAnswers {
   readonly hasSpecs: boolean;
 }
 
-/** A slice is the part of an hour that belongs to one life. */
+/** A `Slice` together with the ledger's record of the pod that had the name at that time. */
 export interface LifeSlice extends Slice {
   readonly life: Life;
   readonly hour: number;

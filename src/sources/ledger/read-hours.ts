@@ -85,7 +85,10 @@ function forgetCauses({ ledger }: LedgerReading, hours: readonly number[]): void
   }
 }
 
-/** Once kube-state-metrics lists a pod that so far had only usage, its hours are read again, to add them to its template. */
+/**
+ * Peaks are stored under a pod's template, which is unknown while the pod has only series of usage. Once kube-state-metrics lists
+ * such a pod, its hours are read again.
+ */
 function rereadListedPods(reading: LedgerReading, target: ReadTarget): void {
   const { ledger, backlog } = reading;
   const { first, last } = completeHours(reading, target);

@@ -148,7 +148,7 @@ export interface KilledContainer {
   readonly isLimitRaised: boolean;
   /** The higher limit in the spec, if a resize had not applied it yet at the last kill. */
   readonly wantedLimitBytes?: number | undefined;
-  /** Set if no patch changes that limit. */
+  /** Set if no patch can raise the container's limit, so its owner must do that by hand. */
   readonly byHand?: ByHand | undefined;
 }
 

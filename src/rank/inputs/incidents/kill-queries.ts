@@ -134,7 +134,8 @@ function increaseQuery(now: string, before: string): string {
 }
 
 /**
- * Restarts after an OOM kill. The last reason alone is not enough: it stays until the next termination, which may be this step's.
+ * Selects the restarts after an OOM kill. The series of the last termination keeps that reason until the container ends again, so
+ * a step in which another reason replaced it doesn't count.
  */
 function restartedQuery(scope: QueryScope, family: Family, pods: readonly string[], step: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);

@@ -42,11 +42,9 @@ export type ProblemDetails = z.infer<typeof problem>;
 
 /** Bytes as a number or as a Kubernetes quantity (`1408Mi`); a fraction of a byte is rounded up. */
 export function bytesInput({ min }: { readonly min: number }) {
+  const expected = `must be whole bytes${min === 0 ? ' from 0' : ''} or a quantity such as 512Mi`;
   return z
-    .union(
-      [z.int().min(min), z.string().min(1).max(64)],
-      `must be whole bytes${min === 0 ? ' from 0' : ''} or a quantity such as 512Mi`,
-    )
+    .union([z.number().int(expected).min(min), z.string().min(1).max(64)], expected)
     .transform((given, context) => {
       try {
         const value = typeof given === 'number' ? given : Number(wholeValue(parseQuantity(given)));

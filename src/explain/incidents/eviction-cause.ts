@@ -36,12 +36,12 @@ export function findCause(
 ): EvictionCause | undefined {
   const slow = causeInHour(hour, moments);
   const lateRise = lastRise(moments.eviction, incident, moments.node);
-  if (lateRise !== undefined && lateRise.bytes > (slow?.bytes ?? 0)) return lateRise;
+  const largest = lateRise !== undefined && lateRise.bytes > (slow?.bytes ?? 0) ? lateRise : slow;
   const recentRise = closeRise(moments);
   const isBetter =
     recentRise !== undefined &&
-    (slow === undefined || (recentRise.pod !== slow.pod && recentRise.bytes > slow.bytes));
-  return isBetter ? recentRise : (slow ?? inferredRise(moments));
+    (largest === undefined || (recentRise.pod !== largest.pod && recentRise.bytes > largest.bytes));
+  return isBetter ? recentRise : (largest ?? inferredRise(moments));
 }
 
 function causeInHour(hour: HourOfNode, moments: LastMoments): EvictionCause | undefined {

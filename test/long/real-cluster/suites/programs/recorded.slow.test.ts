@@ -1,10 +1,10 @@
-/** Real programs and two runs of the suite `live`. The truth is from the logs of the kernel and the kubelets. */
+/** Real programs and three runs of the suite `live`. The truth is from the logs of the kernel and the kubelets. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { compareText } from '../../../../../src/base/foundation/text.ts';
 import { replayLimitAlert } from '../../../../../src/show/alerts/replay-limits.ts';
 import type { KillList } from '../../../../../src/show/answers/incidents/kills.ts';
@@ -36,16 +36,19 @@ type Server = Awaited<ReturnType<typeof serveSeries>>;
 let programs: Server;
 let live: Server;
 let storms: Server;
+let restarts: Server;
 beforeAll(async () => {
   unpack('objects', folder);
-  for (const name of ['programs', 'live', 'storms']) unpack(`${name}-series`, seriesIn(join(folder, name)));
+  for (const name of ['programs', 'live', 'storms', 'restarts'])
+    unpack(`${name}-series`, seriesIn(join(folder, name)));
   programs = await serveSeries(join(folder, 'programs'));
   storms = await serveSeries(join(folder, 'storms'));
+  restarts = await serveSeries(join(folder, 'restarts'));
   live = await serveSeries(join(folder, 'live'));
 });
 afterAll(async () => {
   session.end();
-  await Promise.all([programs?.stop(), live?.stop(), storms?.stop()]);
+  await Promise.all([programs?.stop(), live?.stop(), storms?.stop(), restarts?.stop()]);
   rmSync(folder, { recursive: true });
 });
 
@@ -184,6 +187,14 @@ describe('evictions', () => {
   ])('are blamed on the pod that grew, although %s', async (_name, pod) => {
     const { stdout } = await session.run('evictions', pod, '-ojson', `--prometheus.url=${storms.url}`);
     expect(JSON.parse(stdout).memory.causingPod).toContain(pod);
+  });
+
+  it('are not blamed on a neighbor that grew less, and 90 seconds later', async () => {
+    const source = ['--at=2027-01-04T17:08:29Z', `--prometheus.url=${restarts.url}`];
+    const later = startSession({ nowMs: Date.parse('2027-01-05T00:00:00Z') });
+    onTestFinished(later.end);
+    const { stdout } = await later.run('evictions', 'shop3130/queue12848-0', '-ojson', ...source);
+    expect(JSON.parse(stdout).memory.causingPod).toBe('shop3130/queue12848-0');
   });
 
   it('are not blamed on a warm-up that had ended', async () => {

@@ -139,7 +139,7 @@ export const sameFields = {
     'excessTimeRatio',
     'peakRequestRatio',
   ],
-  otherDays: ['peakHour', 'peakBytes', 'requestBytes'],
+  otherDays: ['peakHour', 'peakBytes', 'typicalPeakBytes', 'requestBytes'],
   fewPods: ['highPods', 'pods', 'peakBytes', 'otherPeakBytes'],
   rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited', 'fitsLimit'],
   leak: ['growthBytesPerHour', 'resets'],

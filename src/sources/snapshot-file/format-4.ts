@@ -377,6 +377,7 @@ export interface StoredWorkload {
 interface StoredOtherDays {
   readonly peakHour: number;
   readonly peakBytes: number;
+  readonly typicalPeakBytes?: number;
   readonly requestBytes: number;
 }
 

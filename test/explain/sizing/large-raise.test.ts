@@ -48,6 +48,11 @@ test.each([
     usageAt: (hour: number) => ({ 48: 12_000, 120: 7000 })[hour] ?? 600,
   },
   {
+    name: 'a second runaway, if each spans two days,',
+    wantHour: 48,
+    usageAt: (hour: number) => ({ 47: 12_000, 48: 12_000, 119: 7000, 120: 7000 })[hour] ?? 600,
+  },
+  {
     name: 'the slope of a runaway',
     wantHour: 120,
     usageAt: (hour: number) => (hour > 90 && hour <= 120 ? 600 + 380 * (hour - 90) : 600),

@@ -86,6 +86,8 @@ export interface OtherDays {
   /** The hour of the peak that is left out. */
   readonly peakHour: number;
   readonly peakBytes: number;
+  /** The median of these days' peaks. Older snapshot files lack it, and have other days only if their peak is typical. */
+  readonly typicalPeakBytes?: number;
   /** The request of one pod for these days: their peak plus the margin. */
   readonly requestBytes: number;
 }

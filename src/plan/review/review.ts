@@ -3,6 +3,7 @@ import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/step
 import { sentences } from '../../base/foundation/words.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../../base/kubelet/critical.ts';
 import { excessiveSystemUse } from '../../explain/advice/causes/system-use.ts';
+import { needsOptions } from '../../explain/advice/remedies/commands.ts';
 import { exceptionLookup } from '../../explain/sizing/exceptions.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import { nodeBoundsLookup } from '../../explain/sizing/node-bounds.ts';
@@ -136,14 +137,13 @@ export function* reviewInSteps(
     isMixed ? { ...one, isDoubted: true } : one,
   );
   const exceptionOf = exceptionLookup(exceptions);
-  const target = { kubectlFlags: snapshot.kubectlFlags ?? [], ownFlags: snapshot.ownFlags ?? [] };
   const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {
     // Look up the exception again: workloads without pods have none yet, and those from a snapshot file may have outdated ones.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const pods = podsOf.get(workloadKeyText(summary.workload)) ?? [];
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
-      target,
+      needsOptions: needsOptions(snapshot),
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, capacityOf),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
@@ -152,7 +152,7 @@ export function* reviewInSteps(
       summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canBeKilled = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return extend(sized, {
-      target,
+      needsOptions: needsOptions(snapshot),
       alternatives: alternativesOf(sized, facts, settings),
       withRaisedLimits: withRaisedLimits(sized, facts, settings),
       smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),

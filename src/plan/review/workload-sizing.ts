@@ -4,7 +4,6 @@ import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
-import { kubectl, needsOptions, type Target } from '../../explain/advice/remedies/commands.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing/gate.ts';
 import { noWorkloadHistory } from '../../explain/sizing/history.ts';
@@ -89,8 +88,8 @@ export interface SizedWorkload extends SummarizedWorkload {
   readonly revisions?: RevisionNotes | undefined;
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly hours: readonly number[] | undefined;
-  /** The cluster that was reviewed, for the command in the workload's question. */
-  readonly target?: Target;
+  /** True if the review was run with options such as `--context`, which a command in the workload's question would lack. */
+  readonly needsOptions?: boolean;
 }
 
 export function sizeWorkload(
@@ -245,7 +244,6 @@ const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 
 export function questionAbout(workload: SizedWorkload): OwnerQuestion | undefined {
   if (!workload.largeRaise && !workload.rarePeak) return undefined;
   const { requestBytes: recommendedRequestBytes, abstention } = workload.recommendation;
-  const { margin, target = {} } = workload;
-  const commandOf = needsOptions(target) ? (words: readonly string[]) => kubectl(words, target) : undefined;
-  return ownerQuestion({ ...workload, recommendedRequestBytes, abstention }, { margin, commandOf });
+  const { margin, needsOptions } = workload;
+  return ownerQuestion({ ...workload, recommendedRequestBytes, abstention }, { margin, needsOptions });
 }

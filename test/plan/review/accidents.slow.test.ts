@@ -444,7 +444,7 @@ async function output(...args: string[]): Promise<string> {
 }
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
-  const check = `kubectl evictrank review apps/leak-and-rollouts --include-large --prometheus.url=${prometheus.url}`;
+  const check = 'this review with apps/leak-and-rollouts --include-large';
   const question = `on most days, it peaks about as high; if it needs that much, request 12032Mi (see ${check}); if not, set a limit against a leak or a runaway`;
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));

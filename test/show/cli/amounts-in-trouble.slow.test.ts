@@ -73,14 +73,14 @@ beforeAll(async () => {
   report = await screen('review', '-o', 'html');
 });
 const rowOf = (name: string): string =>
-  new RegExp(`apps/${name} .*?(?=(?<!review) apps/|$)`).exec(review)?.[0] ?? '';
+  new RegExp(`apps/${name} .*?(?=(?<!review with) apps/|$)`).exec(review)?.[0] ?? '';
 
 test.each([
   { name: 'importer', peak: '6450Mi', others: '4000Mi', wantFirst: 7168, wantSecond: 4608 },
   { name: 'replay', peak: '10.5Gi', others: '6000Mi', wantFirst: 11_904, wantSecond: 6656 },
 ])('the question about $name has its other days and both amounts', async (story) => {
   const { name, peak, others, wantFirst, wantSecond } = story;
-  const amounts = `it needs its highest peak, request ${wantFirst}Mi (see evictrank review apps/${name} --include-large); if not, request ${wantSecond}Mi, and set a limit`;
+  const amounts = `it needs its highest peak, request ${wantFirst}Mi (see this review with apps/${name} --include-large); if not, request ${wantSecond}Mi, and set a limit`;
   const shown = await screen(`apps/${name}`);
   expect(shown).toMatch(
     new RegExp(`^Decide how much apps/${name} should request\\. .*It peaked at ${peak} `),

@@ -89,7 +89,10 @@ export function testFirstRelease(storeOf: () => Store): void {
     ...readdirSync('dashboards/classic').map((name) => `dashboards/classic/${name}`),
   ])('every query of %s has data', async (file) => {
     // A pod with restarts, a namespace with evictions, and the whole cluster.
-    const [restarted] = await now('evictrank_pod_info{workload="transcoder"}');
+    // One replica has no usage, and the order of an answer is not defined.
+    const [restarted] = await now(
+      'evictrank_pod_info{workload="transcoder"} and on (namespace, pod) evictrank_pod_memory_usage_bytes',
+    );
     const views = [
       { ...choices, ...restarted?.metric },
       { ...choices, namespace: 'media', pod: '' },

@@ -13,7 +13,10 @@ interface Waiting<Query, Row> {
   resolve(answer: Promise<Answer<Row>>): void;
 }
 
-/** Joins the queries that are sent in the same turn of the event loop. Use it only for queries with small answers. */
+/**
+ * Joins queries that have the same id and times, and are sent in the same turn of the event loop. Use it only for queries with
+ * small answers.
+ */
 export function joiningSameQueries(client: PrometheusClient): PrometheusClient {
   return {
     instant: joining((query: InstantQuery) => client.instant(query)),

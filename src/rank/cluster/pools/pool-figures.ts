@@ -164,8 +164,8 @@ export function isEvidenceMissing({ kind }: RemovalLimit): boolean {
 }
 
 /**
- * Returns whether it is known how many nodes can be removed. Without a spare node that is none, even if
- * evidence is missing.
+ * Returns whether the number of removable nodes is known. A pool without a spare node can't remove any, so
+ * its number is known even if other evidence is missing.
  */
 export function isRemovalKnown(limit: RemovalLimit, spareNodes: number | null | undefined): boolean {
   return spareNodes === 0 || !isEvidenceMissing(limit);
@@ -239,8 +239,8 @@ export type FailureRemedy =
   /** The large raises of these workloads would make lower requests safe. Each name has its namespace. */
   | { readonly kind: 'decide'; readonly names: readonly string[] }
   /**
-   * `flags` are the options with which the review lowers the requests. If there are none, the requests are
-   * set where no patch reaches them.
+   * `flags` are the options that the review needs to lower the requests. The list is empty if no patch can
+   * change those requests.
    */
   | { readonly kind: 'lower_requests'; readonly flags: readonly string[] };
 

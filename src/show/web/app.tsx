@@ -15,7 +15,6 @@ import { NodesPage } from './pages/nodes.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { PodPage } from './pages/pod.tsx';
 import { PodsPage } from './pages/pods.tsx';
-import { ProtectPage } from './pages/protect.tsx';
 import { SimulatePage } from './pages/simulate.tsx';
 import { WorkloadPage } from './pages/workload.tsx';
 import { WorkloadsPage } from './pages/workloads.tsx';
@@ -45,7 +44,6 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['workloads', WorkloadsPage],
   ['workloads/*/*', WorkloadPage],
   ['capacity', CapacityPage],
-  ['protect', ProtectPage],
   ['evictions', HistoryPage],
   ['evictions/*/*', EvictionPage],
   ['message', MessagePage],

@@ -10,7 +10,6 @@ import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
 import type { EvictionList } from '../../../src/show/answers/incidents/past.ts';
 import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes/nodes.ts';
 import type { PodList } from '../../../src/show/answers/pods/pods.ts';
-import type { Protection } from '../../../src/show/answers/protection.ts';
 import type { Simulation } from '../../../src/show/answers/simulation.ts';
 import type { WorkloadRatios } from '../../../src/show/answers/workloads/workload-ratios.ts';
 import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
@@ -43,11 +42,6 @@ const views = {
   'the pods': ['#/pods', 'QoS class'],
   'a pod': ['#/pods/ingress/ingress-nginx', 'What would change it'],
   'the workloads': ['#/workloads', 'Recommended'],
-  'the changes that protect a namespace': ['#/protect?namespace=ingress&loss=2Gi', 'Smallest changes'],
-  'the changes that protect a workload': [
-    '#/protect?namespace=ingress&workload=Deployment/ingress',
-    'Protect Deployment/ingress',
-  ],
   'the capacity': ['#/capacity', 'Can remove'],
   'the history': ['#/evictions', 'evictions for memory'],
   'a workload': ['#/workloads/shop/checkout', 'Peak with cache'],
@@ -437,10 +431,6 @@ describe('a pod', () => {
     await expect.poll(text).toMatch(/Above the request of 256 MiB in (\d) of \1 hour/);
     expect(await text()).toContain('Rank 2 of 6');
     expect(await text()).toContain('logging/log-shipper is evicted before ingress/ingress-nginx');
-    const protection = page.getByRole('link', { name: 'Protect this workload' });
-    expect(await protection.getAttribute('href')).toBe(
-      '#/protect?namespace=ingress&workload=Deployment/ingress',
-    );
     await page.getByText('Why it has its rank').click();
     await page.getByRole('link', { name: /^Simulate ?: A memory request of .* would cover/ }).click();
     await expect.poll(() => page.getByLabel('Request').first().inputValue()).toMatch(/^\d+Mi$/);
@@ -470,24 +460,6 @@ describe('the workloads', () => {
     const page = await open('#/workloads?namespace=Ingress', 'No pods found in namespace Ingress.');
     await page.getByRole('button', { name: 'Show ingress' }).click();
     await expect.poll(() => page.title()).toBe('Workloads in ingress · evictrank');
-  });
-
-  it('lead to the smallest changes that protect a namespace, and to the command for patches', async () => {
-    const page = await open('#/workloads?namespace=ingress', 'Recommended', {
-      permissions: ['clipboard-read', 'clipboard-write'],
-    });
-    await page.getByRole('link', { name: 'Protect' }).click();
-    await page.getByRole('combobox', { name: 'Memory that a node loses' }).selectOption('2Gi');
-    const { summary, changes } = await service.json<Protection>(
-      '/api/v1/protection?namespace=ingress&loss=2Gi',
-    );
-    await page.getByText(summary).waitFor();
-    expect(await names(page)).toEqual(changes.map(({ namespace, name }) => `${namespace}/${name}`));
-    await page.getByRole('button', { name: 'Copy command' }).click();
-    await page.getByRole('button', { name: 'Copied' }).waitFor();
-    expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(
-      'evictrank protect --namespace ingress --loss 2Gi --output patch',
-    );
   });
 
   it('can be downloaded as the CSV of the API', async () => {

@@ -19,7 +19,7 @@ const linkOf = (template: string, cluster: string) =>
     .replace('{{ urlquery $labels.namespace }}/{{ urlquery $labels.workload }}', 'shop/api')
     .replace(/\{\{ with \$labels.cluster \}\}(.*?)\{\{.*/, `$1${cluster}`);
 
-it('keeps the cluster from an alert to Protect, and reports one that it does not serve', async () => {
+it('keeps the cluster from an alert to Workloads, and reports one that it does not serve', async () => {
   await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
   const { page } = await openPage(browser, linkOf(pages.evictions, 'south'));
   const expectClusters = async (text: string, clusters: string[]) => {
@@ -31,23 +31,17 @@ it('keeps the cluster from an alert to Protect, and reports one that it does not
   await page.goto(linkOf(pages.workload, 'south'));
   await page.locator('main').getByRole('link', { name: 'Workloads' }).click();
   await expectClusters('Total change', ['south']);
-  await page.getByRole('link', { name: 'Protect' }).click();
-  await page.waitForURL(/protect\?cluster=south$/);
 
   await page.goto(`${service.url}/#/pods`);
   await page.getByRole('link', { name: /^north: shop\/ ?api$/ }).click();
-  await page.getByRole('link', { name: 'Protect this workload' }).click();
-  await page.getByText('1 of 1 chosen pod would').waitFor();
-  expect(page.url()).toContain('cluster=north');
-  await page.getByLabel('Cluster', { exact: true }).selectOption('');
-  await page.getByText('2 of 2 chosen pods would').waitFor();
+  await page.waitForURL(/pods\/shop\/api\?cluster=north$/);
 
   await page.goto(linkOf(pages.evictions, 'west'));
   await page.getByText('No current data for cluster west').waitFor();
 });
 
 it.each([
-  ...['nodes', `nodes/${full}`, `nodes/${full}/simulate`, 'pods', 'pods/shop/api', 'workloads', 'protect'],
+  ...['nodes', `nodes/${full}`, `nodes/${full}/simulate`, 'pods', 'pods/shop/api', 'workloads'],
   ...['overview', 'evictions', 'evictions/shop/batch', 'message', 'data'],
 ])('keeps the chosen cluster in every link of %s', async (path) => {
   await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);

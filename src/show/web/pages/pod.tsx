@@ -187,17 +187,6 @@ function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
           pod.higherWorkloadRatio !== undefined && percentText(pod.higherWorkloadRatio),
         'QoS class': now.qosClass,
         Priority: priorityText({ ...now, ...pod }),
-        'If it must not be evicted': scope.at === null && now.group !== 'protected' && (
-          <a
-            href={formatAddress(['protect'], {
-              cluster,
-              namespace,
-              workload: `${workload.kind}/${workload.name}`,
-            })}
-          >
-            Protect this workload
-          </a>
-        ),
       }}
     />
   );

@@ -106,7 +106,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
 }
 
 /** The priorities in use, and the one in the address. */
-export function priorityOptions(priorities: PodList['priorities'], chosen: string) {
+function priorityOptions(priorities: PodList['priorities'], chosen: string) {
   const known = new Map(priorities.map((one) => [String(one.priority), priorityText(one)]));
   if (chosen !== '' && !known.has(chosen)) known.set(chosen, chosen);
   const options = [...known].map(([value, text]) => [value, `Priority from ${text}`] as const);

@@ -153,7 +153,7 @@ export function requestBody(node: string, parameters: URLSearchParams): string {
 }
 
 /** Returns a command for a shell. It omits empty options, and `cluster`, which the command line doesn't have. */
-export function commandLine(command: string, options: readonly (readonly [string, string])[]): string {
+function commandLine(command: string, options: readonly (readonly [string, string])[]): string {
   const given = options.filter(([name, value]) => name !== 'cluster' && value !== '');
   return [`evictrank ${command}`, ...given.map(([name, value]) => `--${name} ${shellWord(value)}`)].join(' ');
 }

@@ -4,7 +4,7 @@ import { aboveLimitText, totalsOf } from '../../../plan/review/totals.ts';
 import { kindMatcher, searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
-import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
+import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
@@ -96,9 +96,6 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         </a>
         <Download label="Download report" path={pathOf('html')} file="review.html" />
         <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
-        <a class="button" href={formatAddress(['protect'], { namespace, cluster })}>
-          Protect
-        </a>
         <p role="status">{count(rows.length, 'workload')}</p>
       </div>
       <p class="minor">
@@ -115,7 +112,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   );
 }
 
-export function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {
+function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {
   const values = [...new Set(rows.flatMap((row) => row[field] ?? []))].sort(compareText);
   return values.map((value) => [value, value] as const);
 }

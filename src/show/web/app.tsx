@@ -4,7 +4,6 @@ import { isDataGap } from '../../rank/cluster/problems/problem.ts';
 import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/window-coverage.ts';
 import type { Status } from '../answers/status.ts';
 import { type Address, useAddress, viewAddress, withoutPresentTime } from './address.ts';
-import { currentAddress } from './older-addresses.ts';
 import { CapacityPage } from './pages/capacity.tsx';
 import { DataPage } from './pages/data.tsx';
 import { EvictionPage } from './pages/eviction.tsx';
@@ -52,7 +51,7 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
 const NoPage = () => <PageHead title="Page not found" />;
 
 function App() {
-  const address = currentAddress(useAddress());
+  const address = useAddress();
   const cluster = useCluster(address);
   const [view = 'overview', ...names] = address.path;
   const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;

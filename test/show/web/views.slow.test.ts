@@ -45,7 +45,7 @@ const views = {
   'the capacity': ['#/capacity', 'Can remove'],
   'the history': ['#/evictions', 'evictions for memory'],
   'a workload': ['#/workloads/shop/checkout', 'Peak with cache'],
-  'the kills of a workload': ['#/kills/media/transcoder', 'Raise the limit of app to'],
+  'the kills of a workload': ['#/workloads/media/transcoder', 'Raise the limit of app to'],
   'an eviction': ['#/evictions/media/thumbnailer', 'evictions start'],
   'a message': ['#/message', 'Message of an evicted pod'],
   'the data': ['#/data', 'History read'],
@@ -104,23 +104,6 @@ describe('a pasted message', () => {
     await page.getByRole('textbox').fill(message);
     await page.getByRole('button', { name: 'Explain' }).click();
     expect(await page.getByRole('region', { name: 'Explanation' }).textContent()).toContain(text);
-  });
-});
-
-describe('an address of an earlier release', () => {
-  it('opens its scenario', async () => {
-    const [hash, text] = views['a scenario'];
-    const page = await open(hash.replace('/simulate', ''), text);
-    expect(await page.getByLabel('More used by system services').inputValue()).toBe('2088Mi');
-  });
-
-  it.each([
-    ['#/nodes?sort=-headroom', 'Headroom'],
-    ['#/?sort=-headroom', 'Headroom'],
-    ['#/workloads?sort=-effect', 'Total change'],
-  ])('keeps its order: %s', async (hash, heading) => {
-    const page = await open(hash, heading);
-    expect(await page.locator('[aria-sort=descending]').textContent()).toBe(heading);
   });
 });
 

@@ -1,4 +1,4 @@
-# Written by `npm run build:alerts` from scripts/alerts/classic; change it there, or with --set.
+# A ratio alert that needs no evictrank service. Edit its thresholds here: 1.1 (peak / request), 0.25 (share of hours) and 24 (hours).
 groups:
   - name: evictrank-standalone
     rules:

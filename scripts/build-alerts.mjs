@@ -13,36 +13,18 @@ const load = async (file) =>
 
 const command = new Command('build:alerts')
   .description('Write the rule files and the PrometheusRule manifests.')
-  .option(
-    '--set <NAME=VALUE>',
-    'write only the classic rules, with this parameter (see alerts/classic/README.md); may be repeated',
-    (setting, settings = []) => [...settings, setting],
-  )
   .option('--out <DIRECTORY>', 'directory to write to', join(root, 'alerts'))
   .option('--check', 'write nothing; fail if a file differs')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
-const { set, out, check } = command.parse().opts();
+const { out, check } = command.parse().opts();
 
-const files = set === undefined ? await allFiles() : await classicFiles(set);
-for (const { name, text } of files) (check ? compare : write)(join(out, name), text);
-if (set === undefined && out === join(root, 'alerts')) {
+for (const { name, text } of await allFiles()) (check ? compare : write)(join(out, name), text);
+if (out === join(root, 'alerts')) {
   // The demo's first dashboard counts the ratio alerts, so they can't wait five minutes for an evaluation.
   const demoRules = printed('--team-label=team').replace('interval: 5m', 'interval: 15s');
   (check ? compare : write)(join(root, 'deploy/compose/demo.rules.yaml'), demoRules);
 }
 if (!check && out === join(root, 'alerts')) copyToChart('alerts');
-if (set !== undefined && !check) console.log(`Wrote the classic rules to ${out}.`);
-
-async function classicFiles(settings) {
-  const { ParameterError, readParameters } = await load('src/show/alerts/classic/parameters.ts');
-  const { buildRuleFiles } = await load('scripts/alerts/classic/rule-files.ts');
-  try {
-    return buildRuleFiles(readParameters(settings));
-  } catch (error) {
-    if (error instanceof ParameterError) command.error(`${error.message} (${error.remedy})`);
-    throw error;
-  }
-}
 
 function printed(...args) {
   return execFileSync(process.execPath, [join(root, 'dist/main.js'), 'alerts', ...args], {
@@ -51,7 +33,6 @@ function printed(...args) {
 }
 
 async function allFiles() {
-  const classic = new Map((await classicFiles([])).map(({ name, text }) => [name, text]));
   const { chartTemplate } = await load('scripts/alerts/chart-template.ts');
   return Object.entries({
     'evictrank.rules.yaml': printed(),
@@ -64,9 +45,6 @@ async function allFiles() {
       '--namespace=NAMESPACES',
     ),
     'chart-template.json': chartTemplate(),
-    'standalone.rules.yaml': classic.get('standalone.rules.yaml'),
-    'classic/evictrank.rules.yaml': classic.get('evictrank.rules.yaml'),
-    'classic/prometheusrule.yaml': classic.get('prometheusrule.yaml'),
   }).map(([name, text]) => ({ name, text }));
 }
 

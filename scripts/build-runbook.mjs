@@ -28,14 +28,8 @@ export function buildRunbook(pageFolder) {
   mkdirSync(folder, { recursive: true });
   const names = sections.map((section) => /^## (\w+)/.exec(section)?.[1]);
   const list = names.map((name) => `- [${name}](${name})`).join('\n');
-  const index = `${introduction.replace('(classic/RUNBOOK.md)', '(classic)')}\n${list}`;
+  const index = `${introduction}\n${list}`;
   writeFileSync(join(folder, 'index.html'), pageOf('Runbook', index));
-  // The classic alerts link to sections of one page.
-  const classic = read('classic/RUNBOOK.md').replaceAll(
-    /^## (\w+)$/gm,
-    (_, name) => `<h2 id="${name.toLowerCase()}">${name}</h2>`,
-  );
-  writeFileSync(join(folder, 'classic.html'), pageOf('Runbook of the classic alerts', classic));
   for (const [i, section] of sections.entries()) {
     writeFileSync(
       join(folder, `${names[i]}.html`),

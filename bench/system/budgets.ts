@@ -33,13 +33,6 @@ function command(name: string, gate: number): SystemBudget {
   return ofPlainThen(name, gate, (figures) => costIn(figures)?.cpuSeconds);
 }
 
-const dashboard = (kind: 'default' | 'classic', gate: number): SystemBudget =>
-  ofFloor(`an hour of the costliest ${kind} dashboard`, gate, ({ dashboards }) =>
-    highest(
-      dashboards?.filter(({ isClassic }) => isClassic === (kind === 'classic')).map(({ hour }) => hour),
-    ),
-  );
-
 const seriesPerPod = (setting: 'default' | 'compact', gate: number): SystemBudget => ({
   name: `series per pod, ${setting}`,
   unit: '',
@@ -93,8 +86,9 @@ export const systemBudgets: readonly SystemBudget[] = [
   perPodAndRefresh('series returned', 'seriesReturned', 8.8),
   ofOwnFloor('an hour without extras', 5.1, ({ withoutExtras }) => withoutExtras?.hour),
   ofFloor('an hour of all rules', 5.7, ({ rules }) => rules && rules.alerts + rules.recording),
-  dashboard('default', 5),
-  dashboard('classic', 5),
+  ofFloor('an hour of the costliest default dashboard', 5, ({ dashboards }) =>
+    highest(dashboards?.map(({ hour }) => hour)),
+  ),
   command('evictions', 1.2),
   command('evictions --kills', 0.95),
   command('review', 11),

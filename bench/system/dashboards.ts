@@ -20,7 +20,6 @@ import { podsWithRatio } from './truth.ts';
 /** In CPU seconds of Prometheus. */
 export interface DashboardCost {
   readonly title: string;
-  readonly isClassic: boolean;
   /** One load with all rows open. */
   readonly allRows: number;
   /** As it opens, at its own refresh interval. */
@@ -88,9 +87,8 @@ export async function measureDashboards(
   cluster: DemoCluster,
 ): Promise<DashboardCost[]> {
   const store = { prometheus: { url }, endSeconds: endMs / 1000 };
-  const classic = [...readBoards('classic').values()];
   const costs: DashboardCost[] = [];
-  for (const board of [...readBoards().values(), ...classic]) {
+  for (const board of readBoards().values()) {
     const { title, time, refresh } = board;
     begin(title);
     const chosen = await withHidden(store, board, choiceOf(board, cluster), {
@@ -103,11 +101,10 @@ export async function measureDashboards(
       // The log counts those that fail.
       for (const query of queries) answered += Math.sign(await ask(url, query).catch(() => 0));
     };
-    const isClassic = classic.includes(board);
     const details = await cpuSecondsFor(url, load(collapsed));
     const first = await cpuSecondsFor(url, load(open), shortRuns);
     const hour = first * (refresh ? hourMs / durationMs(refresh) : 1);
-    costs.push({ title, isClassic, allRows: first + details, hour, hasData: answered > open.length / 3 });
+    costs.push({ title, allRows: first + details, hour, hasData: answered > open.length / 3 });
   }
   return costs;
 }

@@ -47,7 +47,7 @@ export interface ServiceCost {
 }
 
 /** `/metrics` with each setting. */
-export type ExportedTexts = Readonly<Record<'default' | 'withoutClassic' | 'compact', string>>;
+export type ExportedTexts = Readonly<Record<'default' | 'compact', string>>;
 
 export interface MeasuredService {
   readonly cost: ServiceCost;
@@ -170,7 +170,6 @@ function exportedTexts(snapshot: ServedSnapshot, [own, ownCompact]: readonly str
   const textOf = (pieces: Iterable<Buffer>): string => String(Buffer.concat([...pieces]));
   return {
     default: textOf(renderSnapshot(snapshot)) + own,
-    withoutClassic: textOf(renderSnapshot(snapshot, 0, ['classic'])) + own,
     compact: textOf(renderSnapshot(snapshot, 0, [], createPodChooser())) + ownCompact,
   };
 }

@@ -9,7 +9,6 @@ const files = [
   'README.md',
   'docs/reference/commands.md',
   'docs/reference/metrics.md',
-  'alerts/classic/README.md',
   'docs/reference/settings.md',
   'docs/reference/inputs.md',
   'docs/reference/input-tables.md',

@@ -1,6 +1,5 @@
 import { inputCatalogue } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import type { InputSpec } from '../../src/rank/inputs/queries/source.ts';
-import { parameterTable } from '../../src/show/alerts/classic/parameters.ts';
 import { type Collector, collectors } from '../../src/show/check/collectors.ts';
 import { commands } from '../../src/show/cli/program.ts';
 import { operations } from '../../src/show/service/operations.ts';
@@ -45,15 +44,6 @@ export const docTables: Readonly<Record<string, () => string>> = {
       .filter((collector) => collector !== collectors.kubePrometheusStack)
       .map(({ name, place, settings }) => `### ${name}\n\n${place}:\n\n\`\`\`\n${settings()}\`\`\``)
       .join('\n\n'),
-  classic_parameters: () =>
-    markdownTable(
-      ['Parameter', 'Default', 'Meaning'],
-      Object.entries(parameterTable).map(([name, { fallback, help }]) => [
-        `\`${name}\``,
-        fallback === '' ? 'none' : `\`${fallback}\``,
-        help,
-      ]),
-    ),
   schedule: () => markdownTable(['What', 'At most this old', 'Earlier if'], scheduleRows()),
   extras: () =>
     markdownTable(

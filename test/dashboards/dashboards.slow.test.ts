@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { generateFiles } from '../../dashboards/source/generation.ts';
 import { firstScreenRows, screenPixels } from '../../dashboards/source/layout.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
@@ -14,7 +15,6 @@ import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { workloadsWithPods } from '../../src/show/service/metrics/sum-gauges.ts';
-import { testFirstRelease } from '../show/alerts/first-release.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueExceptions } from '../support/review.ts';
 import { compactAnswers } from './compact-answers.ts';
@@ -41,7 +41,6 @@ import {
   choices,
   isReal,
   type Panel,
-  readBoards,
   type Store,
   startStore,
   variableQueries,
@@ -152,7 +151,7 @@ describe('the committed dashboards', () => {
   });
 
   test('have distinct titles and uids that name the project', () => {
-    const all = [...boards.values(), ...readBoards('classic').values()];
+    const all = [...boards.values()];
     for (const names of [all.map(({ title }) => title), all.map(({ uid }) => uid)]) {
       expect(names.filter((name) => !name.startsWith('evictrank'))).toEqual([]);
       expect(new Set(names).size).toBe(all.length);
@@ -165,16 +164,13 @@ describe('the committed dashboards', () => {
     expect(page).toMatchObject({ query: url, current: { text: url, value: url } });
   });
 
-  test.each([...boards, ...readBoards('classic')])(
-    '%s opens on the default data source, with its links in sight',
-    (_, board) => {
-      expect(board.templating.list.find(({ name }) => name === 'datasource')).toHaveProperty(
-        'current.value',
-        'default',
-      );
-      expect(JSON.stringify(board)).not.toContain('inControlsMenu');
-    },
-  );
+  test.each([...boards])('%s opens on the default data source, with its links in sight', (_, board) => {
+    expect(board.templating.list.find(({ name }) => name === 'datasource')).toHaveProperty(
+      'current.value',
+      'default',
+    );
+    expect(JSON.stringify(board)).not.toContain('inControlsMenu');
+  });
 
   test('have texts for empty stats that fit on one line', () => {
     for (const { type, title, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
@@ -230,29 +226,37 @@ describe('the committed dashboards', () => {
     ).toEqual([]);
   });
 
-  test('show every exported metric that no alert reads, except released ones whose panels were replaced', () => {
-    const replaced = [
+  test('show every exported metric that no alert reads, except those that are for your own queries', () => {
+    const forOwnQueries = [
+      metrics.podMemoryPeak,
+      metrics.podMemoryOverRequest,
+      metrics.podTimeOverRequest,
       metrics.podDanger,
       metrics.nodeDanger,
       metrics.nodeDangerDistance,
+      metrics.nodeMemoryAvailable,
+      metrics.nodeMemoryPeak,
+      metrics.nodeEvictionThreshold,
+      metrics.nodeQosOrderInversions,
       metrics.workloadMemoryUnused,
       metrics.oomKills,
       metrics.busiestSpareNodes,
       metrics.workloadTotalExcess,
       metrics.qosInversions,
+      metrics.priorityPods,
       // The service reads this one back after a restart.
       metrics.endsKnown,
       metrics.nodeTotalUsage,
       metrics.compact,
     ];
-    const text = JSON.stringify([...boards.values(), ...readBoards('classic').values()]);
+    const text = JSON.stringify([...boards.values()]);
     // The template has the lines that only some settings add.
     const rules = ['evictrank.rules.yaml', 'chart-template.json']
       .map((name) => readFileSync(`alerts/${name}`, 'utf8'))
       .join();
     expect(
       Object.values(metrics).filter(({ name }) => !text.includes(name) && !rules.includes(name)),
-    ).toEqual(replaced);
+    ).toEqual(forOwnQueries);
   });
 
   test.each([...boards.keys()])(
@@ -314,7 +318,11 @@ describe('on a real Prometheus with the demo cluster', () => {
   });
   afterAll(() => store?.prometheus.stop());
 
-  describe('the released rules and dashboards', () => testFirstRelease(() => store));
+  test('every recording rule has data', async () => {
+    const { groups } = parse(readFileSync('alerts/recording.rules.yaml', 'utf8'));
+    for (const { record, expr } of groups.flatMap(({ rules }: { rules: object[] }) => rules))
+      expect(await ask(store, { expr, instant: true }), record).not.toEqual([]);
+  });
 
   test.each([...boards])('every query of %s has data', async (file, board) => {
     const variables = [...variableQueries(board)].map(([name, expr]) => ({
@@ -739,10 +747,10 @@ describe('on a real Prometheus with the demo cluster', () => {
     }
   });
 
-  describe('with --metrics.disable=classic, and two clusters with equal names', () => {
+  describe('with two clusters with equal names', () => {
     let twins: Store;
     beforeAll(async () => {
-      const texts = [...renderSnapshot(store.snapshot, 0, ['classic'])];
+      const texts = [...renderSnapshot(store.snapshot)];
       const series = scrapedSeries([{ timeMs: store.endSeconds * 1000, texts }]).flatMap((one) =>
         ['east', 'west'].map((cluster) => ({ ...one, labels: { ...one.labels, cluster } })),
       );

@@ -3,9 +3,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { boards, panelOf, textsOf } from './shown.ts';
-import { answersOf, type Board, interpolate, isReal, readBoards, withHidden } from './store.ts';
+import { answersOf, type Board, interpolate, isReal, withHidden } from './store.ts';
 
-const all = [...boards, ...readBoards('classic')];
+const all = [...boards];
 const endSeconds = 1_760_437_800;
 const indexer = { namespace: 'search', workload: 'indexer', workload_kind: 'SparkApplication' };
 

@@ -81,11 +81,11 @@ export interface Board {
 const folder = fileURLToPath(new URL('../../dashboards/', import.meta.url));
 
 /** The committed dashboards by file name. */
-export function readBoards(subfolder = ''): ReadonlyMap<string, Board> {
-  const files = readdirSync(join(folder, subfolder)).filter((name) => name.endsWith('.json'));
+export function readBoards(): ReadonlyMap<string, Board> {
+  const files = readdirSync(folder).filter((name) => name.endsWith('.json'));
   return new Map(
     files.map((file) => {
-      const board = JSON.parse(readFileSync(join(folder, subfolder, file), 'utf8')) as Board;
+      const board = JSON.parse(readFileSync(join(folder, file), 'utf8')) as Board;
       return [file, { ...board, panels: board.panels.flatMap((panel) => [panel, ...(panel.panels ?? [])]) }];
     }),
   );

@@ -10,7 +10,7 @@ interface RuleValues {
   excludeNamespaces?: string[];
   alerts?: Alerts;
   teams?: Record<string, { namespaces?: string[]; alerts?: Alerts }>;
-  classic?: boolean;
+  manifest?: string;
 }
 
 const over = 'EvictrankWorkloadOverRequest';
@@ -142,7 +142,7 @@ describe.skipIf(missing !== '')(`the settings of alerts in the chart${missing}`,
     ],
     ['already has a team', { teams: { a: { namespaces: ['x'] }, b: { namespaces: ['x'] } } }],
     ['is not watched', { namespaces: ['y'], teams: { a: { namespaces: ['x'] } } }],
-    ['change only the default alerts', { classic: true, alerts: { [over]: off } }],
+    ['change only the default alerts', { manifest: 'spec: {}', alerts: { [over]: off } }],
   ])('fail with "%s"', async (message, values) => {
     await expect(chartRules(values)).rejects.toThrow(message);
   });

@@ -143,7 +143,6 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
       withValue(everything, 'prometheusRule.manifest', 'rules.yaml'),
       /no spec\.groups/,
     ],
-    ['classic alerts for a team', withValue(everything, 'prometheusRule.classic', true), /whole cluster/],
     ['an unknown value', { ...requiredValues, replica: 1 }, /additional properties 'replica' not allowed/],
     [
       'a setting that has its own value',
@@ -239,7 +238,6 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     const missing = {
       window: null,
       podDisruptionBudget: null,
-      dashboards: { classic: null, severalClusters: null },
       kubeletThresholds: null,
       externalUrl: null,
       ingress: null,
@@ -275,7 +273,7 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
   it('installs the rules and dashboards of this repository, with links to the page', async () => {
     const { externalUrl } = everything;
     const linked = (file: string): string => readText(file).replaceAll('http://127.0.0.1:9896', externalUrl);
-    const values = { ...requiredValues, externalUrl, dashboards: { classic: false } };
+    const values = { ...requiredValues, externalUrl };
     const rules = only(helm.objects(values, withOperator), 'PrometheusRule').spec;
     expect(rules).toEqual(parse(linked('alerts/prometheusrule.yaml')).spec);
     const found = helm.objects(values).filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1');
@@ -336,29 +334,11 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     expect(rulesOf({ manifest: JSON.stringify({ spec }) })).toEqual(spec);
   });
 
-  it.each([
-    ['EvictrankNodeNearEviction', false],
-    ['EvictrankPodNextToGo', true],
-  ])('links %s to its section of runbookUrl', (alert, classic) => {
-    const rules = JSON.stringify(rulesOf({ classic, runbookUrl: 'https://wiki.example/Book' }));
-    expect(rules).toContain(`"https://wiki.example/Book#${alert.toLowerCase()}"`);
+  it('links each alert to its section of runbookUrl', () => {
+    const rules = JSON.stringify(rulesOf({ runbookUrl: 'https://wiki.example/Book' }));
+    expect(rules).toContain('"https://wiki.example/Book#evictranknodeneareviction"');
     expect(rules).not.toMatch(/"runbook_url":"(?!https:\/\/wiki)/);
   });
-
-  it.each([false, true])(
-    'hides only the cluster picker of classic dashboards, unless severalClusters (%s)',
-    (severalClusters) => {
-      const objects = helm.objects({ ...requiredValues, dashboards: { severalClusters } });
-      const files = Object.assign({}, ...objects.map(({ data }) => data));
-      for (const name of readdirSync('dashboards/classic').filter((one) => one.endsWith('.json'))) {
-        const board = JSON.parse(readText(`dashboards/classic/${name}`));
-        for (const variable of board.templating.list) {
-          if (variable.name === 'cluster') variable.hide = severalClusters ? 0 : 2;
-        }
-        expect(JSON.parse(files[`${board.uid}.json`]), name).toEqual(board);
-      }
-    },
-  );
 
   it('fits into the Secret that Helm stores a release in', () => {
     // The chart and what it rendered, as gzipped JSON in base64 (helm `pkg/storage/driver/util.go`); a Secret holds 1 MiB.

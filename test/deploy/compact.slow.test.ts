@@ -20,7 +20,7 @@ describe.skipIf(missing !== '')(`the Helm chart with metrics.compact${missing}`,
     expect(settingsOf(objects)).toContain('metrics.compact: true');
   });
 
-  it('installs all alerts, and says that it leaves out recording rules and classic dashboards', () => {
+  it('installs all alerts, and says that it leaves out recording rules', () => {
     const text = helm.template(compact);
     const rulesIn = (manifest: string): { alert?: string }[] =>
       only(objectsOf(manifest), 'PrometheusRule').spec.groups.flatMap(
@@ -28,13 +28,6 @@ describe.skipIf(missing !== '')(`the Helm chart with metrics.compact${missing}`,
       );
     const all = rulesIn(helm.template({ ...compact, config: {} }));
     expect(rulesIn(text)).toEqual(all.filter(({ alert }) => alert !== undefined));
-    expect(text).not.toContain('evictrank-classic');
     expect(text).toContain('# The recording rules are not installed');
-    expect(text).toContain('# The classic dashboards are not installed');
-  });
-
-  it('refuses the classic alerts', () => {
-    const values = { ...compact, prometheusRule: { enabled: true, classic: true } };
-    expect(() => helm.template(values)).toThrow(/classic alerts need series that metrics.compact omits/);
   });
 });

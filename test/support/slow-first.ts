@@ -9,7 +9,6 @@ const slowFiles: readonly string[] = [
   'long/real-cluster/current',
   'ordinary/same-answer',
   'show/alerts/end-to-end',
-  'show/alerts/classic/rules',
   'show/web/one-recommendation',
   'explain/incidents/demo-night',
   'project/demo/demo',

@@ -7,7 +7,7 @@ prometheus:
   url: http://kube-prometheus-stack-prometheus.monitoring:9090
 
 config:
-  # A third of the series: only pods at risk have more than ratio, rank and group. No recording rules or classic dashboards are installed.
+  # A third of the series: only pods at risk have more than ratio, rank and group. No recording rules are installed.
   metrics.compact: true
 
 serviceMonitor:
@@ -22,4 +22,3 @@ prometheusRule:
 dashboards:
   # The stack's namespace, which Grafana's sidecar watches even if it is restricted to one.
   namespace: monitoring
-  classic: false

@@ -149,12 +149,10 @@ prometheusRule:
   alertLabels: {}
   # Address of Grafana. Alerts then link to its dashboards instead of the web UI.
   grafanaUrl: ""
-  # Address of your copy of the runbook. Alerts link to its sections. Empty = the runbook at `externalUrl`. With `classic`, set it to a copy of alerts/classic/RUNBOOK.md.
+  # Address of your copy of the runbook. Alerts link to its sections. Empty = the runbook at `externalUrl`.
   runbookUrl: ""
-  # Text of your own PrometheusRule, which replaces the chart's rules, so `namespaces` and `classic` don't apply: `--set-file prometheusRule.manifest=FILE`.
+  # Text of your own PrometheusRule, which replaces the chart's rules, so `namespaces` doesn't apply: `--set-file prometheusRule.manifest=FILE`.
   manifest: ""
-  # Install the legacy per-pod alerts of alerts/classic/ instead of the default ones. Use this only if your routes or silences match their names. Can't be combined with `namespaces`.
-  classic: false
 
 dashboards:
   # Create a ConfigMap for each dashboard, for Grafana's sidecar.
@@ -166,10 +164,6 @@ dashboards:
     grafana_dashboard: "1"
   # Annotations of the ConfigMaps, such as `grafana_folder: evictrank`.
   annotations: {}
-  # Show the cluster picker in the classic dashboards. The others always have it.
-  severalClusters: false
-  # Also install the legacy dashboards of dashboards/classic/, so that existing links to them keep working.
-  classic: true
 
 networkPolicy:
   # Restrict who may connect to the pods.

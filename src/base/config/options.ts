@@ -174,13 +174,13 @@ export const options = {
   }),
   metricsCompact: flagOption({
     flag: 'metrics.compact',
-    help: 'Export rank, group and peak / request for every pod, and other pod metrics only for pods at risk: under 40% of the series. The same default alerts fire. Implies --metrics.disable=classic.',
+    help: 'Export rank, group and peak / request for every pod, and other pod metrics only for pods at risk: under 40% of the series. The same default alerts fire.',
   }),
   metricsDisable: option({
     flag: 'metrics.disable',
     value: 'NAME,…',
     schema: schema.nameList,
-    help: 'Metrics not to export, for very large clusters: full names, or "classic" for all that the default alerts and dashboards do not read. Can be repeated.',
+    help: 'Full names of metrics not to export, for very large clusters. Can be repeated.',
     isList: true,
   }),
   metricsMaxRank: option({

@@ -68,7 +68,6 @@ export const valuesSchema = section(
       {
         labels,
         runbookUrl: text,
-        classic: z.preprocess(asBoolean, z.literal(false, onlyDefault)).nullish(),
         manifest: z.literal('', onlyDefault).nullish(),
         namespaces: names,
         excludeNamespaces: names,

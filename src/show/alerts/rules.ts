@@ -3,13 +3,12 @@ import { importantPriority } from '../../explain/advice/nodes/node-state.ts';
 import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
 import { podUsageSources, recordedPeaks } from '../../rank/inputs/queries/usage-sources.ts';
 import type { Alert } from './alert.ts';
-import { readParameters } from './classic/parameters.ts';
-import { recordingGroup } from './classic/recording-rules.ts';
 import { containerAlerts } from './container-alerts.ts';
 import { diskAlerts } from './disk-alerts.ts';
 import { linkTo } from './links.ts';
 import { nodeAlerts } from './node-alerts.ts';
 import { type RuleSettings, watchedNamespaces } from './promql.ts';
+import { recordingRules } from './recording-rules.ts';
 import { checkRuleCount, ruleLimits } from './rule-limits.ts';
 import { serviceAlerts } from './service-alerts.ts';
 import type { TeamAlert } from './teams.ts';
@@ -86,7 +85,7 @@ export function ruleFile(settings: RuleSettings, format: RuleFormat, tuning: Tun
   });
   const recording = [
     { name: 'evictrank-hourly', interval: '1h', rules: [hourlyRule(settings)] },
-    recordingGroup(readParameters([])),
+    { name: 'evictrank-recording', rules: recordingRules },
   ];
   if (format === 'alerts') return toYaml({ groups: alerts });
   if (format === 'recording') return toYaml({ groups: recording });

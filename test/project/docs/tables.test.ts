@@ -14,7 +14,6 @@ const homes: Readonly<Record<string, string>> = {
   extras: 'docs/reference/input-tables.md',
   schedule: 'docs/reference/input-tables.md',
   review_inputs: 'docs/reference/input-tables.md',
-  classic_parameters: 'alerts/classic/README.md',
   values: 'deploy/helm/evictrank/README.md',
   operations: 'docs/reference/api.md',
 };

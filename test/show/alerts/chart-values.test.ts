@@ -95,7 +95,7 @@ test('names the fields with values that it does not read', async () => {
 });
 
 test('reads "no" as Helm does', async () => {
-  const { stdout } = await read({ prometheusRule: { classic: 'no', alerts: { [over]: { enabled: 'no' } } } });
+  const { stdout } = await read({ prometheusRule: { alerts: { [over]: { enabled: 'no' } } } });
   expect(stdout).toBe(await rulesOf(`--set=${over}.enabled=false`));
 });
 

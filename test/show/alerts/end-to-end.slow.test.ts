@@ -8,8 +8,7 @@ import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { minuteMs } from '../../../demo/cluster/units.ts';
 import { requireTool } from '../../../demo/tools.ts';
 import { compareText } from '../../../src/base/foundation/text.ts';
-import { withoutDefaultWait } from '../../../src/show/alerts/default-lines.ts';
-import { inCompact, type Store, startStore } from '../../dashboards/store.ts';
+import { type Store, startStore } from '../../dashboards/store.ts';
 import { withoutWaiting } from '../../support/eager-rules.ts';
 import { startTestService, type TestService } from '../../support/service.ts';
 import { startSession } from '../cli/session.ts';
@@ -22,11 +21,8 @@ interface ReceivedAlert {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Its pod was over its request until it was evicted. The rules of 0.3.0 judge only the new one. */
+/** Its pod was over its request until it was evicted. */
 const replaced = 'EvictrankWorkloadOverRequest profiler';
-
-/** The alerts about its limit and its kills report this leak. The rules of 0.3.0 add one. */
-const leaking = 'EvictrankWorkloadOverRequest indexer';
 
 /** Everything the demo cluster was made to raise, one alert per cause. */
 const expected: readonly string[] = [
@@ -152,19 +148,6 @@ describe('an Alertmanager behind the demo cluster', () => {
     await expect
       .poll(() => receive().then(() => textsOf('stopped').join()))
       .toMatch(/ip-10-0-1-61 evicted pods \(at least \d+ in/);
-  });
-
-  it('would receive the same alerts from the rules of 0.3.0', async () => {
-    for (const read of [String, inCompact]) {
-      const holding: string[] = [];
-      for (const { alert, expr } of rulesIn('test/show/alerts/0.3.0.rules.yaml')) {
-        for (const { labels } of await store.prometheus.query(read(withoutDefaultWait(expr)), Date.now()))
-          holding.push(summaryOf({ labels: { ...labels, alertname: alert } }));
-      }
-      expect(holding.filter((one) => one !== borderline).sort(compareText)).toEqual(
-        [...expected.filter((one) => one !== replaced), leaking].sort(compareText),
-      );
-    }
   });
 
   it('receives the next pods, and links', async () => {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { scrapedSeries } from '../../dashboards/exported-history.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
@@ -55,9 +54,6 @@ it('a workload that is rolled out daily gets one alert, even without a hold', as
   for (const isCompact of [false, true]) {
     const scrapes = scrapesOf(served, isCompact).flatMap((text) => Array<string>(4).fill(text));
     expect(firingSteps(stdout, alert, scrapes, 30)).toEqual([[1, scrapes.length - 1]]);
-    expect(
-      firingSteps(readFileSync('test/show/alerts/0.3.0.rules.yaml', 'utf8'), alert, scrapes, 30),
-    ).toHaveLength(3);
   }
 });
 

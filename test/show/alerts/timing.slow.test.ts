@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
 import {
@@ -88,11 +87,9 @@ describe.each([false, true])('the service and the rules together (compact: %s)',
   const step = run((minute) => withLeft(minute >= 20 && minute < 50 ? 10 : 900));
   const leak = run((minute) => withLeft(Math.max(1, 300 - 10 * minute)));
 
-  it('wait after a single step, but not for a leak, as the rules of 0.3.0 do', async () => {
+  it('wait after a single step, but not for a leak', async () => {
     expect(await firing(near, step)).toEqual([[35, 109]]);
     expect(await firing(near, leak)).toEqual([[25, 120]]);
-    const released = readFileSync('test/show/alerts/0.3.0.rules.yaml', 'utf8');
-    expect([step, leak].map((one) => firingSteps(released, near, one)[0]?.[0])).toEqual([35, 25]);
   });
 
   it('replace the wait and the hold with those of the user', async () => {

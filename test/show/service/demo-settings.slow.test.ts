@@ -27,7 +27,7 @@ describe('the service on the demo cluster, with other settings,', () => {
   it('omits the metrics named by --metrics.disable', async ({ onTestFinished }) => {
     const lean = await startServiceAt(cluster.nowMs, prometheus.url, [
       ...flags,
-      '--metrics.disable=classic,evictrank_pod_priority',
+      '--metrics.disable=evictrank_pod_memory_over_request_bytes,evictrank_pod_priority',
     ]);
     onTestFinished(async () => {
       await lean.stop();
@@ -35,7 +35,7 @@ describe('the service on the demo cluster, with other settings,', () => {
     await lean.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
     const { body } = await lean.get('/metrics');
     expect(body).toContain('evictrank_pod_info{');
-    expect(body).not.toMatch(/evictrank_pod_priority|evictrank_pod_memory_over_request_bytes|uid=/);
+    expect(body).not.toMatch(/evictrank_pod_priority|evictrank_pod_memory_over_request_bytes/);
   });
 
   it('exports every rank, and valid totals, with --metrics.compact', async ({ onTestFinished }) => {

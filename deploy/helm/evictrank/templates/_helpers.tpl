@@ -106,7 +106,7 @@ team-label: {{ quote .Values.teamLabel }}
 {{- dig "team-label" .Values.teamLabel (default dict .Values.config) | default "" -}}
 {{- end -}}
 
-{{/* Not empty with the compact metrics, which the classic dashboards and rules can't use. */}}
+{{/* Not empty with the compact metrics. */}}
 {{- define "evictrank.isCompact" -}}
 {{- if eq (toString (get (default dict .Values.config) "metrics.compact")) "true" }}true{{ end -}}
 {{- end -}}

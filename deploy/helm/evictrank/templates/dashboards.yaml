@@ -1,20 +1,11 @@
 {{- with .Values.dashboards }}
 {{- if .enabled }}
 {{- $settings := . }}
-{{- $isCompact := not (empty (include "evictrank.isCompact" $)) }}
-{{- /* `helm upgrade --reuse-values` omits `classic`, which must not remove dashboards. */}}
-{{- $pattern := ternary "files/dashboards/*.json" "files/dashboards/**.json" (or (eq (toString .classic) "false") $isCompact) }}
-{{- if and $isCompact (ne (toString .classic) "false") }}
-# The classic dashboards are not installed, because metrics.compact omits their series.
-{{- end }}
 {{- if not ($.Files.Glob "files/dashboards/*.json") }}
 {{- fail "the chart has no files/dashboards: copy the whole folder deploy/helm/evictrank, including files/" }}
 {{- end }}
-{{- range $path, $_ := $.Files.Glob $pattern }}
+{{- range $path, $_ := $.Files.Glob "files/dashboards/*.json" }}
 {{- $board := $.Files.Get $path }}
-{{- if and (contains "/classic/" $path) (not $settings.severalClusters) }}
-{{- $board = replace `"hide": 0` `"hide": 2` $board }}
-{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -6,9 +6,9 @@
 {{- end }}
 {{- else if include "evictrank.creates" (list $ .) }}
 {{- $rules := include "evictrank.file" (list $ (ternary "files/alerts/team-prometheusrule.yaml" "files/alerts/prometheusrule.yaml" (not (empty .namespaces)))) }}
-{{- if or .alerts .teams .excludeNamespaces .alertLabels .grafanaUrl (and (or (include "evictrank.teamLabel" $) (include "evictrank.otherClusterLabel" $)) (not .manifest) (not .classic)) }}
-{{- if or .manifest .classic }}
-{{- fail "prometheusRule.alerts, teams, excludeNamespaces, alertLabels and grafanaUrl change only the default alerts: remove them, or prometheusRule.manifest and classic" }}
+{{- if or .alerts .teams .excludeNamespaces .alertLabels .grafanaUrl (and (or (include "evictrank.teamLabel" $) (include "evictrank.otherClusterLabel" $)) (not .manifest)) }}
+{{- if .manifest }}
+{{- fail "prometheusRule.alerts, teams, excludeNamespaces, alertLabels and grafanaUrl change only the default alerts: remove them, or prometheusRule.manifest" }}
 {{- end }}
 {{- $rules = include "evictrank.tunedRules" (list $ $rules) }}
 {{- else if .manifest }}
@@ -16,12 +16,6 @@
 {{- if not (dig "spec" "groups" "" (fromYaml $rules)) }}
 {{- fail "prometheusRule.manifest has no spec.groups: give it the text of a PrometheusRule with --set-file" }}
 {{- end }}
-{{- else if and .classic .namespaces }}
-{{- fail "the classic alerts cover the whole cluster: remove prometheusRule.namespaces or prometheusRule.classic" }}
-{{- else if and .classic (include "evictrank.isCompact" $) }}
-{{- fail "the classic alerts need series that metrics.compact omits: remove prometheusRule.classic, or set metrics.compact to false in config" }}
-{{- else if .classic }}
-{{- $rules = include "evictrank.file" (list $ "files/alerts/classic/prometheusrule.yaml") }}
 {{- end }}
 {{- if and (include "evictrank.isCompact" $) (not .manifest) }}
 # The recording rules are not installed, because they would add series that metrics.compact saves.
@@ -34,8 +28,6 @@
 {{- $rules = toYaml (dict "spec" (dict "groups" $groups)) }}
 {{- end }}
 {{- with $url := .runbookUrl }}
-{{- /* A manifest that an earlier release wrote has the first address. */}}
-{{- $rules = $rules | replace "https://evictrank.example/alerts/RUNBOOK.md" $url | replace "http://127.0.0.1:9896/runbook/classic" $url }}
 {{- range regexFindAll `http://127\.0\.0\.1:9896/runbook/\w+\W?` $rules -1 }}
 {{- $rules = replace . (printf "%s#%s" $url (base . | lower)) $rules }}
 {{- end }}

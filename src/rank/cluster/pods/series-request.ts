@@ -20,7 +20,7 @@ const ofMesh = /^(istio|linkerd|kuma|consul)-/;
 
 /**
  * The order in which init containers start. Outside a mesh it is unknown, and sidecars are assumed to start first, which
- * gives the highest possible request. `scripts/alerts/classic/standalone-rules.ts` assumes that for all of them, in PromQL.
+ * gives the highest possible request. `alerts/standalone.rules.yaml` assumes that for all of them, in PromQL.
  */
 export function inStartOrder<Init extends Pick<NamedInitRequest, 'name' | 'isSidecar'>>(
   inits: readonly Init[],

@@ -3,13 +3,12 @@ import { gaugesOf } from './gauge.ts';
 
 const total = gaugesOf<Snapshot>();
 
-/** Totals over all clusters. */
+/** Totals over all clusters. Compact mode omits them. */
 export const totalGauges = {
   priorityPods: total({
     name: 'evictrank_priority_pods',
     labels: ['priority', 'priority_class'],
     help: 'Pods by priority and priority class, in all clusters together.',
-    isClassic: true,
     samples({ priorities }, add) {
       for (const { pods, priority, priorityClass = '' } of priorities)
         add(pods, String(priority), priorityClass);

@@ -1,5 +1,5 @@
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
-import { type Gauge, gaugesOf } from './gauge.ts';
+import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { Detail, PodsAtRisk } from './pods-at-risk.ts';
@@ -24,6 +24,11 @@ const detailsOf = {
  */
 const withoutGroup: readonly string[] = ['podInfo', 'podPriority'];
 
+const compactInfo: Gauge<RankedPod> = {
+  ...podGauges.podInfo,
+  ownLabels: ['qos_class', 'priority_class', 'workload_kind', 'workload'],
+};
+
 /** Gauges, and the pods for which they are written. */
 export type PodPart = readonly [gauges: PodGauges, pods: readonly RankedPod[]];
 
@@ -39,26 +44,26 @@ export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk)
   };
   // Alerts need the workload of every pod. Adding it to the group's labels saves a separate info series per pod.
   const group: Gauge<RankedPod> = {
-    ...lean(podComparatorGroup),
+    ...podComparatorGroup,
     ownLabels: [...podComparatorGroup.ownLabels, 'qos_class', 'workload_kind', 'workload'],
     samples: ({ now, pod: { qosClass = '', workload } }, add) =>
       now.group !== undefined && add(1, 'now', now.group, qosClass, workload.kind, workload.name),
   };
+  const ratio: Gauge<RankedPod> = {
+    ...podMemoryUsageRequestRatio,
+    samples: ({ peak }, add) => add(shortened(peak.usageRequestRatio), 'peak'),
+  };
   const details = Object.entries(detailsOf).map(([key, wanted]): [string, Gauge<RankedPod>] => {
-    const gauge = lean(podGauges[key as keyof typeof detailsOf]);
+    const gauge = key === 'podInfo' ? compactInfo : podGauges[key as keyof typeof detailsOf];
     const isWanted = (ranked: RankedPod): boolean =>
       wanted.some((detail) => has(ranked, detail)) ||
       (ranked.now.group === undefined && withoutGroup.includes(key));
     return [key, { ...gauge, samples: (ranked, add) => isWanted(ranked) && gauge.samples(ranked, add) }];
   });
   return [
-    [{ rank, group, ratio: lean(podMemoryUsageRequestRatio) }, pods],
+    [{ rank, group, ratio }, pods],
     [Object.fromEntries(details), pods.filter((ranked) => has(ranked) || ranked.now.group === undefined)],
   ];
-}
-
-function lean({ withoutClassic, ...gauge }: Gauge<RankedPod>): Gauge<RankedPod> {
-  return { ...gauge, ...withoutClassic };
 }
 
 const node = gaugesOf<RankedNode>('node');
@@ -77,8 +82,9 @@ const nodeTotals = {
 
 /** Replaces `nodeGauges` in compact mode. */
 export function compactNodeGauges({ has }: PodsAtRisk): Readonly<Record<string, Gauge<RankedNode>>> {
+  const { nodeMemoryPeak, nodeEvictionThreshold, nodeQosOrderInversions, ...kept } = nodeGauges;
   return {
-    ...nodeGauges,
+    ...kept,
     // Without the QoS class, because each pod's group series already has it.
     nodePods: {
       ...nodeGauges.nodePods,

@@ -17,13 +17,9 @@ export interface Gauge<Subject> extends MetricFamily {
   /** Labels that come after those that name the subject. */
   readonly ownLabels: readonly string[];
   readonly samples: (subject: Subject, add: Add) => void;
-  /** `--metrics.disable=classic` omits the whole gauge. */
-  readonly isClassic?: boolean;
-  /** What remains of the gauge with `--metrics.disable=classic`, if that is only a part. */
-  readonly withoutClassic?: Partial<Pick<Gauge<Subject>, 'ownLabels' | 'samples'>>;
 }
 
-type Row<Subject> = Pick<Gauge<Subject>, 'name' | 'help' | 'samples' | 'isClassic' | 'withoutClassic'> & {
+type Row<Subject> = Pick<Gauge<Subject>, 'name' | 'help' | 'samples'> & {
   readonly labels?: readonly string[];
 };
 

@@ -94,13 +94,11 @@ export const nodeGauges = {
   nodeMemoryPeak: node({
     name: 'evictrank_node_memory_peak_bytes',
     help: 'Sum of the peaks of the pods on the node.',
-    isClassic: true,
     samples: ({ peakBytes }, add) => add(peakBytes),
   }),
   nodeEvictionThreshold: node({
     name: 'evictrank_node_eviction_threshold_bytes',
     help: 'Hard eviction threshold of memory.available.',
-    isClassic: true,
     samples: ({ thresholdBytes }, add) => add(thresholdBytes),
   }),
   nodeOrderUncertain: node({
@@ -112,7 +110,6 @@ export const nodeGauges = {
   nodeQosOrderInversions: node({
     name: 'evictrank_node_qos_order_inversions',
     help: 'Pods that the kubelet evicts before a pod of a lower QoS class. Absent if the order or a class is unknown.',
-    isClassic: true,
     samples: (ranked, add) => add(countQosInversions(ranked)),
   }),
   nodePods: node({

@@ -22,7 +22,6 @@ export const podGauges = {
       if (now.group !== undefined) add(1, 'now', now.group);
       if (peak.group !== undefined) add(1, 'peak', peak.group);
     },
-    withoutClassic: { samples: ({ now: { group } }, add) => group !== undefined && add(1, 'now', group) },
   }),
   podEvictionDistance: pod({
     name: 'evictrank_pod_eviction_distance_bytes',
@@ -48,7 +47,6 @@ export const podGauges = {
     name: 'evictrank_pod_memory_over_request_bytes',
     labels: ['basis'],
     help: 'Working set or peak minus request; negative below the request.',
-    isClassic: true,
     samples({ now, peak }, add) {
       add(now.overRequestBytes, 'now');
       add(peak.overRequestBytes, 'peak');
@@ -62,7 +60,6 @@ export const podGauges = {
       add(shortened(now.usageRequestRatio), 'now');
       add(shortened(peak.usageRequestRatio), 'peak');
     },
-    withoutClassic: { samples: ({ peak }, add) => add(shortened(peak.usageRequestRatio), 'peak') },
   }),
   podTimeOverRequest: pod({
     name: 'evictrank_pod_time_over_request_ratio',
@@ -80,6 +77,5 @@ export const podGauges = {
     help: 'Always 1. The labels have the QoS class, priority and workload of the pod.',
     samples: ({ pod: { qosClass = '', priorityClass = '', workload, uid = '', priority } }, add) =>
       add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority)),
-    withoutClassic: { ownLabels: ['qos_class', 'priority_class', 'workload_kind', 'workload'] },
   }),
 } as const;

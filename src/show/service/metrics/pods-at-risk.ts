@@ -7,7 +7,6 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../../explain/advice/threats/threat.ts';
-import { overRequestThresholds } from '../../../plan/review/excess.ts';
 import { NameMap } from '../../../rank/cluster/names/name-map.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { ownerTextLookup } from '../../../rank/cluster/workloads/workload.ts';
@@ -15,7 +14,6 @@ import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
 import { podDanger, podsInDanger } from '../../answers/signals/nearest-threat.ts';
-import { shortened } from './gauge.ts';
 import type { NodeWithDanger } from './threat-gauges.ts';
 
 /** A group of extra series for a pod. `detailsOf` in compact-gauges.ts lists the gauges of each. */
@@ -186,33 +184,10 @@ function excessOf({ pod, peak }: RankedPod): number | undefined {
   return peak.usageBytes - pod.requestBytes;
 }
 
-/**
- * Whether a pod's exported values meet the condition of EvictrankWorkloadOverRequest in the rules of 0.3.0, with its default
- * thresholds.
- */
-function meetsAlert({ pod, now, peak, timeOverRequestRatio }: RankedPod): boolean {
-  const { ratio, timeOver } = overRequestThresholds;
-  if (peak.usageBytes === undefined || pod.requestBytes === undefined || now.group === 'protected')
-    return false;
-  if (pod.priority >= importantPriority && now.group === 'exceeds_request') return true;
-  return (
-    !(peak.usageBytes / pod.requestBytes <= ratio) &&
-    (shortened(peak.usageRequestRatio) ?? 0) > ratio &&
-    (shortened(timeOverRequestRatio) ?? 0) > timeOver
-  );
-}
-
-/** One pod is enough for the alert about its workload, however many are over their request. */
+/** Chooses the pod whose peak is furthest over its request. */
 function chooseInWorkload(pods: readonly RankedPod[], holder: Holder): void {
-  const worstOf = (some: readonly RankedPod[]): RankedPod[] =>
-    highest(some, 1, ({ pod, peak }) => (peak.usageBytes ?? 0) - (pod.requestBytes ?? 0));
-  const alerting = pods.filter(meetsAlert);
-  // Also choose a pod below the default thresholds, because users can lower them.
-  const chosen = worstOf(alerting.length > 0 ? alerting : pods.filter((one) => (excessOf(one) ?? 0) > 0));
+  const chosen = highest(pods, 1, excessOf).filter((one) => (excessOf(one) ?? 0) > 0);
   admit(holder, { reason: 'sizing', chosen, among: pods, most: maxHeldPods.workload });
-  // Always export one alerting pod, even above the cap. Prefer one that is already exported, so that the alert keeps its pod.
-  const held = alerting.filter((one) => holder.isHeld(one, 'sizing'));
-  for (const ranked of worstOf(held.length > 0 ? held : alerting)) holder.hold(ranked, 'sizing');
 }
 
 /** Chooses the pods for the first rows of the dashboard tables "Important pods by nearest danger" and "Pods". */

@@ -29,7 +29,7 @@ import { totalGauges } from './cluster-gauges.ts';
 import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
-import { classic, enabledGauges } from './disabled.ts';
+import { enabledGauges } from './disabled.ts';
 import { excessGauges, readinessGauges } from './excess-gauges.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -60,13 +60,13 @@ export function packSnapshot(
 /**
  * Yields all series about pods, nodes and workloads in Prometheus' text format, in chunks. prom-client would be many times slower.
  * @param maxRank only pods within this rank on either basis; 0 = all.
- * @param disabledNames the value of `--metrics.disable`.
+ * @param disabled the value of `--metrics.disable`.
  * @param choosePods only with `--metrics.compact`.
  */
 export function* renderSnapshot(
   snapshot: ServedSnapshot,
   maxRank = 0,
-  disabledNames: readonly string[] = [],
+  disabled: readonly string[] = [],
   choosePods?: ChoosePods,
   text = new TextWriter(),
 ): Generator<Buffer, void> {
@@ -80,7 +80,6 @@ export function* renderSnapshot(
   const dangers = withDangers(nodes);
   const listed = listedDangers(snapshot);
   const atRisk = choosePods?.(snapshot, dangers);
-  const disabled = atRisk ? [...disabledNames, classic] : disabledNames;
   const pods = nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank));
   const parts: readonly PodPart[] = atRisk ? compactPodParts(pods, atRisk) : [[podGauges, pods]];
   for (const [gauges, some] of parts)
@@ -240,7 +239,7 @@ export function* renderSnapshot(
     ({ cluster }) => within(cluster),
     text,
   );
-  yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
+  if (!atRisk) yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
   yield* renderGauges(
     enabledGauges(progressGauges, disabled),
     [...new Set(nodes.map(({ node }) => node.cluster))].map((cluster) => ({

@@ -27,7 +27,7 @@ interface Cluster {
   readonly node: ClusterNode;
 }
 
-const releasedCommit = '6876542';
+const releasedCommit = 'a752fb6';
 /** As OpenShift assigns them: the image has no such user, and the primary group is 0. */
 const assignedId = 1_000_680_000;
 
@@ -122,7 +122,7 @@ async function upgradeWithOldValues({ api }: Cluster): Promise<void> {
   await helm(['install', 'evictrank', process.env.RELEASED_CHART ?? ''], values);
   const before = await untilRolledOut(api);
   await untilOrder(before, orderBySeries);
-  await helm(['upgrade', 'evictrank', chart, '--reuse-values']);
+  await helm(['upgrade', 'evictrank', chart, '--reset-then-reuse-values']);
   const after = await untilRolledOut(api);
   assert.deepEqual(after.spec.securityContext, before.spec.securityContext);
   assert.deepEqual(after.spec.nodeSelector, { 'kubernetes.io/os': 'linux' });
@@ -199,7 +199,7 @@ PriorityClass, which the pod reads with its service account.
 | Step | Also checked |
 |---|---|
 | \`helm install\` of this chart, and of the chart of commit ${releasedCommit} | |
-| Upgrade from that chart with \`--reuse-values\` | The security context is unchanged. \`helm test\` prints the order. |
+| Upgrade from that chart with \`--reset-then-reuse-values\` | The security context is unchanged. \`helm test\` prints the order. |
 | Upgrade from that chart to user ${assignedId}, a volume and an extra container | \`helm test\` ends and prints the order. That user writes the window file. |
 | \`podSpecs.read\` | A pod-level request corrects the order, also for a pod that is created later. |
 | \`serviceMonitor.restoreLabels\` | A scrape job that overwrites \`namespace\` and \`pod\` yields the same series as one with \`honor_labels\`. |

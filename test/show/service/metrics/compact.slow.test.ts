@@ -49,7 +49,7 @@ describe('--metrics.compact', () => {
     expect(['comparator_group', 'info'].map((metric) => podsWith(series, metric).length)).toEqual([0, 30]);
   });
 
-  it('omits the classic series, and what --metrics.disable and --metrics.max-rank omit', () => {
+  it('omits the series that no alert or dashboard reads, and what --metrics.disable and --metrics.max-rank omit', () => {
     const series = startCompact(2, ['evictrank_pod_priority', 'evictrank_workload_memory_total_usage_bytes'])(
       calm,
     );

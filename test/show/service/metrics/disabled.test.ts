@@ -14,23 +14,6 @@ describe('--metrics.disable', () => {
       .match(/^evictrank_.*/gm) ?? [];
   const omittedBy = (name: string) => series().filter((line) => !series(name).includes(line));
 
-  it('omits the classic series and labels, which are exported by default', () => {
-    expect(omittedBy('classic')).toMatchInlineSnapshot(`
-      [
-        "evictrank_pod_comparator_group{basis="peak",group="exceeds_request"} 1",
-        "evictrank_pod_memory_over_request_bytes{basis="now"} -300",
-        "evictrank_pod_memory_over_request_bytes{basis="peak"} 300",
-        "evictrank_pod_memory_usage_request_ratio{basis="now"} 0.25",
-        "evictrank_pod_info{qos_class="Burstable",priority_class="",workload_kind="Deployment",workload="a",uid="u1",priority="7"} 1",
-        "evictrank_node_memory_peak_bytes{node="n1"} 700",
-        "evictrank_node_eviction_threshold_bytes{node="n1"} 100",
-        "evictrank_node_qos_order_inversions{node="n1"} 0",
-        "evictrank_priority_pods{priority="7",priority_class=""} 1",
-      ]
-    `);
-    expect(series('classic').join('\n')).toMatch(/^evictrank_pod_info\{.*workload="\w*"\} 1$/m);
-  });
-
   it('omits a metric by name', () => {
     expect(omittedBy('evictrank_node_complete')).toEqual(['evictrank_node_complete{node="n1"} 1']);
   });
@@ -42,7 +25,7 @@ describe('--metrics.disable', () => {
   });
 
   it('warns of names without effect', () => {
-    expect(disabledMetricWarnings(['classic', 'evictrank_pod_info', 'pod_info'])).toEqual([
+    expect(disabledMetricWarnings(['evictrank_pod_info', 'pod_info'])).toEqual([
       expect.stringContaining('=pod_info has no effect'),
     ]);
   });

@@ -1,6 +1,6 @@
 # The usage/request alert without the service. promtool evaluates every group at its own evaluation_interval, whatever
 # the interval of the group, so these tests run by the hour; the alert sees what was recorded an hour before.
-rule_files: [../../../../alerts/standalone.rules.yaml]
+rule_files: [../../../alerts/standalone.rules.yaml]
 evaluation_interval: 1h
 group_eval_order: [evictrank-standalone, evictrank-standalone-hourly]
 tests:

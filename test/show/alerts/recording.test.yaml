@@ -1,6 +1,6 @@
 # Recording rules: two replicas of the service report each series, which must count once; the second cluster has
 # pods and nodes of the same names.
-rule_files: [../../../../alerts/recording.rules.yaml]
+rule_files: [../../../alerts/recording.rules.yaml]
 evaluation_interval: 1m
 tests:
   - name: "recorded: memory of pods by namespace"

@@ -23,7 +23,7 @@ import { clusterField, written } from '../answers/schema.ts';
 import type { CommandContext } from './command-context.ts';
 import { historyContext, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import { type Answer, asScreen, csvText, dataFormats, type OutputOptions, print } from './terminal/output.ts';
+import { type Answer, csvText, dataFormats, type OutputOptions, print } from './terminal/output.ts';
 import { screenText } from './terminal/screen.ts';
 import { wrap } from './terminal/table.ts';
 import { noteUnusedHistory } from './unused-history.ts';
@@ -70,7 +70,7 @@ export async function explainEnd(
   const answer = killed
     ? lastKillFormats(end, { ...killed, period: search, sizing: await readWeek(end) })
     : other();
-  print(context.terminal, given.output, asScreen(given.verbose, answer));
+  print(context.terminal, given.output, answer, given);
   return named;
 }
 
@@ -118,6 +118,7 @@ export async function listEndsOfNode(
       { namespace: given.namespace, node, output: given.output, verbose: given.verbose },
       context,
     ),
+    given,
   );
   return true;
 }
@@ -135,7 +136,7 @@ export function listAnswer(
     verbose,
     ...place
   }: EndFilter & { readonly output: string; readonly verbose: boolean | undefined },
-  { note, terminal }: CommandContext,
+  { note }: CommandContext,
 ): Answer {
   const onlyReported = found.onlyReported.filter(isOn(place.node));
   const kills = found.kills.filter(isOn(place.node));
@@ -145,13 +146,13 @@ export function listAnswer(
     ? evictionListFormats({ ...list, caveats: all }, onlyReported)
     : endingListFormats(onlyReported, all);
   const isEmpty = list?.evictions.length === 0 && list.unattributed.length + onlyReported.length === 0;
-  if (isEmpty && terminal.isOutputTerminal && output === 'table' && !verbose) {
+  if (isEmpty && output === 'table' && !verbose) {
     caveats.forEach(note);
     const line = noEvictionsLine(kills.length, list.caveats.length > 0);
     return { table: (layout) => screenText(wrap(line, layout)) };
   }
   sentences(...all, killsNote(kills)).forEach(note);
-  return asScreen(verbose, formats);
+  return formats;
 }
 
 function explainedAnswer(explained: ExplainedEviction, { note }: CommandContext): Answer {

@@ -15,7 +15,7 @@ import { nodeOrders, requireLayout } from '../answers/signals/signal-order.ts';
 import { type CommandContext, chooseNodes } from './command-context.ts';
 import { type LoadedSource, noteProblems, sourceContext } from './load-source.ts';
 import type { SignalOptions } from './signal-option.ts';
-import { asScreen, dataFormats, print, type TableOptions } from './terminal/output.ts';
+import { dataFormats, print, type TableOptions } from './terminal/output.ts';
 import type { Layout } from './terminal/terminal.ts';
 import { nodeText, rankTable } from './views/node.ts';
 import { podFormats } from './views/pods.ts';
@@ -90,7 +90,7 @@ export async function explainNodes(
     },
     ...dataFormats({ nodes: orders }),
   };
-  print(context.terminal, given.output, asScreen(given.verbose, formats), isBare);
+  print(context.terminal, given.output, formats, given);
   noteProblems({ snapshot, source: fallback ?? source, nodes }, context);
 }
 

@@ -13,7 +13,7 @@ import type { CommandContext } from './command-context.ts';
 import { type LoadedSource, sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import { asScreen, print } from './terminal/output.ts';
+import { print } from './terminal/output.ts';
 import { screenText, stepLines, verdictLines } from './terminal/screen.ts';
 import type { Layout } from './terminal/terminal.ts';
 
@@ -34,7 +34,7 @@ export async function explainPending(
   const pods = await findPendingPods(wanted, reading, context);
   for (const pod of wanted.isOwner ? pods.slice(0, 1) : pods) {
     const formats = withClusterHead(pod.cluster, { table: (layout) => pendingText(pod, snapshot, layout) });
-    print(context.terminal, 'table', asScreen(undefined, formats));
+    print(context.terminal, 'table', formats);
   }
   return pods.length > 0;
 }

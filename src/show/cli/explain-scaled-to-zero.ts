@@ -13,7 +13,7 @@ import { findPendingPods } from './explain-pending.ts';
 import { loadOwnPrometheus } from './load-pods.ts';
 import { load } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
-import { asScreen, print } from './terminal/output.ts';
+import { print } from './terminal/output.ts';
 import { scaledToZeroText } from './views/workload-screen.ts';
 
 interface NameInNamespace {
@@ -56,7 +56,7 @@ export async function explainScaledToZero(
       table: (layout) => scaledToZeroText(facts, layout),
     });
     if (summary !== found[0]) context.terminal.write('\n');
-    print(context.terminal, 'table', asScreen(undefined, formats));
+    print(context.terminal, 'table', formats);
   }
   return true;
 }

@@ -54,7 +54,7 @@ export type Subject =
 export async function findSubject(question: NameQuestion, context: CommandContext): Promise<Subject> {
   const { name, given, misspelled } = question;
   const source = chooseSource(given, context);
-  const prefers = source.kind === 'live' && misspelled === undefined && prefersPrometheus(given, context);
+  const prefers = source.kind === 'live' && misspelled === undefined && prefersPrometheus(given);
   const needs = { ...needsOf(question), prefersPrometheus: prefers };
   const loaded = await load(source, context, needs).catch((error: unknown) => {
     throw misspelled ?? error;
@@ -106,8 +106,8 @@ async function withNodeTrends(reading: LoadedSource, context: CommandContext): P
 }
 
 /**
- * For a table in a pipe, reads a workload again from the cluster's Prometheus, which has its history. Returns undefined for a
- * pod, which keeps the answer of the kubelets.
+ * A name that resembles a command is first looked up without Prometheus. This reads such a workload again, with its history.
+ * Returns undefined for a pod, which keeps the answer of the kubelets.
  */
 async function findInOwnPrometheus(
   path: string,

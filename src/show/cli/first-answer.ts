@@ -9,21 +9,16 @@ import type { CommandContext } from './command-context.ts';
 
 interface AnswerOptions {
   readonly output: string;
-  readonly headers?: boolean;
   readonly watch?: true;
   readonly signal?: string | undefined;
 }
 
 /**
- * Whether a running cluster's Prometheus is used without being asked for. Output for scripts and `--watch` comes from the
- * kubelets alone. So does an answer for `--signal`, because only the kubelets know the whole order for a signal.
+ * Whether a running cluster's Prometheus is used without being asked for. The formats for programs and `--watch` come from
+ * the kubelets alone. So does an answer for `--signal`, because only the kubelets know the whole order for a signal.
  */
-export function prefersPrometheus(
-  { output, headers = true, watch, signal }: AnswerOptions,
-  { terminal }: CommandContext,
-): boolean {
-  const isForPeople = terminal.isOutputTerminal && headers && (output === 'table' || output === 'wide');
-  return isForPeople && !watch && signal === undefined;
+export function prefersPrometheus({ output, watch, signal }: AnswerOptions): boolean {
+  return (output === 'table' || output === 'wide') && !watch && signal === undefined;
 }
 
 /**

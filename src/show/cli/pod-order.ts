@@ -17,11 +17,11 @@ export interface PodOrder {
   readonly ofPlace?: (row: PlaceRow) => number | string | null;
   readonly isDescending?: boolean;
   readonly needsPeaks?: boolean;
-  /** A terminal has its own order by ratio, which doesn't start with the pods without a request. */
+  /** The table of ratios has its own order by ratio, which doesn't start with the pods without a request. */
   readonly isByRatio?: boolean;
-  /** Only `-o wide` has the column. */
+  /** In the order for a disk or PID signal, only `-o wide` has the column. */
   readonly isWide?: boolean;
-  /** What a terminal adds to its table, to show the sorted values. */
+  /** What the table of ratios adds, to show the sorted values. */
   readonly column?: AddedColumn;
 }
 
@@ -35,12 +35,12 @@ const orders = {
   rank: { ofMemory: podOrders.rank, ofPlace: (row) => row.rank },
   used: { column: 'used', ofMemory: podOrders.usage, ofPlace: (row) => row.usage, ...amount },
   request: { column: 'request', ofMemory: podOrders.request, ofPlace: (row) => row.request, ...amount },
-  qos: { ofMemory: podOrders.qos_class, isWide: true },
-  group: { ofMemory: podOrders.group, isWide: true },
+  qos: { ofMemory: podOrders.qos_class },
+  group: { ofMemory: podOrders.group },
   peak: { column: 'peak', ofMemory: podOrders.peak, ...amount, needsPeaks: true },
   ratio: { ofMemory: podOrders.peak_request_ratio, ...amount, needsPeaks: true, isByRatio: true },
   'time-over': { column: 'hoursOver', ofMemory: podOrders.time_over_request, ...amount, needsPeaks: true },
-  'peak-rank': { column: 'peakRank', ofMemory: podOrders.peak_rank, isWide: true, needsPeaks: true },
+  'peak-rank': { column: 'peakRank', ofMemory: podOrders.peak_rank, needsPeaks: true },
 } satisfies Readonly<Record<string, PodOrder>>;
 
 /** The values that `--sort-by` accepts. They include column titles, and the field paths that users know from kubectl. */

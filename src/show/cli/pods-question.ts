@@ -27,8 +27,8 @@ export interface PodsQuestion {
   readonly peaks: PeakDemand;
   /** The disk or PID signal whose order is wanted; undefined for memory. */
   readonly signal: SignalName | undefined;
-  /** True if a person reads the table. It then has ratio, class, group and rank instead of the columns that scripts rely on. */
-  readonly isForPeople: boolean;
+  /** True for the default table, which has ratio, class, group and rank. */
+  readonly isRatioTable: boolean;
   /** True if that table has a row for each workload instead of each pod. */
   readonly listsWorkloads: boolean;
 }

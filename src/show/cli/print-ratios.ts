@@ -1,4 +1,4 @@
-/** What a person gets from `evictrank pods`: the 7-day ratio, class, group and rank of each workload or pod. */
+/** The default table of `evictrank pods`: the 7-day ratio, class, group and rank of each workload or pod. */
 
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import { nearestLimitDanger } from '../../explain/advice/threats/near-limit.ts';
@@ -13,8 +13,7 @@ import { isFiltered, loadWorkloadPeaks } from './load-pods.ts';
 import { sortPods } from './pod-order.ts';
 import type { PodsOptions, PodsQuestion } from './pods-question.ts';
 import { noteNamespace } from './selection.ts';
-import { print } from './terminal/output.ts';
-import type { Layout } from './terminal/terminal.ts';
+import { layoutFor, printList } from './terminal/output.ts';
 import { type NearLimits, type RatioScreenOptions, ratioScreen } from './views/ratio-screen.ts';
 import type { LoadedPeaks } from './views/workload-rows.ts';
 
@@ -27,21 +26,20 @@ export async function printRatios(
   const { snapshot } = pods.loaded;
   if (!pods.hasPeaks) context.note(`the ratio is that of current usage; ${peakRemedy(question)}`);
   const listed = listedPods(pods, question);
-  const read = pods.hasPeaks ? await readPeaks(pods, listed, question, context) : undefined;
+  const layout = layoutFor(context.terminal, 'table', given);
+  const isWhole = !layout.cutsLists;
+  const read = pods.hasPeaks ? await readPeaks(pods, listed, { ...question, isWhole }, context) : undefined;
   const hasIdleWorkloads = Boolean(read?.idle?.length);
   if (listsWorkloads && !hasIdleWorkloads)
     await suggestNamespace(given.namespace, workloadsIn(snapshot), source, context);
 
   const options = screenOptions(pods, read, question);
-  const table = (layout: Layout): string =>
-    [...ratioScreen(sortPods(listed, given.sortBy), countNearLimits(pods, listed), options, layout), ''].join(
-      '\n',
-    );
-  print(context.terminal, 'table', { table });
+  const screen = ratioScreen(sortPods(listed, given.sortBy), countNearLimits(pods, listed), options, layout);
+  printList(context.terminal, screen, layout);
 
-  // A filtered table of workloads also has rows for those that are never evicted.
+  // A filtered or whole table of workloads also has rows for those that are never evicted.
   const hasProtectedRows =
-    listsWorkloads && options.isFiltered && pods.all.some(({ ranked }) => !ranked.pod.isStatic);
+    listsWorkloads && (options.isFiltered || isWhole) && pods.all.some(({ ranked }) => !ranked.pod.isStatic);
   if (listed.length === 0 && !hasProtectedRows) noteEmptyList(pods, given, context);
   if (given.signal === undefined) noteWorseSignals(pods, false, context);
   if (!hasIdleWorkloads) noteNamespace(snapshot, given, context);
@@ -63,13 +61,14 @@ function listedPods(
 function readPeaks(
   { loaded, all }: ChosenPods,
   listed: readonly FoundPod[],
-  { given, source, listsWorkloads }: PodsQuestion,
+  { given, source, listsWorkloads, isWhole }: PodsQuestion & { readonly isWhole: boolean },
   context: CommandContext,
 ): Promise<LoadedPeaks | undefined> {
   const isYoung = ({ ranked }: FoundPod): boolean =>
     Boolean(shortHistoryHours(ranked.observedHours, loaded.snapshot.windowSeconds));
   const rated = (listsWorkloads ? all : listed.filter(isYoung)).map(({ ranked }) => ranked);
-  return loadWorkloadPeaks({ source, loaded }, rated, listsWorkloads ? filtersOf(given) : undefined, context);
+  const table = listsWorkloads ? { ...filtersOf(given), isWhole } : undefined;
+  return loadWorkloadPeaks({ source, loaded }, rated, table, context);
 }
 
 function filtersOf({ namespace, selector, qos, team, minPriority }: PodsOptions): RunChoice {

@@ -71,14 +71,14 @@ const helpOrder = [...Object.values(helpGroups).flat(), 'why'];
 
 /** Matches the options that `evictrank pods` has, but `evictrank NAME` doesn't. */
 const listOption =
-  /^(?:-[Alow]|--(?:all-|min-|no-headers|output|peaks|selector|signal|sort-by|watch|workload))/;
+  /^(?:-[Alow]|--(?:all-|min-|no-headers|node(?:=|$)|output|peaks|qos|selector|signal|sort-by|team|watch|workload))/;
 
 /** Options without a value, or with their value in the same word. */
 const singleWord =
   /^(?:-[AhVw]|--(?:all-namespaces|help|no-headers|peaks|verbose|version|watch|history)|-\w.+|.*=.*)$/;
 
 /** The words with the command first. As in kubectl, options may precede it, and plurals and TYPE/NAME work. */
-function withCommand(words: readonly string[], isOutputTerminal: boolean): readonly string[] {
+function withCommand(words: readonly string[]): readonly string[] {
   let at = 0;
   while (words[at]?.startsWith('-')) at += singleWord.test(words[at] ?? '') ? 1 : 2;
   const [name, ...more] = words.slice(at);
@@ -91,9 +91,8 @@ function withCommand(words: readonly string[], isOutputTerminal: boolean): reado
   }
   if (name === 'version') return ['--version'];
   if (readWorkloadName(name).kind !== undefined && !/^pods?\//.test(name)) {
-    // Scripts get the table of the workload's pods, as in earlier releases.
-    const isAsked = isOutputTerminal && !words.some((word) => listOption.test(word));
-    return [isAsked ? 'why' : 'pods', name, ...options, ...more];
+    const isList = words.some((word) => listOption.test(word));
+    return [isList ? 'pods' : 'why', name, ...options, ...more];
   }
   const [, kind, objectName] = /^(node|pod)s?(?:\/(.+))?$/.exec(name) ?? [];
   if (kind !== undefined && objectName !== undefined) return [kind, objectName, ...options, ...more];
@@ -154,15 +153,14 @@ export async function runProgram(
   surroundings: { readonly terminal?: Terminal; readonly clock?: Clock; readonly name?: string } = {},
 ): Promise<number> {
   const { terminal = processTerminal(), clock = systemClock, name: programName = 'evictrank' } = surroundings;
-  const words = withCommand(await withSwitchValues(given), terminal.isOutputTerminal);
+  const words = withCommand(await withSwitchValues(given));
   const layout = { ...layoutOf(terminal), width: terminal.columns ?? 80 };
   let exitCode = 0;
   const notes: string[] = [];
   let lastStep: PastedStep | undefined;
   function tell({ text, commands }: PastedStep): void {
-    const width = terminal.isOutputTerminal ? terminal.columns : undefined;
     const lines = [
-      ...noteLines(`evictrank: ${text}`, { ...layout, width }),
+      ...noteLines(`evictrank: ${text}`, layoutOf(terminal)),
       ...commands.map((one) => `  ${one}`),
     ];
     terminal.note(`${lines.join('\n')}\n`);

@@ -42,7 +42,7 @@ export function readKnownPod(
   return whileConnected(chosen, context, async (source): Promise<KnownPod> => {
     // Other sources are not read again, because only Prometheus has more data, and standard input can be read only once.
     const reused = source.kind === 'prometheus' ? undefined : earlier;
-    const loaded = reused ?? (await load(source, context, needsOf(question, context)));
+    const loaded = reused ?? (await load(source, context, needsOf(question)));
     // If the kubelets have answered, a missing week makes the caller fall back to them.
     if (present !== undefined) requireWeek(loaded.snapshot);
     const podName = namesWorkload(loaded.snapshot, named) ? closestPodOf(loaded.snapshot, named) : named;
@@ -52,17 +52,17 @@ export function readKnownPod(
     const whole = reused ?? (await withReplicas(podName, { source, loaded }, context));
     const running = withKubeletFacts(podName, { source, loaded: whole }, question);
     const facts = await readFacts(running, question, context);
-    return { state: 'running', facts, workload: answeringWorkload(facts, running, question, context) };
+    return { state: 'running', facts, workload: answeringWorkload(facts, running, question) };
   });
 }
 
-function needsOf({ named, given, scope }: PodQuestion, { terminal }: CommandContext): Needs {
+function needsOf({ named, given, scope }: PodQuestion): Needs {
   // The advice must agree with the plan of request changes, so that is read too. A past moment gets no advice.
   const extras =
     given.at === undefined ? [timeOver, pageCacheWithLimits, policies, workloadPlan] : [timeOver];
   const isAbout = podOrWorkloadMatcher(named);
   // Only the details below the screen have the rank at the peaks, which needs those of the neighbors.
-  const isScreenOnly = given.output === 'table' && terminal.isOutputTerminal && !given.verbose;
+  const isScreenOnly = given.output === 'table' && !given.verbose;
   const subject = isScreenOnly ? { workloadsOf: isAbout } : isAbout;
   return { needsWindow: true, isAbout, subject, scope, extras };
 }
@@ -178,13 +178,12 @@ async function explainWithContainers(
   return explainedPod(loaded.snapshot, found, { detail, memoryQos });
 }
 
-/** On a terminal, a workload has an answer of its own if its week and its plan are known, and still fit the present. */
+/** A workload has an answer of its own if its week and its plan are known, and still fit the present. */
 function answeringWorkload(
   { workload: { summary }, snapshot }: PodFacts,
   { isOfWorkload, isOvertaken }: RunningPod,
   { isNameAlone }: PodQuestion,
-  { terminal }: CommandContext,
 ): KnownWorkload['summary'] {
-  const isAsked = isNameAlone && isOfWorkload && terminal.isOutputTerminal;
+  const isAsked = isNameAlone && isOfWorkload;
   return isAsked && !isOvertaken && snapshot.plan && summary?.hourly ? summary : undefined;
 }

@@ -130,10 +130,10 @@ function asPlanned(row: GroupTotals): GroupTotals {
 }
 
 /** Undefined for a single group, whose totals are those of the report. */
-export function groupTable(report: Report, mostRows?: number, isPiped = false): GroupTable | undefined {
+export function groupTable(report: Report, mostRows?: number): GroupTable | undefined {
   const { teamOf, price } = report;
   const hasTeams = teamOf !== undefined;
-  const order: GroupOrder = isPiped ? largestFirst : (all) => mostFreedFirst(all.map(asPlanned));
+  const order: GroupOrder = (all) => mostFreedFirst(all.map(asPlanned));
   const rows = groupTotals(report, mostRows, order).map(asPlanned);
   if (rows.length < 2) return undefined;
   const number = (

@@ -1,6 +1,6 @@
 /** The words and columns that all formats of the review share. */
 
-import { formatMebibyteDifference, formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { percentText } from '../../base/foundation/percent-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
@@ -12,7 +12,6 @@ import {
   advisedTotalBytes,
   heldRequestText,
   keepsRequest,
-  planStatuses,
   statusName,
 } from '../../explain/sizing/plan-entry.ts';
 import { requestSetters } from '../../explain/sizing/recommendation.ts';
@@ -28,8 +27,6 @@ import { fullName } from '../../rank/cluster/names/names.ts';
 
 export interface Column<Row> {
   readonly title: string;
-  /** A plainer title for people. `title` stays as it was released, for scripts that read the output. */
-  readonly plainTitle?: string;
   readonly text: (row: Row) => string;
   /** The cell's text on a narrow terminal. */
   readonly shortText?: (row: Row) => string;
@@ -69,34 +66,6 @@ function recommendationText(review: WorkloadReview): string {
     return `${formatMebibytes(requestBytes)} > limit ${formatMebibytes(limitBytes)}`;
   return `${formatMebibytes(requestBytes)}${setBy === undefined ? '' : ` (${requestSetters[setBy]})`}`;
 }
-
-const workloadColumns: readonly Column<WorkloadReview>[] = [
-  { title: 'Workload', text: nameOf },
-  { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
-  { title: 'Request', align: 'right', dropOrder: 10, text: ({ requestBytes }) => mebibytes(requestBytes) },
-  { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
-  {
-    title: 'Time over',
-    align: 'right',
-    dropOrder: 6,
-    text: ({ hourly }) => ratioText(hourly?.timeOverRequestRatio),
-  },
-  { title: 'OOM kills', align: 'right', dropOrder: 7, text: ({ oomKills }) => String(oomKills ?? '?') },
-  { title: 'Recommended', align: 'right', text: recommendationText },
-  {
-    title: 'Change',
-    align: 'right',
-    text: ({ effect }) => (effect === undefined ? '' : formatMebibyteDifference(effect.changeBytes)),
-  },
-  {
-    title: 'Evicted after',
-    align: 'right',
-    dropOrder: 4,
-    text: ({ evictedAfterBytes }) => mebibytes(evictedAfterBytes),
-  },
-  { title: 'Class', dropOrder: 3, text: classText },
-  { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
-];
 
 /** Returns the workload's name without its kind. A run has the name of its family. */
 export function shortNameOf({
@@ -161,45 +130,39 @@ function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
   };
 }
 
-/** A narrow terminal never omits the request, the ratio or the new request. */
-function forPeople(column: Column<WorkloadReview>, review: ScopedReview): readonly Column<WorkloadReview>[] {
-  const { dropOrder: _dropOrder, ...kept } = column;
-  switch (column.title) {
-    case 'Workload':
-      return [{ ...column, shortText: ({ workload }) => shortNameOf({ workload }), isName: true }];
-    case 'Request':
-      return [kept];
-    case 'Peak':
-      return [column, { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText }];
-    case 'Time over':
-      return [{ ...column, text: timeOverCell }];
-    case 'Recommended':
-      return [adviceColumn(review)];
-    case 'Change':
-      return [{ ...column, dropOrder: 10, text: (row) => changeCell(row, review) }];
-    default:
-      return [column];
-  }
+/** A narrow terminal never omits the request, the ratio or the new request. A snapshot has no plan, and so no status. */
+export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>[] {
+  return [
+    { title: 'Workload', isName: true, text: nameOf, shortText: ({ workload }) => shortNameOf({ workload }) },
+    { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
+    { title: 'Request', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
+    { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
+    { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText },
+    { title: 'Time over', align: 'right', dropOrder: 6, text: timeOverCell },
+    { title: 'OOM kills', align: 'right', dropOrder: 7, text: ({ oomKills }) => String(oomKills ?? '?') },
+    adviceColumn(review),
+    { title: 'Change', align: 'right', dropOrder: 10, text: (row) => changeCell(row, review) },
+    {
+      title: 'Evicted after',
+      align: 'right',
+      dropOrder: 4,
+      text: ({ evictedAfterBytes }) => mebibytes(evictedAfterBytes),
+    },
+    { title: 'Class', dropOrder: 3, text: classText },
+    { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
+    ...(review.source === 'snapshot' ? [] : [statusColumn(review)]),
+  ];
 }
 
-const pipedStatuses = { ...planStatuses, fix_the_code: 'Fix the code' } as const;
-
-/**
- * The status is the last column. Piped output keeps the columns and status names of earlier releases, because scripts read
- * them.
- */
-export function columnsOf(review: ScopedReview, isPiped = false): readonly Column<WorkloadReview>[] {
-  const columns = isPiped ? workloadColumns : workloadColumns.flatMap((column) => forPeople(column, review));
-  if (review.source === 'snapshot') return columns;
+function statusColumn(review: ScopedReview): Column<WorkloadReview> {
   const text = (workload: WorkloadReview): string => {
     const entry = entryOf(workload, review);
-    if (entry === undefined) return '';
-    return isPiped ? pipedStatuses[entry.status] : statusName(entry);
+    return entry === undefined ? '' : statusName(entry);
   };
   // The short form of a recommendation has no room for the reason why there is none.
   const shortText = (workload: WorkloadReview): string =>
     text(workload) || (workload.recommendation.abstention?.replaceAll('_', ' ') ?? '');
-  return [...columns, { title: 'Status', text, ...(!isPiped && { shortText }) }];
+  return { title: 'Status', text, shortText };
 }
 
 export function findingsOf(workload: WorkloadReview, review: ScopedReview): WorkloadReview['findings'] {

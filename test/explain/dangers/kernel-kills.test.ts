@@ -15,7 +15,7 @@ import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { clusterWith, Mi } from './sample-clusters.ts';
 
-const layout = { ...layoutOf({ isOutputTerminal: false, environment: {}, columns: 120 }), isFolded: true };
+const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: 120 });
 const flat = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
 function viewsOf(snapshot: WatchedSnapshot, node: string) {

@@ -12,11 +12,7 @@ import { mi } from './sample-review.ts';
 
 function screenOf(report: Report, columns = 100, isVerbose = false): string {
   const layout = layoutOf({ isOutputTerminal: true, environment: { NO_COLOR: '1' }, columns });
-  return reviewText(
-    report,
-    { command: 'COMMAND' },
-    { ...layout, isFolded: true, ...(isVerbose && { isVerbose }) },
-  );
+  return reviewText(report, { command: 'COMMAND' }, { ...layout, isVerbose });
 }
 
 const reportOf = (workloads: Record<string, SampleWorkload>): Report => samplePlan(workloads).report;

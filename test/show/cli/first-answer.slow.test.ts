@@ -6,7 +6,6 @@ import type { ServerResponse } from 'node:http';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { requireTool } from '../../../demo/tools.ts';
-import type { CommandContext } from '../../../src/show/cli/command-context.ts';
 import { prefersPrometheus } from '../../../src/show/cli/first-answer.ts';
 import { openShiftLoginCommands } from '../../../src/sources/discovery/openshift.ts';
 import { deadlineMs } from '../../../src/sources/discovery/patience.ts';
@@ -324,9 +323,8 @@ describe.each([[[]], [['nodes']], [['n1']], [['shop/db']], [['shop/db-0']]])('%j
 });
 
 it('keeps the kubelets for --watch', () => {
-  const context = { terminal: { isOutputTerminal: true } } as CommandContext;
-  expect(prefersPrometheus({ output: 'table' }, context)).toBe(true);
-  expect(prefersPrometheus({ output: 'table', watch: true }, context)).toBe(false);
+  expect(prefersPrometheus({ output: 'table' })).toBe(true);
+  expect(prefersPrometheus({ output: 'table', watch: true })).toBe(false);
 });
 
 describe('on OpenShift', () => {

@@ -50,7 +50,7 @@ export function clusterTable(clusters: Clusters): PoolTable {
   };
 }
 
-/** The detailed table keeps the columns of earlier releases, and has a total for each cluster with several pools. */
+/** The detailed table has a total for each cluster with several pools. */
 export function widePoolTable(clusters: Clusters, windowSeconds: number): PoolTable {
   const rows = clusters.flatMap((cluster): PoolRow[] => {
     const pools = rowsOf(cluster, clusters);

@@ -10,8 +10,6 @@ export interface TeamRow extends Totals {
 
 export interface TeamColumn<Row = TeamRow> {
   readonly title: string;
-  /** The title that people see. `title` stays as earlier releases printed it, because scripts may read piped tables. */
-  readonly plainTitle?: string;
   readonly text: (row: Row) => string;
   readonly align?: 'right';
   readonly isName?: boolean;
@@ -45,11 +43,10 @@ export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
     { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ workloads }) => String(workloads) },
     { title: 'Requested', align: 'right', text: (row) => boundSign(row) + amountText(row.requestedBytes) },
     {
-      title: 'Too much',
-      plainTitle: 'Freed by patches',
+      title: 'Freed by patches',
       align: 'right',
       text: (row) => amountText(row.freedBytes),
     },
-    { title: 'Too little', plainTitle: 'To add', align: 'right', text: (row) => amountText(row.addedBytes) },
+    { title: 'To add', align: 'right', text: (row) => amountText(row.addedBytes) },
   ];
 }

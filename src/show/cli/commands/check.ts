@@ -68,7 +68,7 @@ Exit codes: 0 ranks are right, 1 they may be wrong or the source does not answer
         csv: () => reportCsv(report, clusters),
       }),
     );
-    if (source.kind === 'live' && source.prometheus !== undefined && prefersPrometheus(given, context))
+    if (source.kind === 'live' && source.prometheus !== undefined && prefersPrometheus(given))
       await notePrometheus(source.prometheus, context);
     // CSV has no place for the reason of exit code 1.
     if (given.output === 'csv')

@@ -13,7 +13,7 @@ import { answerFromEither, prefersPrometheus } from '../first-answer.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { historyContext, sourceContext } from '../load-source.ts';
 import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
-import { asScreen, outputOption, print, verboseOption } from '../terminal/output.ts';
+import { outputOption, print, verboseOption } from '../terminal/output.ts';
 import { killListFormats } from '../views/kills.ts';
 
 interface EvictionsOptions extends SourceOptions, EndOptions {
@@ -62,7 +62,7 @@ export function define(command: Command, context: CommandContext): void {
       const list = written<KillList>(killListOf(kills.filter(isOn(node)), caveats));
       list.caveats.forEach(context.note);
       await suggestNamespace(namespace, kills, source, context);
-      print(terminal, given.output, asScreen(given.verbose, killListFormats(list)));
+      print(terminal, given.output, killListFormats(list), given);
       return;
     }
     if (wanted === undefined) {
@@ -72,6 +72,7 @@ export function define(command: Command, context: CommandContext): void {
         terminal,
         given.output,
         listAnswer(found, { namespace, node, output: given.output, verbose: given.verbose }, context),
+        given,
       );
       return;
     }
@@ -90,7 +91,7 @@ async function explainNamed(
   source: Exclude<Source, { kind: 'snapshot' }>,
   context: CommandContext,
 ): Promise<NamedEnd> {
-  if (source.kind !== 'live' || source.prometheus === undefined || !prefersPrometheus(given, context))
+  if (source.kind !== 'live' || source.prometheus === undefined || !prefersPrometheus(given))
     return explainEnd(wanted, given, source, context);
   const failure = await failureOfSearch(source.prometheus, sourceContext(context));
   if (failure !== undefined) context.note(withoutPrometheusText(failure));

@@ -11,7 +11,6 @@ import { load, requireHistory } from '../load-source.ts';
 import { signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, verboseOption } from '../terminal/output.ts';
-import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp } from '../views/pods.ts';
 
 interface NodeOptions extends SourceOptions, OrderOptions {
@@ -48,7 +47,7 @@ AHEAD BY is what the kubelet compares to put a pod before the next one: group (p
 first), priority (lower first), amount (higher OVER first).
 KERNEL is the rank in the kernel's order, on nodes without a memory threshold.
 ${distanceHelp}
-${limitHelp}`,
+LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).`,
   );
   addExamples(command, [
     'evictrank node node-7',
@@ -71,8 +70,7 @@ ${limitHelp}`,
     const loaded = await load(source, context, {
       ...wanted,
       topicOf: ({ nodes }) => ({ node: wholeNodeName(nodes, node ?? '') }),
-      prefersPrometheus:
-        node !== undefined && given.imageFilesystem === 'auto' && prefersPrometheus(given, context),
+      prefersPrometheus: node !== undefined && given.imageFilesystem === 'auto' && prefersPrometheus(given),
     });
     if (basis === 'peak') requireHistory(loaded.snapshot);
     await explainNodes(node, given, { source, loaded }, context);

@@ -9,8 +9,8 @@ import { loadPoolNames } from '../load-pools.ts';
 import { noteProblems, sourceContext } from '../load-source.ts';
 import { type SignalOptions, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
-import { addTableOptions, asScreen, print, type TableOptions, verboseOption } from '../terminal/output.ts';
-import { limitHelp, nodeFormats } from '../views/nodes.ts';
+import { addTableOptions, print, type TableOptions, verboseOption } from '../terminal/output.ts';
+import { nodeFormats } from '../views/nodes.ts';
 import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 
 interface NodesOptions extends SourceOptions, TableOptions, SignalOptions, WatchOptions {
@@ -35,7 +35,6 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 HEADROOM is how much more memory the pods of the node can use before the first eviction.
-${limitHelp}
 If disk space, inodes or process IDs are in greater danger, LIMITED BY names that signal, and HEADROOM and NEXT POD refer to it.
 LOWEST is the lowest memory headroom of the window, and AT THRESHOLD the days on which none was left.
 FIRST AT PEAKS is evicted first if every pod is at its peak.`,
@@ -54,7 +53,7 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
       scope,
       needsWindow: readsHistory,
       needsNodeDays: readsHistory,
-      prefersPrometheus: prefersPrometheus(given, context),
+      prefersPrometheus: prefersPrometheus(given),
     };
     for await (const loaded of loadRounds(source, context, needs, given)) {
       const snapshot = await withRecentEnds(loaded, source, sourceContext(context));
@@ -67,7 +66,7 @@ FIRST AT PEAKS is evicted first if every pod is at its peak.`,
         pools: showsPools ? await loadPoolNames({ snapshot, source, context }) : undefined,
         isOverview: given.overview === true && !showsHistory && given.signal === undefined,
       });
-      print(terminal, given.output, asScreen(given.verbose, formats), !given.headers);
+      print(terminal, given.output, formats, given);
       if (snapshot.nodes.length === 0) context.note('no nodes found');
       noteProblems({ snapshot, source: loaded.fallback ?? source }, context);
     }

@@ -12,13 +12,12 @@ import { type LoadedSource, noteProblems } from '../load-source.ts';
 import { addPodChoice, chosenTeam } from '../pod-choice.ts';
 import { sortOption } from '../pod-order.ts';
 import type { PeakDemand, PodsOptions, PodsQuestion } from '../pods-question.ts';
+import { printBySignal, printEachPod } from '../print-pods.ts';
 import { printRatios } from '../print-ratios.ts';
-import { printBySignal, printStableFormats } from '../print-released-pods.ts';
 import { addSelection } from '../selection.ts';
 import { diskOrPidName, signalOption } from '../signal-option.ts';
 import { addSourceOptions, chooseSource } from '../source-options.ts';
 import { addTableOptions } from '../terminal/output.ts';
-import { limitHelp } from '../views/nodes.ts';
 import { distanceHelp } from '../views/pods.ts';
 import { loadRounds, watchHelp } from '../watch.ts';
 import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
@@ -39,20 +38,20 @@ export function define(command: Command, context: CommandContext): void {
     'after',
     `
 PEAK/REQUEST is the highest working set in the window, 7 days by default, divided by the memory request. \
-A terminal has a row for each workload, whose peak includes replaced pods, and lists those that are never evicted only with a filter; --sort-by lists each pod with its own. \
+Each workload has a row, whose peak includes replaced pods; --sort-by lists each pod with its own. \
+A terminal shows the workloads that fit on a screen, and a pipe gets all. \
 GROUP says whether the pod is over or within its request now. RANK is its place in the order in which its node evicts \
 for memory; = marks a tie.
 ${distanceHelp}
-HOURS OVER (in a pipe, TIME-OVER) is the share of its hours with a peak above the request. PEAK-RANK is the rank if \
+HOURS OVER is the share of its hours with a peak above the request. PEAK-RANK is the rank if \
 every pod is at its peak. Peaks need a Prometheus.
 
-A pipe gets other columns: add -o wide for the ratio, QoS class and group. ${limitHelp}
-If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and DISTANCE refer to it.`,
+-o wide lists each pod with all columns. If a pod is closer to another signal or to its own limit, LIMITED BY names that, and # and EVICTED AFTER refer to it.`,
   );
   addExamples(command, [
     'evictrank pods -n prod',
     'evictrank pods --node node-7 --qos Burstable',
-    'evictrank pods -o wide | grep ingress',
+    'evictrank pods | grep ingress',
     'evictrank pods -n prod deploy/api',
     'evictrank pods -l app=api --sort-by ratio --prometheus.url=http://localhost:9090',
   ]);
@@ -76,8 +75,8 @@ async function printPods(loaded: Loaded, question: PodsQuestion, context: Comman
   const { signal, given, source } = question;
   const pods = await choosePods(loaded, question, context);
   if (signal !== undefined) printBySignal(pods, signal, given, context);
-  else if (question.isForPeople) await printRatios(pods, question, context);
-  else printStableFormats(pods, question, context);
+  else if (question.isRatioTable) await printRatios(pods, question, context);
+  else printEachPod(pods, question, context);
   noteProblems({ snapshot: loaded.snapshot, source, nodes: pods.nodes }, context);
 }
 
@@ -86,22 +85,22 @@ function questionOf(named: string | undefined, given: PodsOptions, context: Comm
   const workload = chosenWorkload(named, given.workload);
   const labels = readSelector(given.selector);
   const signal = diskOrPidName(given);
-  const isForPeople =
-    context.terminal.isOutputTerminal && given.output === 'table' && given.headers && signal === undefined;
-  const peaks = peakDemand(given, isForPeople);
+  const isRatioTable = given.output === 'table' && signal === undefined;
+  const peaks = peakDemand(given, isRatioTable);
   const source = chooseSource(given, context, {
     needsHistory: peaks === 'required' || given.team !== undefined,
   });
-  const listsWorkloads = isForPeople && (workload ?? given.node ?? given.sortBy ?? given.peaks) === undefined;
-  return { given, source, workload, labels, peaks, signal, isForPeople, listsWorkloads };
+  const listsWorkloads =
+    isRatioTable && (workload ?? given.node ?? given.sortBy ?? given.peaks) === undefined;
+  return { given, source, workload, labels, peaks, signal, isRatioTable, listsWorkloads };
 }
 
 /**
- * For a table on a terminal, only the peaks of the listed pods are read. A table of workloads instead reads those of a few old
+ * For the table of ratios, only the peaks of the listed pods are read. A table of workloads instead reads those of a few old
  * pods, to find gaps in the data.
  * @throws UsageError
  */
-function needsOf({ given, source, workload, peaks, isForPeople, listsWorkloads }: PodsQuestion): Needs {
+function needsOf({ given, source, workload, peaks, isRatioTable, listsWorkloads }: PodsQuestion): Needs {
   const { namespace } = given;
   const rows = {
     choice: { ...given, workload },
@@ -114,7 +113,7 @@ function needsOf({ given, source, workload, peaks, isForPeople, listsWorkloads }
     subject: 'all',
     extras: [],
   };
-  if (!isForPeople) return needs;
+  if (!isRatioTable) return needs;
   return {
     ...needs,
     isCoreOnly: true,
@@ -124,7 +123,7 @@ function needsOf({ given, source, workload, peaks, isForPeople, listsWorkloads }
 }
 
 /**
- * A table on a terminal is read from the cluster's Prometheus, if there is one. `--selector` is an exception, because Prometheus
+ * The table of ratios is read from the cluster's Prometheus, if there is one. `--selector` is an exception, because Prometheus
  * rarely has the labels of pods.
  */
 async function* readings(
@@ -140,14 +139,14 @@ async function* readings(
 }
 
 /**
- * Scripts and `--watch` get peaks only if an option asks for them, because the history costs Prometheus far more to query than
+ * The formats for programs and `--watch` get peaks only if an option asks for them, because the history costs Prometheus far more to query than
  * the current state.
  * @throws UsageError
  */
-function peakDemand(given: PodsOptions, isForPeople: boolean): PeakDemand {
+function peakDemand(given: PodsOptions, isRatioTable: boolean): PeakDemand {
   const isMemory = diskOrPidName(given) === undefined;
   if (!given.peaks && !given.sortBy?.needsPeaks)
-    return (isMemory && given.output === 'wide') || (isForPeople && !given.watch) ? 'optional' : 'none';
+    return (isMemory && given.output === 'wide') || (isRatioTable && !given.watch) ? 'optional' : 'none';
   if (!isMemory) throw new UsageError('only memory has peaks', { remedy: 'omit --signal' });
   return 'required';
 }

@@ -40,14 +40,7 @@ import {
   repeatable,
   type SourceOptions,
 } from '../source-options.ts';
-import {
-  asScreen,
-  dataFormats,
-  type OutputOptions,
-  outputOption,
-  print,
-  verboseOption,
-} from '../terminal/output.ts';
+import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
   readonly patch?: true;
@@ -170,7 +163,7 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
       print(
         context.terminal,
         given.patch === true ? 'patch' : given.output,
-        asScreen(given.verbose, {
+        {
           table: (layout) =>
             reviewText(
               report,
@@ -185,7 +178,8 @@ Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
           markdown: () => reviewMarkdown(report, evaluatedAtMs),
           html: () => reviewHtml(report, evaluatedAtMs),
           patch: () => reviewPatches(chosen),
-        }),
+        },
+        given,
       );
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));

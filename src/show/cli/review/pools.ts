@@ -1,4 +1,4 @@
-/** The opening of a review in a terminal: the answer, the table of pools, and what each pool needs. */
+/** The opening of a review: the answer, the table of pools, and what each pool needs. */
 
 import { printable } from '../../../base/foundation/text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
@@ -13,8 +13,8 @@ import {
 } from '../../answers/pools/pool-table.ts';
 import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { openingCapacity, type Report, removalNotes } from '../../report/report.ts';
-import { type Block, screenTable, showsDetails } from '../terminal/screen.ts';
-import { foldedLines, wrap } from '../terminal/table.ts';
+import { type Block, showsDetails } from '../terminal/screen.ts';
+import { foldedLines, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 /** More rows would push the plan off the screen. */
@@ -38,12 +38,6 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
     ...wrapped(removalNotes(clusters)),
     ...clusters.flatMap(({ drainCommands }) => drainCommands.map((command) => `  ${commandText(command)}`)),
   ];
-  // A pipe gets the table of earlier releases, because scripts find it by its header, and each row by its first word.
-  if (!layout.isFolded) {
-    const ofPools = wrapped(all.rows.flatMap(({ name, advice }) => (advice ? `- ${name}: ${advice}` : [])));
-    const notes = wrapped(tableNotes({ ...all, columns: [] }));
-    return [poolDetails(report, layout), [...summary, ...ofPools, ...steps, ...notes]];
-  }
   const isCut = !showsDetails(layout) && all.rows.length > maxRows;
   const isByCluster = isCut && clusters.length > 1;
   const { columns, rows } = isByCluster ? clusterTable(clusters) : all;
@@ -65,7 +59,7 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
   return [
     isByCluster ? [] : summary,
     [
-      ...screenTable(columns, shown, layout),
+      ...table(columns, shown, layout),
       ...(notes.length > 0 ? foldedLines(notes.join(' '), layout) : gap),
       ...advice,
     ],
@@ -77,7 +71,7 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
 export function poolDetails(report: Report, layout: Layout): Block {
   const { columns, rows } = widePoolTable(openingCapacity(report), report.windowSeconds ?? 0);
   return [
-    ...screenTable(columns, rows, layout),
+    ...table(columns, rows, layout),
     ...legendOf({ columns, rows }).flatMap((text) => foldedLines(text, layout)),
   ];
 }

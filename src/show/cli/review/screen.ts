@@ -26,9 +26,8 @@ import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
 import { bar, fills } from '../terminal/charts.ts';
 import { type Block, commandField, field } from '../terminal/screen.ts';
-import { type Column, tableParts, wrap } from '../terminal/table.ts';
+import { type Column, tableParts, textWidth, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { withUnits } from '../terminal/typography.ts';
 import { poolBlocks } from './pools.ts';
 
 /** @param command the command that applies the changes, or undefined if no command can. */
@@ -64,11 +63,9 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   ];
 }
 
-/**
- * Whether the screen lists every change, as it does with `--verbose`. A pipe and `-o wide` get a table of all workloads instead.
- */
-export function listsAllChanges({ source }: Report, { isFolded, isVerbose, isWide }: Layout): boolean {
-  return source !== 'snapshot' && isFolded === true && isVerbose === true && !isWide;
+/** Whether the screen lists every change, as it does with `--verbose`. `-o wide` has a table of all workloads instead. */
+export function listsAllChanges({ source }: Report, { isVerbose, isWide }: Layout): boolean {
+  return source !== 'snapshot' && isVerbose === true && !isWide;
 }
 
 /** A higher limit may hide a bad release, and a lower one may kill, so the command has no such flag unless the user gave it. */
@@ -86,15 +83,15 @@ const maxReasonLines = 3;
 
 /** The reason is what makes a status useful, so a narrow terminal wraps it instead of omitting it. */
 function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layout): Block {
-  const { width = Number.POSITIVE_INFINITY, colors } = layout;
+  const { colors } = layout;
   const shown = groups.flatMap(({ title, shown: changes }) =>
     changes.map((change, i) => ({ ...change, heading: i === 0 ? title : undefined })),
   );
-  const room = Math.min(width, 100) - minReasonWidth;
+  const room = textWidth(layout) - minReasonWidth;
   if (shown.length === 0) return [];
-  const { titles, rowLines } = tableParts(columnsFor(layout), shown, { typography: withUnits, ...layout });
+  const { titles, rowLines } = tableParts(columns, shown, layout);
   const indent = 2 + Math.max(titles.length, ...rowLines.flat().map(({ length }) => length));
-  const isOnSameLine = indent <= room || layout.width === undefined;
+  const isOnSameLine = indent <= room;
   const withReason = (block: Block, reason: string): Block => {
     const [first = '', ...more] = isOnSameLine ? wrap(reason, layout, { indent }) : [];
     // The row already shows that there is no request.
@@ -123,27 +120,18 @@ function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[
 /** The amount is exact, because it goes into a manifest. */
 const requestText = (bytes: number | undefined): string => (bytes ? formatMebibytes(bytes) : 'none');
 
-/** A pipe gets the column titles of earlier releases, and the peak in place of the ratio. */
-function columnsFor({ isFolded }: Layout): readonly Column<Change>[] {
-  return [
-    { title: 'WORKLOAD', isName: true, text: ({ review }) => `  ${shortNameOf(review)}` },
-    { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
-    {
-      title: isFolded ? '  NEW' : '',
-      text: ({ entry, cut }) => {
-        const { requestBytes = cut?.requestBytes } = advisedChange(entry);
-        return requestBytes ? `→ ${requestText(requestBytes)}` : '  stays';
-      },
+const columns: readonly Column<Change>[] = [
+  { title: 'WORKLOAD', isName: true, text: ({ review }) => `  ${shortNameOf(review)}` },
+  { title: 'REQUEST', align: 'right', text: ({ review }) => requestText(review.requestBytes) },
+  {
+    title: '  NEW',
+    text: ({ entry, cut }) => {
+      const { requestBytes = cut?.requestBytes } = advisedChange(entry);
+      return requestBytes ? `→ ${requestText(requestBytes)}` : '  stays';
     },
-    isFolded
-      ? { title: 'RATIO', align: 'right', text: ({ review }) => shortRatioText(review) }
-      : {
-          title: 'PEAK',
-          align: 'right',
-          text: ({ review: { hourly } }) => (hourly ? readableBytes(hourly.peakBytes) : '?'),
-        },
-  ];
-}
+  },
+  { title: 'RATIO', align: 'right', text: ({ review }) => shortRatioText(review) },
+];
 
 /** What the changes leave out. A shortened list already ends with a line about the rest. */
 function remarksOn(report: Report, isListWhole: boolean): readonly string[] {

@@ -1,4 +1,4 @@
-/** The review in a terminal and in Markdown. */
+/** The review as plain text and in Markdown. */
 
 import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
@@ -55,7 +55,7 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     (review) => listsAll || (isRest ? review.recommendation.abstention : !isUnchanged(review)),
   );
   const unchanged = rest.length - listed.length;
-  const groups = groupTable(report, layout.isWide ? undefined : maxGroups, !layout.isFolded);
+  const groups = groupTable(report, layout.isWide ? undefined : maxGroups);
   const addOns = new Set(
     report.workloads.filter((review) => isWhole && isQuietAddOn(review, report)).map(listedNameOf),
   );
@@ -79,10 +79,9 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const parts: Readonly<Record<ReviewPart, Block>> = {
     trend: sectionLines(trend),
     groups: groups === undefined ? [] : table(groups.columns, groups.rows, layout),
-    workloads:
-      isRest && listed.length === 0 ? [] : table(columnsOf(report, !layout.isFolded), listed, layout),
+    workloads: isRest && listed.length === 0 ? [] : table(columnsOf(report), listed, layout),
     findings: titled(
-      `Findings: ${found.length}${layout.isFolded ? inWindow(report) : ''}`,
+      `Findings: ${found.length}${inWindow(report)}`,
       found.flatMap(([subject, finding]) => [
         `${layout.colors.cyan(findingName(finding))}: ${printable(subject)}`,
         ...wrap(`${finding.numbers}.`, layout, { indent: 4 }),
@@ -91,15 +90,13 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
       layout,
     ),
   };
-  // A snapshot has no plan, so its workloads are shown at once. In a pipe, the tables keep the order of earlier releases.
-  const first = layout.isFolded
-    ? partNames.filter(
-        (name) => asked.includes(name) || (name === 'workloads' && report.source === 'snapshot'),
-      )
-    : [];
+  // A snapshot has no plan, so its workloads are shown at once.
+  const first = partNames.filter(
+    (name) => asked.includes(name) || (name === 'workloads' && report.source === 'snapshot'),
+  );
   const blocks = (): readonly Block[] => [
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
-    layout.isFolded ? poolDetails(report, layout) : [],
+    poolDetails(report, layout),
     ...(isWhole ? sections : [notReadySection(report), ...sections])
       .filter(({ title }) => title !== trend.title)
       .map(sectionLines),
@@ -159,15 +156,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
       firstChangesTitle,
       first.length === 0 ? [noChangeText] : first.flatMap((subject, i) => subjectLines(subject, `${i + 1}.`)),
     ),
-    groups === undefined
-      ? []
-      : headed(
-          groups.title,
-          markdownTable(
-            groups.columns.map((column) => ({ ...column, title: column.plainTitle ?? column.title })),
-            groups.rows,
-          ),
-        ),
+    groups === undefined ? [] : headed(groups.title, markdownTable(groups.columns, groups.rows)),
     headed(
       otherFindingsTitle,
       others.flatMap((subject) => subjectLines(subject, '-')),

@@ -29,13 +29,6 @@ export function verboseOption(): Option {
   return new Option('--verbose', 'add the details below the screen');
 }
 
-/** Marks an answer's `table` format as a screen (see screen.ts), and tells it whether `--verbose` was given. */
-export function asScreen(isVerbose: boolean | undefined, answer: Answer): Answer {
-  const { table: text } = answer;
-  const screenLayout = { isScreen: true, isVerbose: isVerbose === true };
-  return text ? { ...answer, table: (layout) => text({ ...layout, ...screenLayout }) } : answer;
-}
-
 /** Adds the output options for an answer that is one table, like those of `kubectl get`. */
 export function addTableOptions(command: Command): Command {
   return command
@@ -43,12 +36,39 @@ export function addTableOptions(command: Command): Command {
     .option('--no-headers', 'omit the column titles');
 }
 
-/** `wide` is the table with all its columns. */
-export function print(terminal: Terminal, format: string, answer: Answer, isBare = false): void {
-  const isWide = format === 'wide';
-  const isFolded = terminal.isOutputTerminal && !isWide && !isBare;
-  const layout = { ...layoutOf(terminal), isBare, isWide, isFolded, ...(isWide && { width: undefined }) };
-  terminal.write(answer[isWide ? 'table' : format]?.(layout) ?? '');
+interface ViewOptions {
+  readonly headers?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
+}
+
+/** `wide` is the table with all its columns and rows. */
+export function layoutFor(terminal: Terminal, format: string, { headers, verbose }: ViewOptions): Layout {
+  const [isWide, isBare] = [format === 'wide', headers === false];
+  return {
+    ...layoutOf(terminal),
+    isBare,
+    isWide,
+    isVerbose: verbose === true,
+    cutsLists: terminal.isOutputTerminal && !isWide && !isBare,
+    ...(isWide && { width: undefined }),
+  };
+}
+
+export function print(terminal: Terminal, format: string, answer: Answer, view: ViewOptions = {}): void {
+  terminal.write(answer[format === 'wide' ? 'table' : format]?.(layoutFor(terminal, format, view)) ?? '');
+}
+
+export interface ListLines {
+  readonly lines: readonly string[];
+  readonly legend: readonly string[];
+}
+
+/** The legend of an uncut list goes to standard error, so that `grep`, `sort` and `wc` get only the list. */
+export function printList(terminal: Terminal, { lines, legend }: ListLines, { cutsLists }: Layout): void {
+  const textOf = (some: readonly string[]): string => some.map((line) => `${line}\n`).join('');
+  terminal.write(textOf(lines));
+  if (cutsLists) terminal.write(textOf(legend));
+  else terminal.note(textOf(legend));
 }
 
 /** The formats for programs. Unknown values are null. */

@@ -2,9 +2,8 @@
 
 import { printable } from '../../../base/foundation/text.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
-import { type Column, foldedLines, table, wrap } from './table.ts';
+import { foldedLines, wrap } from './table.ts';
 import type { Color, Layout } from './terminal.ts';
-import { withUnits } from './typography.ts';
 
 const labelWidth = 9;
 const margin = ' '.repeat(labelWidth);
@@ -58,16 +57,6 @@ export function stepLines(
   ];
 }
 
-/** A table for people. Scripts don't rely on it, so its amounts get readable units in a pipe too. */
-export function screenTable<Row>(
-  columns: readonly Column<Row>[],
-  rows: readonly Row[],
-  layout: Layout,
-  headingOf?: (row: Row) => string | undefined,
-): string[] {
-  return table(columns, rows, { typography: withUnits, ...layout }, headingOf);
-}
-
 export type Block = readonly string[];
 
 /** Puts a title above the lines. Returns an empty block if there are no lines. */
@@ -75,8 +64,8 @@ export function titled(title: string, lines: Block, layout: Layout): Block {
   return lines.length === 0 ? [] : [...wrap(title, layout).map(layout.colors.bold), ...lines];
 }
 
-export function showsDetails({ isFolded, isVerbose }: Layout): boolean {
-  return isVerbose === true || !isFolded;
+export function showsDetails({ isVerbose, isWide }: Layout): boolean {
+  return isVerbose === true || isWide === true;
 }
 
 interface Details {
@@ -85,7 +74,7 @@ interface Details {
   readonly blocks: () => readonly Block[];
 }
 
-/** Every output starts with the screen. `--verbose`, `-o wide` and a pipe only append the details. */
+/** Every output starts with the screen. `--verbose` and `-o wide` only append the details. */
 export function withDetails(screen: readonly Block[], { about, blocks }: Details, layout: Layout): string {
   const rest = showsDetails(layout) ? blocks() : [foldedLines(`Add --verbose for ${about}.`, layout)];
   return screenText(...screen, ...rest);

@@ -3,13 +3,10 @@ import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { printable, printableLine } from '../../../base/foundation/text.ts';
 import { fitColumns, gapWidth, type SizedColumn, tableWidth, widthOf } from './fit-columns.ts';
 import type { Layout } from './terminal.ts';
-import { withUnits } from './typography.ts';
 
 /** A column, the same in the terminal and in Markdown. */
 export interface Column<Row> {
   readonly title: string;
-  /** Replaces `title` on a terminal. A pipe keeps `title`, because scripts rely on it. */
-  readonly plainTitle?: string;
   /** Replaces the title if the table is too wide. */
   readonly shortTitle?: string;
   /** Its cells start with a name, which gets its own line on a terminal if the row would not fit otherwise. */
@@ -17,8 +14,6 @@ export interface Column<Row> {
   readonly text: (row: Row) => string;
   /** Replaces `text` on a narrow terminal, before any column is omitted. */
   readonly shortText?: (row: Row) => string;
-  /** Rewrites a cell for a terminal, if the form that a pipe gets is meant for scripts. */
-  readonly plain?: (cell: string) => string;
   readonly align?: 'right';
   /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
   readonly dropOrder?: number;
@@ -41,8 +36,13 @@ export function sizeCell(bytes: number | null | undefined): string {
 }
 
 /** Rewrites the text of a `sizeCell`, so that amounts of 1024Mi and more are in Gi. */
-export function plainSize(cell: string): string {
+export function withGibibytes(cell: string): string {
   return cell.replace(/\b(\d{4,})Mi/, (_all, units: string) => readableBytes(Number(units) * mebibyte));
+}
+
+/** Like `sizeCell`, but with `1.4Gi` instead of `1408Mi`. */
+export function roundSizeCell(bytes: number | null | undefined): string {
+  return withGibibytes(sizeCell(bytes));
 }
 
 interface TableParts {
@@ -56,14 +56,12 @@ type FilledColumn<Row> = SizedColumn & Pick<Column<Row>, 'align' | 'color'>;
 function filledColumns<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
-  { width: limit = Infinity, isWide: showsAll, isBare, isFolded, typography = String }: Layout,
+  { width: limit = Infinity, isWide: showsAll, isBare, typography }: Layout,
 ): FilledColumn<Row>[] {
   const fill = (column: Column<Row>, text = column.text): FilledColumn<Row> => {
-    const plain = (isFolded && column.plain) || String;
-    const title = isBare ? '' : (isFolded && column.plainTitle) || column.title;
-    const cells = rows.map((row) => typography(printable(plain(text(row)))));
-    const isName = isFolded === true && column.isName === true;
-    return { ...column, title, isName, cells, width: widthOf(title, cells) };
+    const title = isBare ? '' : column.title;
+    const cells = rows.map((row) => typography(printable(text(row))));
+    return { ...column, title, isName: column.isName === true, cells, width: widthOf(title, cells) };
   };
   const wanted = columns.filter(({ isWide }) => showsAll || isWide !== true);
   const filled = wanted.map((column) => fill(column));
@@ -156,17 +154,18 @@ export function escapeMarkdown(text: string): string {
 /** Limits of the line width: narrower text breaks at every name, wider text is hard to read. */
 const [narrowest, widest] = [40, 100];
 
+/** The width at which sentences are wrapped. */
+export function textWidth({ width }: Layout): number {
+  return width === undefined ? Number.POSITIVE_INFINITY : Math.max(narrowest, Math.min(width, widest));
+}
+
 /**
  * Wraps text to the width of the terminal. Lines after the first are indented by `hang` more. Without a terminal, text
  * stays on one line, for grep.
  */
-export function wrap(
-  text: string,
-  { width, isScreen, typography = isScreen ? withUnits : String }: Layout,
-  { indent = 0, hang = 0 } = {},
-): string[] {
-  const limit = width === undefined ? Number.POSITIVE_INFINITY : Math.max(narrowest, Math.min(width, widest));
-  const [first = '', ...words] = typography(printable(text)).split(' ');
+export function wrap(text: string, layout: Layout, { indent = 0, hang = 0 } = {}): string[] {
+  const limit = textWidth(layout);
+  const [first = '', ...words] = layout.typography(printable(text)).split(' ');
   const lines: string[] = [];
   let line = ' '.repeat(indent) + first;
   for (const word of words) {

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import { printable } from '../../../base/foundation/text.ts';
 import { type Progress, processProgress } from './progress.ts';
-import { typographyFor } from './typography.ts';
+import { typographyFor, withUnits } from './typography.ts';
 
 /** Input and output of a command: those of the process, or of a test. */
 export interface Terminal {
@@ -21,7 +21,7 @@ const styles = ['bold', 'dim', 'red', 'green', 'yellow', 'cyan'] as const;
 
 export type Color = (typeof styles)[number];
 
-/** How text for people is laid out. */
+/** How text for people is laid out. A pipe and a terminal get the same words, and differ only in these properties. */
 export interface Layout {
   /** Undefined = unlimited. */
   readonly width: number | undefined;
@@ -29,15 +29,13 @@ export interface Layout {
   readonly isWide?: boolean;
   /** True if tables omit their column titles, for other programs. */
   readonly isBare?: boolean;
-  /** True if a person reads the text on a terminal, so that it is shortened ("folded") to fit on one screen. */
-  readonly isFolded?: boolean;
-  /** True if the details follow the screen even on a terminal. */
+  /** True if a long list is cut to fit on one screen. It changes which rows are shown, and nothing else. */
+  readonly cutsLists?: boolean;
+  /** True if the details follow the screen. */
   readonly isVerbose?: boolean;
-  /** True if the text is a screen, whose units are the same in a pipe as on a terminal. Tables for scripts keep their units. */
-  readonly isScreen?: boolean;
   readonly colors: Readonly<Record<Color, (text: string) => string>>;
-  /** Adapts units and symbols to a terminal. It is applied before text is wrapped or aligned. */
-  readonly typography?: (text: string) => string;
+  /** Adapts units and symbols. It is applied before text is wrapped or aligned. */
+  readonly typography: (text: string) => string;
 }
 
 /** Colors only on a terminal, and not with NO_COLOR (https://no-color.org). */
@@ -51,7 +49,7 @@ export function layoutOf({
   const paint = (style: (typeof styles)[number]) => (text: string) =>
     isColored ? styleText(style, printable(text), { validateStream: false }) : printable(text);
   const colors = Object.fromEntries(styles.map((style) => [style, paint(style)])) as Layout['colors'];
-  return { width: columns, colors, ...(isOutputTerminal && { typography: typographyFor(environment) }) };
+  return { width: columns, colors, typography: isOutputTerminal ? typographyFor(environment) : withUnits };
 }
 
 /** The terminal of this process. If its reader ends early, as `head` does, the process ends without an error. */

@@ -1,4 +1,4 @@
-/** Adapts units and symbols to a terminal. Its text may change, because scripts rely only on the output in a pipe. */
+/** Shortens units, and replaces the symbols that a terminal can't show. */
 
 const asciiFor: Readonly<Record<string, string>> = {
   '█': '#',

@@ -67,47 +67,16 @@ function reasonText(row: Row, over = 'over its request'): string {
   return `${reasons[row.reason](row, over)}${row.dependsOn ? ` ${marks[row.dependsOn].sign}` : ''}`;
 }
 
-/** Programs that read a piped table get ratios as factors. */
-function alertColumns(isTerminal: boolean): readonly Column<Row>[] {
-  return [
-    { title: 'WORKLOAD', isName: true, text: nameOf },
-    {
-      title: 'RATIO',
-      align: 'right',
-      text: ({ ratio }) => (isTerminal && ratio ? percentText(ratio) : (ratio?.toFixed(2) ?? '-')),
-    },
-    {
-      title: 'THRESHOLD',
-      dropOrder: 1,
-      align: 'right',
-      text: ({ threshold, reason }) => {
-        if (!isTerminal) return String(threshold);
-        return reason === 'priority' ? 'any' : percentText(threshold);
-      },
-    },
-    {
-      title: 'WHY',
-      text: reasonText,
-      shortText: (row) => reasonText(row, shortOver),
-    },
-  ];
-}
-
-const counted = (title: string, amountOf: (row: TeamPreview) => number | undefined): Column<TeamPreview> => ({
-  title,
-  align: 'right',
-  text: (row) => String(amountOf(row)),
-});
-const below = ({ alerts }: TeamPreview): number => alerts.filter(({ reason }) => reason === 'unused').length;
-
-/** Only a pipe gets this table of counts. A terminal gets a sentence instead. */
-const countColumns: readonly Column<TeamPreview>[] = [
-  counted('WORKLOADS', ({ workloads }) => workloads),
-  counted('FAR BELOW', below),
-  counted('OVER', (row) => row.alerts.length - below(row)),
-  ...otherRatios.map((ratio, i) =>
-    counted(`${i === 0 ? 'OVER ' : ''}AT ${ratio}`, ({ atOtherRatios }) => atOtherRatios[i]?.alerts),
-  ),
+const alertColumns: readonly Column<Row>[] = [
+  { title: 'WORKLOAD', isName: true, text: nameOf },
+  { title: 'RATIO', align: 'right', text: ({ ratio }) => (ratio === undefined ? '-' : percentText(ratio)) },
+  {
+    title: 'THRESHOLD',
+    dropOrder: 1,
+    align: 'right',
+    text: ({ threshold, reason }) => (reason === 'priority' ? 'any' : percentText(threshold)),
+  },
+  { title: 'WHY', text: reasonText, shortText: (row) => reasonText(row, shortOver) },
 ];
 
 function headline(rows: readonly Row[]): string {
@@ -153,14 +122,13 @@ export function previewText(teams: readonly TeamPreview[], layout: Layout): stri
   const legend = Object.entries(marks)
     .filter(([name]) => rows.some(({ dependsOn }) => dependsOn === name))
     .map(([, { sign, meaning }]) => `${sign} ${meaning}`);
-  const isTerminal = layout.width !== undefined;
   const wrapped = (lines: readonly string[], hang = 0): string[] =>
     lines.flatMap((line) => wrap(line, layout, { hang }));
   const parts = [
     wrap(headline(rows), layout).map(layout.colors.bold),
-    table([...first, ...alertColumns(isTerminal)], rows, layout),
+    table([...first, ...alertColumns], rows, layout),
     wrapped(legend),
-    isTerminal ? wrapped(otherThresholds(teams, rows)) : table([...first, ...countColumns], teams, layout),
+    wrapped(otherThresholds(teams, rows)),
     wrapped(notAlertedLines(teams), 2),
   ];
   return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');

@@ -22,7 +22,6 @@ import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
 import { type Block, screenText, showsDetails } from '../terminal/screen.ts';
 import { type Column, foldedLines, tableParts, wrap } from '../terminal/table.ts';
 import type { Color, Layout } from '../terminal/terminal.ts';
-import { withUnits } from '../terminal/typography.ts';
 
 /** More dangers would push the verdict off the screen of a small terminal. */
 const maxShownDangers = 5;
@@ -160,7 +159,7 @@ export function describeRecentEnds(snapshot: WatchedSnapshot): string | undefine
 
 /** Says what "fine" doesn't cover. No setting makes Prometheus measure process IDs, so only --verbose names them. */
 export function describeUnmeasured(
-  { nodes, sourceKind }: Pick<Snapshot, 'nodes' | 'sourceKind'>,
+  { nodes }: Pick<Snapshot, 'nodes' | 'sourceKind'>,
   layout: Layout,
 ): string | undefined {
   const fine = nodes.filter((node) => worstSignal(node).state === 'fine');
@@ -176,12 +175,7 @@ export function describeUnmeasured(
     layout.isVerbose === true && gap('pid.available', 'process IDs'),
     isGrowthUnknown && 'memory growth',
   );
-  // A terminal has tried the cluster's Prometheus already.
-  const remedy =
-    isGrowthUnknown && sourceKind === 'live' && !layout.isFolded
-      ? ' To measure growth, add --prometheus.service=auto.'
-      : '';
-  return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.${remedy}`;
+  return gaps.length === 0 ? undefined : `Not measured: ${enumerate(gaps)}.`;
 }
 
 /**
@@ -201,7 +195,7 @@ export function dangerLines(
     { title: 'WHERE', isName: true, text: subjectName, color: () => 'bold' },
     { title: 'PROBLEM', text: ({ problem }) => problem },
   ];
-  const { rowLines } = tableParts(columns, dangers, { typography: withUnits, ...layout, isBare: true });
+  const { rowLines } = tableParts(columns, dangers, { ...layout, isBare: true });
   const indent = 2 + Math.max(0, ...dangers.map((danger) => when(danger).length));
   return dangers.flatMap((danger, i) => [
     ...(rowLines[i] ?? []),

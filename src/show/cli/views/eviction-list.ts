@@ -26,7 +26,7 @@ type Draw = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => read
 
 /** Explains the marks in the short cells of a narrow terminal. */
 function withLegend(lines: readonly string[], layout: Layout): readonly string[] {
-  const has = (mark: RegExp): boolean => layout.isFolded === true && lines.some((line) => mark.test(line));
+  const has = (mark: RegExp): boolean => lines.some((line) => mark.test(line));
   const legend = sentences(
     has(/\*/) && '* marks a probable eviction.',
     has(/~\d\d:/) && '~ marks the earliest possible time.',
@@ -34,7 +34,7 @@ function withLegend(lines: readonly string[], layout: Layout): readonly string[]
   return legend.length === 0 ? lines : [...lines, ...foldedLines(legend.join(' '), layout)];
 }
 
-/** The whole answer on a terminal, if Prometheus shows no eviction. */
+/** The whole answer, if Prometheus shows no eviction. */
 export function noEvictionsLine(kills: number, hasGaps: boolean): string {
   const found = hasGaps ? 'No evictions found, but data is missing (see --verbose).' : noEvictions;
   return kills === 0 ? found : `${found} Add --kills for ${count(kills, 'OOM kill')}.`;

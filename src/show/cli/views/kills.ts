@@ -65,9 +65,7 @@ export function killListFormats(list: KillList): Answer {
     `${kills.length === 0 ? 'No OOM kills found in this period.' : lines().join('\n')}\n`;
   return {
     table: (layout) =>
-      layout.isFolded && kills.length > maxListedRows
-        ? foldedKills(kills, layout)
-        : text(() => table(columns, kills, layout)),
+      kills.length > maxListedRows ? foldedKills(kills, layout) : text(() => table(columns, kills, layout)),
     markdown: () => text(() => markdownTable(columns, kills)),
     csv: () => csvText([...csvColumns, 'cluster'], kills),
     ...dataFormats(list),

@@ -13,7 +13,7 @@ import { exceptionNames, exceptionReasons } from '../../../rank/ranking/memory-e
 import type { Basis } from '../../../rank/ranking/ranked-node.ts';
 import type { RankRow, SignalOrder } from '../../answers/signals/signal-order.ts';
 import { type Block, screenText, stepLines, withDetails } from '../terminal/screen.ts';
-import { type Column, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
+import { type Column, roundSizeCell, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { dangerLines } from './dangers.ts';
 import { outlookLines } from './node-outlook.ts';
@@ -36,10 +36,10 @@ const unknownUsage = 'Not ranked: its usage or request is unknown';
 const { rank, name, priority, used, request, distance } = podColumns;
 const over: Column<RankRow> = {
   title: 'OVER',
-  plain: plainSize,
   align: 'right',
   dropOrder: 6,
-  text: ({ overRequestBytes }) => `${(overRequestBytes ?? 0) > 0 ? '+' : ''}${sizeCell(overRequestBytes)}`,
+  text: ({ overRequestBytes }) =>
+    `${(overRequestBytes ?? 0) > 0 ? '+' : ''}${roundSizeCell(overRequestBytes)}`,
 };
 
 const kernel: Column<RankRow> = {
@@ -61,8 +61,7 @@ const amountColumns: Readonly<Record<StarvedResource, readonly Column<RankRow>[]
 
 function signalDistance(signal: Signal): Column<RankRow> {
   return {
-    title: 'DISTANCE',
-    plainTitle: 'EVICTED AFTER',
+    title: 'EVICTED AFTER',
     align: 'right',
     text: ({ distance = null, group }) => (group === 'protected' ? '-' : distanceCell(distance, signal)),
   };

@@ -1,6 +1,5 @@
 import { formatBounds } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import type { MemorySignal } from '../../../base/kubelet/headroom.ts';
 import { pastStateNames, stateNames } from '../../../explain/advice/nodes/node-state.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { noThresholdText } from '../../../explain/advice/words/no-threshold.ts';
@@ -17,7 +16,7 @@ import type { PoolNames } from '../../answers/pools/pool-rows.ts';
 import type { SignalChoice } from '../../answers/signals/signal-choice.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { screenText, showsDetails } from '../terminal/screen.ts';
-import { type Column, foldedLines, plainSize, sizeCell, table, wrap } from '../terminal/table.ts';
+import { type Column, foldedLines, sizeCell, table, withGibibytes, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import {
   dangerLines,
@@ -29,15 +28,12 @@ import {
 import { diskOrPidCells } from './node-cells.ts';
 import { historyColumns } from './node-outlook.ts';
 
-export const limitHelp =
-  'LIMITED BY is what runs out first: the memory of the node, or the part of it that pods can use (allocatable).';
-
 interface NodesView {
   readonly choice?: SignalChoice | undefined;
   readonly hasHistory: boolean;
   /** Only a Prometheus names pools. */
   readonly pools?: PoolNames | undefined;
-  /** If true, a terminal gets the list of dangers instead of the table. */
+  /** If true, the list of dangers replaces the default table. */
   readonly isOverview: boolean;
 }
 
@@ -49,8 +45,7 @@ export function nodeFormats(
   const rows = listNodes(snapshot, choice, pools);
   return {
     table(layout: Layout) {
-      // A program that reads NEXT POD expects a pod that the kubelet evicts.
-      const victims: KernelVictims = layout.isFolded ? kernelVictims(rows, snapshot) : new Map();
+      const victims = kernelVictims(rows, snapshot);
       const columns = [
         nodeColumn,
         stateColumn(snapshot.isPast),
@@ -64,10 +59,11 @@ export function nodeFormats(
         'NEXT POD is the pod that the kernel is likely to kill first there',
       );
       const legendLines = legend === undefined ? [] : foldedLines(legend, layout);
-      if (layout.isFolded && isOverview)
+      if (isOverview && !layout.isWide && !layout.isBare)
         return overviewText(snapshot, () => [...table(columns, rows, layout), ...legendLines], layout);
-      const lines = [...nodeTable(columns, rows, hasHistory || showsDetails(layout), layout), ...legendLines];
-      if (layout.isBare) return [...lines, ''].join('\n');
+      if (layout.isBare) return [...table(columns, rows, layout), ''].join('\n');
+      const isWhole = hasHistory || showsDetails(layout) || !layout.cutsLists;
+      const lines = [...nodeTable(columns, rows, isWhole, layout), ...legendLines];
       const remarks = sentences(
         describeMemoryColumns(memoryColumns, rows, layout),
         !showsDetails(layout) && describeRecentEnds(snapshot),
@@ -139,27 +135,16 @@ export const nodeColumn: Column<Pick<NodeRow, 'cluster' | 'node'>> = {
 
 const poolColumn: Column<NodeRow> = { title: 'POOL', isWide: true, text: ({ pool }) => pool ?? '?' };
 
-const limitCells: Readonly<Record<MemorySignal, string>> = {
-  'memory.available': 'node',
-  'allocatableMemory.available': 'pods',
-};
-
 /** Both memory signals are just memory to a reader. */
-export function plainLimit(cell: string): string {
-  return Object.values(limitCells).includes(cell) ? 'memory' : cell;
-}
-
 export const limitColumn: Column<Pick<NodeRow, 'limitedBy'>> = {
   title: 'LIMITED BY',
-  plain: plainLimit,
   dropOrder: 1,
-  text: ({ limitedBy }) => (limitedBy === null ? '' : limitCells[limitedBy]),
+  text: ({ limitedBy }) => (limitedBy === null ? '' : 'memory'),
 };
 
 /** This column is never omitted, because an amount of disk space would otherwise be read as memory. */
 const signalColumn: Column<NodeRow> = {
   title: limitColumn.title,
-  plain: plainLimit,
   text: (row) => diskOrPidCells(row)?.limitedBy ?? limitColumn.text(row),
   shortText: (row) => (row.signal === 'memory.available' ? limitColumn.text(row) : causeName(row.signal)),
 };
@@ -180,9 +165,8 @@ const amountColumns = (
 ): readonly Column<NodeRow>[] => [
   {
     title: 'HEADROOM',
-    plain: plainSize,
     align: 'right',
-    text: (row) => diskOrPidCells(row)?.headroom ?? memoryHeadroomText(row),
+    text: (row) => withGibibytes(diskOrPidCells(row)?.headroom ?? memoryHeadroomText(row)),
   },
   {
     title: 'NEXT POD',

@@ -11,14 +11,14 @@ import { clusterField, written } from '../../answers/schema.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/signals/memory-order.ts';
 import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
-import { type Column, plainSize, sizeCell, table } from '../terminal/table.ts';
+import { type Column, roundSizeCell, table, withGibibytes } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
-import { limitColumn, nodeColumn, plainLimit } from './nodes.ts';
+import { limitColumn, nodeColumn } from './nodes.ts';
 import type { Selection } from './selection.ts';
 import { distanceCell } from './signal-cells.ts';
 
 export const distanceHelp =
-  "EVICTED AFTER (in a pipe, DISTANCE) is how much more memory the node's pods can use before the kubelet evicts the pod.";
+  "EVICTED AFTER is how much more memory the node's pods can use before the kubelet evicts the pod.";
 
 /** A pod in a table of several nodes. It has its history only if that was requested. */
 export type PodRow = OrderedPod &
@@ -59,27 +59,23 @@ export const podColumns = {
   priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
   used: {
     title: 'USED',
-    plain: plainSize,
     align: 'right',
     dropOrder: 4,
-    text: ({ usageBytes }) => sizeCell(usageBytes),
+    text: ({ usageBytes }) => roundSizeCell(usageBytes),
   },
   request: {
     title: 'REQUEST',
-    plain: plainSize,
     align: 'right',
     dropOrder: 3,
-    text: ({ requestBytes }) => sizeCell(requestBytes),
+    text: ({ requestBytes }) => roundSizeCell(requestBytes),
   },
   distance: {
-    title: 'DISTANCE',
-    plainTitle: 'EVICTED AFTER',
-    plain: plainSize,
+    title: 'EVICTED AFTER',
     align: 'right',
     text: ({ distanceBytes, distanceAtMostBytes, group }) =>
       group === 'protected'
         ? '-'
-        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, sizeCell) ?? '?'),
+        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, roundSizeCell) ?? '?'),
   },
 } as const satisfies Record<string, Column<OrderedPod>>;
 
@@ -107,12 +103,11 @@ const dangerColumns: readonly Column<PodRow>[] = [
   {
     ...distance,
     text: ofDanger(distance, ({ cause, distance }) =>
-      isLimit(cause) ? sizeCell(distance) : distanceCell(distance, cause),
+      isLimit(cause) ? roundSizeCell(distance) : withGibibytes(distanceCell(distance, cause)),
     ),
   },
   {
     title: limitColumn.title,
-    plain: plainLimit,
     text: ofDanger(limitColumn, ({ cause }) => cause.replace('_', '-')),
     shortText: ofDanger(limitColumn, ({ cause }) => causeName(cause).replace(' ', '-')),
   },
@@ -130,7 +125,7 @@ const wideColumns: readonly Column<PodRow>[] = [
 ];
 
 export const historyColumns = {
-  peak: { title: 'PEAK', align: 'right', plain: plainSize, text: ({ peakBytes }) => sizeCell(peakBytes) },
+  peak: { title: 'PEAK', align: 'right', text: ({ peakBytes }) => roundSizeCell(peakBytes) },
   ratio: {
     title: 'PEAK/REQUEST',
     align: 'right',
@@ -138,8 +133,7 @@ export const historyColumns = {
       requestBytes === 0 ? 'no-request' : percent(peakRequestRatio),
   },
   hoursOver: {
-    title: 'TIME-OVER',
-    plainTitle: 'HOURS OVER',
+    title: 'HOURS OVER',
     align: 'right',
     text: ({ timeOverRequestRatio }) => percent(timeOverRequestRatio),
   },

@@ -1,4 +1,4 @@
-/** The tables of `evictrank pods` for people: ratio, QoS class, group and rank for memory. A pipe gets the table of pods.ts. */
+/** The default tables of `evictrank pods`: ratio, QoS class, group and rank for memory. */
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { groupBy } from '../../../base/foundation/maps.ts';

@@ -21,8 +21,7 @@ const columns: readonly Column<PlaceRow>[] = [
   nodeColumn,
   { title: '#', align: 'right', text: ({ rank, tied }) => `${rank}${tied ? '=' : ''}` },
   {
-    title: 'DISTANCE',
-    plainTitle: 'EVICTED AFTER',
+    title: 'EVICTED AFTER',
     align: 'right',
     text: ({ distance, signal }) => distanceCell(distance, signal),
   },

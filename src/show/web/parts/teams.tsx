@@ -33,8 +33,8 @@ export function Teams<Row extends TeamRow>({
     ...rows.map((row) => parts.reduce((sum, { bytesOf }) => sum + bytesOf(row), 0)),
   );
   const figures = columns.map(
-    ({ title: released, plainTitle = released, text }, i): Column<Row> => ({
-      label: plainTitle,
+    ({ title, text }, i): Column<Row> => ({
+      label: title,
       kind: i === 0 ? 'name' : 'number',
       cell: (row) => {
         const href = i === 0 && addressOf?.(row);

@@ -1,7 +1,4 @@
-/**
- * The formats of `evictrank pods` that earlier versions released, and that programs therefore rely on: piped and wide tables, JSON,
- * YAML and CSV, and the order for one signal.
- */
+/** The formats of `evictrank pods` that list each pod: the wide table, those for programs, and the order for one signal. */
 
 import { nearestLimitDanger, soonestFirst } from '../../explain/advice/threats/near-limit.ts';
 import { kernelRankLookup } from '../../rank/ranking/kernel-order.ts';
@@ -23,11 +20,11 @@ import { describeNodesWithoutThreshold } from './views/ratio-screen.ts';
 import { nearLimitLines } from './views/signal-cells.ts';
 import { placeFormats } from './views/signal-pods.ts';
 
-/** In these formats, the released fields are about memory, and so is the order of the pods. */
+/** In these formats, the fields are about memory, and so is the order of the pods. */
 const dataOutputs: readonly string[] = ['json', 'yaml', 'csv'];
 
-/** Prints each pod's place in the order for memory. Without `--signal`, tables show its place for its nearest danger instead. */
-export function printStableFormats(
+/** Prints each pod's place in the order for memory. Without `--signal`, the table shows its place for its nearest danger instead. */
+export function printEachPod(
   pods: ChosenPods,
   { given, peaks }: PodsQuestion,
   context: CommandContext,
@@ -36,15 +33,14 @@ export function printStableFormats(
     context.note(
       'peaks are omitted because the history is unknown (it needs --prometheus.url or --prometheus.service)',
     );
-  const output = outputOf(given);
+  const { output } = given;
   const showsDanger = given.signal === undefined && !dataOutputs.includes(output);
   const sorted = (showsDanger ? sortByDanger : sortPods)(pods.evictable, given.sortBy);
-  print(context.terminal, output, memoryFormats(sorted, pods, showsDanger), !given.headers);
+  print(context.terminal, output, memoryFormats(sorted, pods, showsDanger), given);
 
   if (sorted.length === 0) noteEmptyList(pods, given, context);
-  else if (output === 'table' && given.headers) context.note('-o wide adds the ratio, QoS class and group');
-  // These tables have no legend, so a note says if their ranks don't apply because a node has no memory threshold.
-  const idleRanks = ['table', 'wide'].includes(output) && describeNodesWithoutThreshold(pods.nodes);
+  // The wide table has no legend, so a note says if its ranks don't apply because a node has no memory threshold.
+  const idleRanks = output === 'wide' && describeNodesWithoutThreshold(pods.nodes);
   if (idleRanks) context.note(idleRanks);
   if (given.signal === undefined) noteWorseSignals(pods, showsDanger, context);
   noteNamespace(pods.loaded.snapshot, given, context);
@@ -62,7 +58,7 @@ export function printBySignal(
   for (const gap of signalGaps(nodes, signalOn)) context.note(gap);
   const rows = nodes.flatMap((node) => evictableRows(node, signalOn(node), pods.isChosen));
   const formats = placeFormats(sortPlaceRows(rows, given.sortBy), pods.storageLimits);
-  print(context.terminal, outputOf(given), formats, !given.headers);
+  print(context.terminal, outputOf(given), formats, given);
 
   if (pods.evictable.length === 0) noteEmptyList(pods, given, context);
   noteNamespace(pods.loaded.snapshot, given, context);

@@ -228,7 +228,7 @@ spec:
             severity: warning
           annotations:
             summary: evictrank has no new data, or no ratios.
-            description: Ratio alerts and others{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} may be missing or stale. The link shows why, and so does `kubectl evictrank check --prometheus.service=auto`.
+            description: Ratio alerts and others{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} may be missing or stale. The link shows why, and so does `evictrank check` with the service's `--prometheus.url`.
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankStale
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankNodesNotRanked
@@ -239,7 +239,7 @@ spec:
             severity: warning
           annotations:
             summary: Some nodes are not ranked.
-            description: Pod usage is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }}{{ range $i, $_ := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} {{ .Labels.node }}{{ end }}. Their kubelets may not be scraped. Run `kubectl evictrank check --prometheus.service=auto`.
+            description: Pod usage is unknown on {{ $value }} node{{ if gt $value 1.0 }}s{{ end }}{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }}{{ range $i, $_ := printf `topk(5, max by (cluster, node) (evictrank_node_complete{cluster=%q}) < 1)` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} {{ .Labels.node }}{{ end }}. Their kubelets may not be scraped. Run `evictrank check` with the service's `--prometheus.url`.
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankNodesNotRanked
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankInputsDisagree
@@ -250,7 +250,7 @@ spec:
             severity: warning
           annotations:
             summary: The inputs of evictrank contradict each other.
-            description: Exporters{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} disagree about pods, or clusters are mixed, so ranks are uncertain. Run `kubectl evictrank check --prometheus.service=auto`.
+            description: Exporters{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} disagree about pods, or clusters are mixed, so ranks are uncertain. Run `evictrank check` with the service's `--prometheus.url`.
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsDisagree
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankInputsIncomplete
@@ -264,7 +264,7 @@ spec:
             severity: info
           annotations:
             summary: evictrank lacks some data.
-            description: Metrics, settings, history or extras{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} are missing{{ range $i, $_ := printf `min by (extra) (evictrank_extra_success{cluster=%q} or evictrank_extra_success{cluster=""}) < 1` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} {{ .Labels.extra }}{{ end }}. Run `kubectl evictrank check --prometheus.service=auto`.
+            description: Metrics, settings, history or extras{{ with or $labels.cluster (and (query "1") $.ExternalLabels.cluster) }} of cluster {{ . }}{{ end }} are missing{{ range $i, $_ := printf `min by (extra) (evictrank_extra_success{cluster=%q} or evictrank_extra_success{cluster=""}) < 1` $labels.cluster | query }}{{ if $i }},{{ else }}:{{ end }} {{ .Labels.extra }}{{ end }}. Run `evictrank check` with the service's `--prometheus.url`.
             runbook_url: http://127.0.0.1:9896/runbook/EvictrankInputsIncomplete
             dashboard_url: http://127.0.0.1:9896/#/data
         - alert: EvictrankLabelsRenamed

@@ -10,7 +10,7 @@ import { inCluster, listOf } from './wording.ts';
 const withoutData = (vector: string): string =>
   `${vector} unless on (job, instance) ${metrics.clusterUp.name}`;
 
-const check = '`kubectl evictrank check --prometheus.service=auto`';
+const check = "`evictrank check` with the service's `--prometheus.url`";
 const findPod = '`kubectl get pods -A -l app.kubernetes.io/name=evictrank`';
 
 const fullPools = `printf \`min by (pool) (${select(metrics.poolSpareNodes.name, 'cluster=%q')}) < 1\` $labels.cluster | query`;

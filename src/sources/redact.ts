@@ -1,69 +1,43 @@
-import type { WorkloadException } from '../base/config/exception-settings.ts';
+/**
+ * `snapshot --redact` has two steps. Names become pseudonyms, and the file then gets only the texts that are listed as harmless.
+ * So a field that is forgotten here loses its text instead of revealing it.
+ */
 import { valueAt } from '../base/foundation/maps.ts';
 import { minorVersion } from '../base/kubelet/kubelet-version.ts';
 import { statePrefix, type Taint } from '../base/kubernetes/scheduling-rules.ts';
 import type { ShortageCause } from '../rank/cluster/nodes/cluster.ts';
-import type { KeptAmounts, KeptScheduling } from '../rank/cluster/nodes/scheduling.ts';
+import type { KeptScheduling } from '../rank/cluster/nodes/scheduling.ts';
 import type { WorkloadRef } from '../rank/cluster/pods/pod.ts';
-import { inputCatalogue, inputIds } from '../rank/inputs/catalogue/catalogue.ts';
 import { countPods } from '../rank/ranking/rank-node.ts';
 import { withSignalRows } from '../rank/ranking/signal-rows.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
+import { serializeSnapshot } from './snapshot-file/file.ts';
+import { builtInKinds, harmlessOnly, type NameKind } from './snapshot-file/harmless.ts';
 
-type NameKind =
-  'cluster' | 'namespace' | 'node' | 'pod' | 'uid' | 'workload' | 'kind' | 'class' | 'taint' | 'limit';
+/** Returns the text of a snapshot file that can be shared. Its ranks don't change. */
+export function serializeRedacted(snapshot: Snapshot, writtenBy: string): string {
+  return serializeSnapshot(withPseudonyms(snapshot), writtenBy, harmlessOnly);
+}
 
-const redacted = '[redacted]';
-
-/** Built-in kinds; custom ones may reveal names. */
-const publicKinds = new Set([
-  'Pod',
-  'Node',
-  'Deployment',
-  'ReplicaSet',
-  'ReplicationController',
-  'StatefulSet',
-  'DaemonSet',
-  'Job',
-  'CronJob',
-]);
-
-/** These texts come from evictrank itself, so they reveal nothing about a cluster. */
-const publicTexts: ReadonlySet<string> = new Set([
-  ...inputIds,
-  ...Object.values(inputCatalogue).flatMap(({ sources }) => sources.map(({ metric }) => metric)),
-]);
-
-/**
- * Replaces all names with pseudonyms such as `pod_7` and removes free text, so that the snapshot can be shared. Its
- * ranks don't change.
- */
-export function redactSnapshot(snapshot: Snapshot): Snapshot {
+/** Replaces names with pseudonyms such as `pod_7`, so that the parts of the snapshot still refer to each other. */
+function withPseudonyms(snapshot: Snapshot): Snapshot {
   const pseudonyms = new Map<NameKind, Map<string, string>>();
   const replaced = replaceNames(snapshot, (kind, name) => {
     const known = valueAt(pseudonyms, kind, () => new Map<string, string>());
-    // Kubernetes names have no underscores, so no real name looks like a pseudonym.
     return valueAt(known, name, () => `${kind}_${known.size + 1}`);
   });
   return {
     ...replaced,
-    inputs: snapshot.inputs.map((input) => ({
-      ...input,
-      id: publicOnly(input.id),
-      source: input.source && publicOnly(input.source),
-      error: input.error && redacted,
-    })),
-    problems: snapshot.problems.map(({ kind, subject }) => ({
+    problems: snapshot.problems.map(({ kind, subject, message, remedy }) => ({
       kind,
-      subject: pseudonyms.get('node')?.get(subject) ?? publicOnly(subject),
-      // The message and the remedy may quote a URL, a file or a response.
-      message: redacted,
-      remedy: redacted,
+      subject: pseudonyms.get('node')?.get(subject) ?? subject,
+      message,
+      remedy,
     })),
   };
 }
 
-/** New name fields of the snapshot must be added here. A test finds missing ones. */
+/** A name that is missing here is written as `[redacted]`. */
 function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string) => string): Snapshot {
   const known = (kind: NameKind, name: string | undefined) => name && replace(kind, name);
   const placeOf = ({ cluster, namespace }: { cluster: string | undefined; namespace: string }) => ({
@@ -78,20 +52,13 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
   });
   /** If the workload is the pod itself, or the node of a static pod, it gets the same pseudonym. */
   const workloadOf = ({ kind, name }: WorkloadRef): WorkloadRef => ({
-    kind: publicKinds.has(kind) ? kind : replace('kind', kind),
+    kind: builtInKinds.includes(kind) ? kind : replace('kind', kind),
     name: replace(kind === 'Pod' ? 'pod' : kind === 'Node' ? 'node' : 'workload', name),
   });
-  const causeOf = ({ pod, usedBytes }: ShortageCause): ShortageCause => ({
+  const causeOf = ({ pod, usedBytes, sentence }: ShortageCause): ShortageCause => ({
     pod: pod && { namespace: replace('namespace', pod.namespace), name: replace('pod', pod.name) },
     usedBytes,
-    sentence: redacted,
-  });
-  /** Its bounds have been applied to the workload, so its pattern is not needed again. */
-  const exceptionOf = (exception: WorkloadException): WorkloadException => ({
-    ...exception,
-    workload: redacted,
-    cluster: known('cluster', exception.cluster),
-    reason: redacted,
+    sentence,
   });
   return {
     ...snapshot,
@@ -108,10 +75,13 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
           node: replace('node', pod.node),
           priorityClass: known('class', pod.priorityClass),
           workload: workloadOf(pod.workload),
-          ...(pod.diskAndPids?.limits && {
+          ...(pod.diskAndPids && {
             diskAndPids: {
               ...pod.diskAndPids,
-              limits: pod.diskAndPids.limits.map((limit) => ({ ...limit, name: known('limit', limit.name) })),
+              limits: pod.diskAndPids.limits?.map((limit) => ({
+                ...limit,
+                name: known('limit', limit.name),
+              })),
               largestStore: store && { ...store, name: replace('limit', store.name) },
             },
           }),
@@ -121,7 +91,7 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
       const names = {
         cluster: known('cluster', node.cluster),
         name: replace('node', node.name),
-        ...(node.diskAndPids?.mounts && {
+        ...(node.diskAndPids && {
           diskAndPids: {
             ...node.diskAndPids,
             mounts: undefined,
@@ -171,7 +141,9 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
     workloads: snapshot.workloads.map((one) => ({
       ...one,
       workload: { ...placeOf(one.workload), ...workloadOf(one.workload) },
-      ...(one.exception && { exception: exceptionOf(one.exception) }),
+      ...(one.exception && {
+        exception: { ...one.exception, cluster: known('cluster', one.exception.cluster) },
+      }),
     })),
     priorities: snapshot.priorities.map((one) => ({
       ...one,
@@ -180,25 +152,13 @@ function replaceNames(snapshot: Snapshot, replace: (kind: NameKind, name: string
   };
 }
 
-const publicResources: ReadonlySet<string> = new Set(['cpu', 'memory', 'pods', 'ephemeral-storage']);
-
-/** Labels, rules and custom resources become unknown. With pseudonyms, no manifest would match them. */
+/** Labels and rules become unknown. With pseudonyms, no manifest would match them. */
 function publicScheduling({ allocatable, pods }: KeptScheduling): KeptScheduling {
-  const publicOf = (amounts: KeptAmounts | undefined): KeptAmounts | undefined =>
-    amounts && Object.fromEntries(Object.entries(amounts).filter(([name]) => publicResources.has(name)));
-  return {
-    allocatable: publicOf(allocatable),
-    pods: pods.map(({ requests }) => ({ requests: publicOf(requests) })),
-  };
+  return { allocatable, pods: pods.map(({ requests }) => ({ requests })) };
 }
 
 /** `v1.30` of `v1.30.1-acme`: enough to choose the rules, and without the name of the vendor. */
 function publicVersion(version: string): string {
   const minor = minorVersion(version);
-  return minor === undefined ? redacted : `v1.${minor}`;
-}
-
-/** Keeps the text if it is public, or a comma-separated list of public texts. Otherwise it is redacted. */
-function publicOnly(text: string): string {
-  return text.split(', ').every((part) => publicTexts.has(part)) ? text : redacted;
+  return minor === undefined ? version : `v1.${minor}`;
 }

@@ -21,6 +21,8 @@ const causes: ReadonlyMap<string, string> = new Map([
   ['ELOOP', 'its symbolic links form a loop'],
   ['ENAMETOOLONG', 'its name is too long'],
   ['ENOSPC', 'the disk is full'],
+  ['EFBIG', 'it exceeds the limit on file sizes'],
+  ['EBUSY', 'it is a mount point: mount its folder instead'],
   ['EROFS', 'the file system is read-only'],
   ['Z_BUF_ERROR', 'its gzip data was cut off'],
   ['Z_DATA_ERROR', 'its gzip data is damaged'],

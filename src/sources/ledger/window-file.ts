@@ -1,24 +1,12 @@
-import { randomUUID } from 'node:crypto';
-import {
-  type FileHandle,
-  mkdir,
-  open,
-  readdir,
-  readlink,
-  realpath,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { type FileHandle, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { ignoreMissing, regularPath, replaceFile } from '../../base/foundation/replace-file.ts';
 import type { Ledger } from '../../rank/ledger/ledger.ts';
 import {
   type ByteSource,
   decodeWindow,
   type ExpectedWindow,
   encodeWindow,
-  WindowFileError,
   type WindowOrigin,
 } from './window-format.ts';
 
@@ -52,17 +40,9 @@ export async function withWindowBytes<Result>(
 /** Replaces the file in one step. If that fails, the previous file is unchanged. */
 export async function writeWindowFile(file: string, ledger: Ledger, origin: WindowOrigin): Promise<void> {
   const path = await regularPath(file);
-  // Several commands may save one cache at the same time.
-  const temporary = origin.cache ? `${path}.${randomUUID()}.tmp` : `${path}.tmp`;
   await mkdir(dirname(path), { recursive: true });
-  // A process that was killed while saving leaves its temporary file behind.
-  await rm(temporary, { force: true });
-  try {
-    await writeFile(temporary, encodeWindow(ledger, origin), { flag: 'wx', mode: 0o600, flush: true });
-    await rename(temporary, path);
-  } finally {
-    await rm(temporary, { force: true });
-  }
+  // Several commands may save one cache at the same time.
+  await replaceFile(path, encodeWindow(ledger, origin), { mode: 0o600, isOnlyWriter: !origin.cache });
 }
 
 /** Renames a file that can't be used, so that the next save doesn't replace it. @returns its new path */
@@ -78,20 +58,6 @@ export async function setWindowFileAside(file: string, nowMs: number): Promise<s
   await rename(path, movedTo);
   for (const name of earlier.slice(setAsideFilesKept - 1)) await rm(join(folder, name), { force: true });
   return movedTo;
-}
-
-/** Follows links, and refuses folders, pipes and devices: a rename would replace them. */
-async function regularPath(file: string): Promise<string> {
-  const found = await stat(file).catch(ignoreMissing);
-  if (found?.isFile()) return realpath(file);
-  if (found !== undefined) throw new WindowFileError('it is not a regular file');
-  const target = await readlink(file).catch(ignoreMissing);
-  return target === undefined ? file : regularPath(resolve(await realpath(dirname(file)), target));
-}
-
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error;
-  return undefined;
 }
 
 function bytesOf(handle: FileHandle, sizeBytes: number): ByteSource {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { access, constants, stat, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { z } from 'zod';
@@ -7,11 +7,12 @@ import { EvictrankError } from '../../base/foundation/errors.ts';
 import { FileError, fileLimits } from '../../base/foundation/file-limits.ts';
 import { describeFileFailure, readText } from '../../base/foundation/files.ts';
 import { parseJsonDocuments } from '../../base/foundation/json-pieces.ts';
+import { ignoreMissing, replaceFile } from '../../base/foundation/replace-file.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { snapshotOfFormat1 } from './format-1.ts';
 import type { StoredSnapshot } from './format-4.ts';
 import { fromStored } from './from-stored.ts';
-import { storedJson } from './to-stored.ts';
+import { type FieldFilter, storedJson } from './to-stored.ts';
 
 const formatName = 'evictrank-snapshot';
 /** Increased whenever older versions would misread a file. They ignore added fields. */
@@ -93,19 +94,30 @@ function unknownForNull(value: unknown): unknown {
   return value;
 }
 
-/** Returns the text of a snapshot file. @param writtenBy the version of evictrank, which is stored only for people to read. */
-export function serializeSnapshot(snapshot: Snapshot, writtenBy: string): string {
-  const stored = storedJson(snapshot);
+/**
+ * Returns the text of a snapshot file.
+ * @param writtenBy the version of evictrank, which is stored only for people to read.
+ * @param filter gets each stored field, and returns the value to write.
+ */
+export function serializeSnapshot(snapshot: Snapshot, writtenBy: string, filter?: FieldFilter): string {
+  const stored = storedJson(snapshot, filter);
   const head = { format: formatName, version: formatVersion, writtenBy, digest: digestOf(stored) };
   // Serializing a large snapshot again would take seconds.
   return `${JSON.stringify(head).slice(0, -1)},"snapshot":${stored}}\n`;
 }
 
-/** Compressed if the name ends in .gz. @throws SnapshotFileError */
+const descriptorPath = /^\/(?:dev\/stdout$|(?:dev|proc\/self)\/fd\/)/;
+
+/** Compressed if the name ends in .gz. If it fails, an earlier file is unchanged. @throws SnapshotFileError */
 export async function writeSnapshotFile(file: string, text: string): Promise<void> {
   const bytes = file.endsWith('.gz') ? await promisify(gzip)(text) : Buffer.from(text);
   try {
-    await writeFile(file, bytes);
+    const earlier = await stat(file).catch(ignoreMissing);
+    // Pipes, devices and open descriptors can only be written in place.
+    if (earlier?.isFile() === false || descriptorPath.test(file)) return await writeFile(file, bytes);
+    // A rename would also replace a file that is write-protected.
+    if (earlier) await access(file, constants.W_OK);
+    await replaceFile(file, bytes, { mode: earlier && earlier.mode & 0o777 });
   } catch (error) {
     throw new SnapshotFileError(`${file}: cannot be written (${describeFileFailure(error)})`, {
       cause: error,

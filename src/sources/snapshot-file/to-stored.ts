@@ -22,10 +22,13 @@ import type {
  */
 const autoMargin = { requestMargin: 0.15, hasAutoMargin: true } as const;
 
-export function storedJson(snapshot: SavedSnapshot): string {
+export type FieldFilter = (field: string, value: unknown) => unknown;
+
+export function storedJson(snapshot: SavedSnapshot, filter?: FieldFilter): string {
   // Nodes are converted one at a time, so that no copy of all pods is held.
   const nodes = snapshot.nodes.map((node) => ({ toJSON: (): StoredRankedNode => storedRankedNode(node) }));
-  return JSON.stringify({ ...storedWithoutNodes(snapshot), nodes }, nullForUnknown);
+  const replacer: FieldFilter = filter ? (field, value) => filter(field, value) ?? null : nullForUnknown;
+  return JSON.stringify({ ...storedWithoutNodes(snapshot), nodes }, replacer);
 }
 
 function storedWithoutNodes(snapshot: SavedSnapshot): Omit<StoredSnapshot, 'nodes'> {

@@ -3,9 +3,9 @@ import { parseThresholdStatement } from '../../../src/base/kubelet/threshold.ts'
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
 import type { SignalRow } from '../../../src/rank/ranking/signal-row.ts';
 import { withLayout } from '../../../src/rank/ranking/signal-rows.ts';
-import { redactSnapshot } from '../../../src/sources/redact.ts';
 import { readSnapshotFile, serializeSnapshot } from '../../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../../show/cli/session.ts';
+import { redactedCopy } from '../../sources/redacted-copy.ts';
 import { nodeOf, podOf, settings, snapshotOf } from './sample-snapshot.ts';
 
 const session = startSession();
@@ -102,7 +102,7 @@ it('gets the same rows from a snapshot file, which holds each pod once', async (
 });
 
 it('has no real name in a row after redaction', () => {
-  const { nodes } = redactSnapshot({ ...snapshotOf([]), nodes: [ranked()] });
+  const { nodes } = redactedCopy({ ...snapshotOf([]), nodes: [ranked()] });
   expect(firstOf(nodes[0]?.signals['nodefs.available'])).toBe('pod_5');
   expect(JSON.stringify([nodes, ordersOf(nodes)])).not.toMatch(/cache|forker|logger|mailer|writer/);
 });

@@ -4,10 +4,10 @@ import { compareText } from '../../../src/base/foundation/text.ts';
 import { abstentions } from '../../../src/explain/sizing/recommendation.ts';
 import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
-import { written } from '../../../src/show/answers/schema.ts';
-import { redactSnapshot } from '../../../src/sources/redact.ts';
+import { serializeRedacted } from '../../../src/sources/redact.ts';
 import { serializeSnapshot } from '../../../src/sources/snapshot-file/file.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
+import { redactedCopy } from '../../sources/redacted-copy.ts';
 import { assertProperty } from '../../support/property.ts';
 
 /** A name with a marker that no text of evictrank contains, so that a leftover is found. */
@@ -85,9 +85,10 @@ const allowed = [
 test('no name and no text of the cluster is left, and only known texts remain', () => {
   assertProperty(
     fc.property(arbitrarySnapshot, (snapshot) => {
-      const redacted = redactSnapshot(snapshot);
-      expect(serializeSnapshot(redacted, '1.2.3')).not.toContain('Zq');
-      expect(textsOf(redacted).filter((text) => !allowed.some((form) => form.test(text)))).toEqual([]);
+      expect(serializeRedacted(snapshot, '1.2.3')).not.toContain('Zq');
+      expect(
+        textsOf(redactedCopy(snapshot)).filter((text) => !allowed.some((form) => form.test(text))),
+      ).toEqual([]);
     }),
   );
 });
@@ -110,9 +111,32 @@ test("replaces the names and texts in a silent node's last shortage and in a wor
   };
   const named = { ...snapshot, workloads: snapshot.workloads.map((one) => ({ ...one, exception })) };
   expect(serializeSnapshot(named, '1.2.3').match(/Zq-(?:web grew|sale)/g)).toHaveLength(2);
-  const redacted = redactSnapshot(named);
-  expect(serializeSnapshot(redacted, '1.2.3')).not.toContain('Zq');
-  expect(withoutTexts(redacted)).toEqual(withoutTexts(named));
+  expect(serializeRedacted(named, '1.2.3')).not.toContain('Zq');
+  expectSameNumbers(named);
+});
+
+test.each<[string, object]>([
+  ['a text', { image: 'Zq-image' }],
+  ['a list of texts', { conditions: ['Zq-condition', ['Zq-nested']] }],
+  ['a key', { byLabel: { 'Zq-label': 1 }, 'Zq-key': 2 }],
+  ['a text in a known field', { reason: 'Zq-reason', phase: 'Zq-phase', kind: 'Zq-kind' }],
+  ['a name that is a constant of another field', { name: 'kubelet' }],
+])('keeps nothing of a new field with %s', (_what, fields) => {
+  const near = { namespace: 'a', pod: 'b', container: 'c', anonymousBytes: 1, limitBytes: 2, ...fields };
+  const text = serializeRedacted(snapshotOf([nodeOf({ pods: [], nearMemoryLimits: [near] })]), '1.2.3');
+  const [stored] = JSON.parse(text).snapshot.nodes[0].node.nearMemoryLimits;
+  expect(stored).toMatchObject({ pod: 'pod_1', limitBytes: 2 });
+  expect(JSON.stringify(stored)).not.toMatch(/Zq|kubelet/);
+});
+
+test('gives the fastest pod of a disk without mounts its pseudonym', () => {
+  const fastestPod = { namespace: 'Zq-logs', name: 'Zq-writer', hourlyBytes: 5 };
+  const diskAndPids = { layout: 'single', observations: {}, fastestPod } as const;
+  const { nodes } = redactedCopy(snapshotOf([nodeOf({ pods: [], diskAndPids })]));
+  expect(nodes[0]?.node.diskAndPids).toMatchObject({
+    layout: 'single',
+    fastestPod: { namespace: 'namespace_1', name: 'pod_1', hourlyBytes: 5 },
+  });
 });
 
 test('the same name always has the same pseudonym, and other names have others', () => {
@@ -121,7 +145,7 @@ test('the same name always has the same pseudonym, and other names have others',
     podOf({ name: 'web', namespace: 'b', node: 'n1', workload: { kind: 'Node', name: 'n1' } }),
     podOf({ name: 'api', namespace: 'a', node: 'n1', workload: { kind: 'Deployment', name: 'web' } }),
   ];
-  const { nodes, workloads } = redactSnapshot(snapshotOf([nodeOf({ pods: twins })]));
+  const { nodes, workloads } = redactedCopy(snapshotOf([nodeOf({ pods: twins })]));
   expect(nodes[0]?.pods.map(({ pod }) => [pod.namespace, pod.name, pod.node, pod.workload])).toEqual([
     ['namespace_1', 'pod_1', 'node_1', { kind: 'Deployment', name: 'workload_1' }],
     ['namespace_1', 'pod_2', 'node_1', { kind: 'Pod', name: 'pod_2' }],
@@ -134,21 +158,17 @@ test('the same name always has the same pseudonym, and other names have others',
   ]);
 });
 
-test('numbers, ranks and their order stay the same, even after reading the file back', () => {
-  assertProperty(
-    fc.property(arbitrarySnapshot, (snapshot) => {
-      const redacted = redactSnapshot(snapshot);
-      expect(withoutTexts(redacted)).toEqual(withoutTexts(snapshot));
-      const text = serializeSnapshot(redacted, '1.2.3');
-      const nodes = redacted.nodes.map(({ signals, ...stored }) => stored);
-      // A workload without an exception is stored without the field. Only alerts read the excess and the family.
-      const workloads = redacted.workloads.map(({ exception, excess, family, ...rest }) =>
-        exception ? { ...rest, exception } : rest,
-      );
-      expect(JSON.parse(text).snapshot).toEqual(written({ ...redacted, nodes, workloads }));
-    }),
-  );
+test('numbers, ranks and their order stay the same', () => {
+  assertProperty(fc.property(arbitrarySnapshot, expectSameNumbers));
 });
+
+function expectSameNumbers(snapshot: Snapshot): void {
+  const [redacted, plain] = [serializeRedacted, serializeSnapshot].map((serialize) =>
+    // Only the redacted file stores each absent name as unknown.
+    withoutTexts(JSON.parse(serialize(snapshot, '1.2.3'), (_field, value) => value ?? undefined)),
+  );
+  expect(redacted).toEqual(plain);
+}
 
 /** The snapshot with every text replaced. */
 function withoutTexts(value: unknown): unknown {

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import packageFile from '../../../../package.json' with { type: 'json' };
 import { count } from '../../../base/foundation/words.ts';
 import { withScheduling } from '../../../rank/ranking/kept-scheduling.ts';
-import { redactSnapshot } from '../../../sources/redact.ts';
+import { serializeRedacted } from '../../../sources/redact.ts';
 import { readScheduling } from '../../../sources/review/scheduling.ts';
 import { serializeSnapshot, writeSnapshotFile } from '../../../sources/snapshot-file/file.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
@@ -36,8 +36,8 @@ export function define(command: Command, context: CommandContext): void {
       ...snapshot
     } = withScheduling(loaded.snapshot, scheduling);
     noteProblems({ snapshot, source }, context);
-    const written = given.redact === true ? redactSnapshot(snapshot) : snapshot;
-    const text = serializeSnapshot(written, packageFile.version);
+    const serialize = given.redact === true ? serializeRedacted : serializeSnapshot;
+    const text = serialize(snapshot, packageFile.version);
     if (file === '-') {
       context.terminal.write(text);
       return;

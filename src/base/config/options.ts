@@ -148,6 +148,13 @@ export const options = {
     schema: schema.listenAddress,
     help: 'Address to listen on. Use :9896 in a container.',
   }),
+  webExternalUrls: option({
+    flag: 'web.external-url',
+    value: 'URL',
+    schema: schema.externalUrls,
+    help: 'Address under which clients reach the service, such as that of a reverse proxy. On loopback without a login or TLS, the service refuses other host names, except localhost and IP addresses. Can be repeated.',
+    isList: true,
+  }),
   webConfigFile: textOption({
     flag: 'web.config.file',
     value: 'FILE',

@@ -87,6 +87,8 @@ export const httpUrl = urlWithoutPassword(
   '--prometheus.username and --prometheus.password-file',
 );
 
+export const externalUrls = z.array(urlWithoutPassword('https://evictrank.example.com', '--web.config.file'));
+
 export function optionalUrl(example: string, secretFlags: string): z.ZodType<string | undefined, string> {
   return optionalText.pipe(urlWithoutPassword(example, secretFlags).optional());
 }

@@ -46,9 +46,9 @@ export function createConnection(settings: PrometheusSettings, socketPath?: stri
   async function currentAgent(): Promise<HttpAgent> {
     if (base.protocol !== 'https:') return agent;
     const files = {
-      ca: await readOptional(settings.prometheusCaFile, 'CA file'),
-      cert: await readOptional(settings.prometheusCertFile, 'client certificate'),
-      key: await readOptional(settings.prometheusKeyFile, 'client key'),
+      ca: await readOptional(settings.prometheusCaFile, '--prometheus.ca-file'),
+      cert: await readOptional(settings.prometheusCertFile, '--prometheus.cert-file'),
+      key: await readOptional(settings.prometheusKeyFile, '--prometheus.key-file'),
     };
     if (!isDeepStrictEqual(files, usedFiles)) {
       // Queries that use the old certificate are interrupted and retried.
@@ -93,8 +93,8 @@ function identityOptions(name: string | undefined): ConnectionOptions {
 }
 
 async function readHeaders(settings: PrometheusSettings): Promise<Record<string, string>> {
-  const token = await readOptional(settings.prometheusBearerTokenFile, 'bearer token file');
-  const password = await readOptional(settings.prometheusPasswordFile, 'password file');
+  const token = await readOptional(settings.prometheusBearerTokenFile, '--prometheus.bearer-token-file');
+  const password = await readOptional(settings.prometheusPasswordFile, '--prometheus.password-file');
   return {
     ...headersWithTenant(settings),
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),

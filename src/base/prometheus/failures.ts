@@ -21,7 +21,7 @@ const remedies = {
     'check the log of the backend: part of its storage did not respond, and partial data would give wrong ranks',
   malformed: 'check that the URL is a Prometheus query API, not a login page or another service',
   invalid_value: 'find the exporter or rule that writes such values',
-  unreadable_file: 'check that the file exists, is not empty and can be read',
+  unreadable_file: 'give the path of a readable file, not its content',
 } as const;
 
 const nothingListens = 'nothing listens';

@@ -36,7 +36,7 @@ export async function proxyFor(
   const pair =
     file === undefined
       ? decode(`${proxy.username}:${proxy.password}`)
-      : await readCredential(file, 'proxy credentials file');
+      : await readCredential(file, '--prometheus.proxy-credentials-file');
   const [, username, password = ''] = /^([^:]+):(.*)$/.exec(pair) ?? [];
   if (username === undefined) {
     throw new QueryFailure('proxy_failed', 'the credentials of the proxy are not USER:PASSWORD');

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import {
   ConfigError,
@@ -147,9 +148,20 @@ export function repeatedSettings(given: SettingOptions): readonly string[] {
     const row = readingSettings.find(({ flag }) => flag === option.name());
     // A cache changes neither the source nor the answer.
     if (row?.flag === 'window.cache') return [];
-    const clean = row?.withoutSecret ?? (row?.value === 'URL' ? urlWithoutSecret : withoutPipe);
+    const clean = row?.withoutSecret ?? cleanersByValue[row?.value ?? ''] ?? withoutPipe;
     return [optionValue(given, option) ?? []].flat().map((text) => `${option.long}=${clean(text)}`);
   });
+}
+
+/** By the placeholder of a setting's value. */
+const cleanersByValue: Readonly<Record<string, (text: string) => string>> = {
+  URL: urlWithoutSecret,
+  FILE: (path) => withoutContent(withoutPipe(path)),
+};
+
+/** The path of a secret's file is only shown if it exists, because users may have given the secret itself. */
+function withoutContent(path: string, placeholder = 'FILE'): string {
+  return existsSync(path) ? path : placeholder;
 }
 
 /** Another command can't read a pipe again. Without the option, it would read the running cluster instead. */
@@ -163,7 +175,12 @@ function urlWithoutSecret(url: string): string {
 
 export function kubectlFlags(given: SourceOptions): readonly string[] {
   return kubectlOptions.flatMap((option) =>
-    [optionValue(given, option) ?? []].flat().map((value) => `${option.long}=${value}`),
+    [optionValue(given, option) ?? []]
+      .flat()
+      .map(
+        (value) =>
+          `${option.long}=${option.name() === 'kubeconfig' ? withoutContent(value, 'MISSING-FILE') : value}`,
+      ),
   );
 }
 
@@ -347,6 +364,6 @@ export function settingSources(given: SettingOptions, environment: Environment):
     return { flags, environment, fileText: readTextSync(file) };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new ConfigError([`the settings file ${file} ${error.problem}`]);
+    throw new ConfigError([`the settings file ${withoutContent(file, 'of --config.file')} ${error.problem}`]);
   }
 }

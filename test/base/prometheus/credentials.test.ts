@@ -42,8 +42,8 @@ test('sends extra headers unchanged, including colons', async () => {
 });
 
 test.each([
-  ['is missing', undefined, /bearer token file \/.* cannot be read \(no such file\)$/],
-  ['is empty', ' \n', /bearer token file \/.* is empty$/],
+  ['is missing', undefined, /the file of --prometheus.bearer-token-file cannot be read \(no such file\)$/],
+  ['is empty', ' \n', /the file of --prometheus.bearer-token-file is empty$/],
 ])('a token file that %s fails the query, and nothing is sent', async (_name, content, message) => {
   const server = await startWireServer(ok);
   const file = temporaryFile(content ?? '');

@@ -145,13 +145,13 @@ test('fails without a required client certificate', async () => {
   expect(server.requests).toHaveLength(0);
 });
 
-test('reports the name of a missing CA file', async () => {
+test('reports the option of a missing CA file', async () => {
   const server = await serve(loopback);
   const error = await failureOf(
     clientFor(server.url, { prometheusCaFile: '/missing/ca.crt' }).instant(QUERY),
   );
   expect(error.kind).toBe('unreadable_file');
-  expect(error.message).toContain('the CA file /missing/ca.crt cannot be read (no such file)');
+  expect(error.message).toContain('the file of --prometheus.ca-file cannot be read (no such file)');
 });
 
 test('logs once that verification is skipped', () => {

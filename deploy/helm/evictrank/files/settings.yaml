@@ -74,6 +74,7 @@
 - review.release
 - team-label
 - web.config.file
+- web.external-url
 - web.listen-address
 - web.max-connections
 - web.response-timeout

@@ -25,12 +25,15 @@ export async function logIn({ settings, exchange }: LoginContext): Promise<Crede
   const clientId = settings.prometheusAzureClientId ?? injected('AZURE_CLIENT_ID');
   const tenant = settings.prometheusAzureTenantId ?? injected('AZURE_TENANT_ID');
   const tokenFile = settings.prometheusAzureTokenFile ?? injected('AZURE_FEDERATED_TOKEN_FILE');
+  const tokenSetting = settings.prometheusAzureTokenFile
+    ? '--prometheus.azuread.workload-identity.token-file-path'
+    : 'AZURE_FEDERATED_TOKEN_FILE';
   const { origin, host } = new URL(process.env.AZURE_AUTHORITY_HOST || cloud.login);
   const authority = `${origin}/${encodeURIComponent(tenant)}`;
   const application = new ConfidentialClientApplication({
     auth: {
       clientId,
-      clientAssertion: await readCredential(tokenFile, 'workload identity token'),
+      clientAssertion: await readCredential(tokenFile, tokenSetting),
       authority,
       // `knownAuthorities` and `authorityMetadata` keep the library from querying the public cloud, which other clouds may not
       // reach.

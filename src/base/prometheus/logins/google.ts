@@ -11,7 +11,10 @@ interface Sender extends Pick<AuthClient, 'transporter'> {
 
 /** Application Default Credentials: a file, the login of gcloud, or the metadata server of GKE. */
 export async function logIn({ settings, exchange }: LoginContext): Promise<Credential> {
-  const file = await readOptional(settings.prometheusGoogleCredentialsFile, 'Google credentials file');
+  const file = await readOptional(
+    settings.prometheusGoogleCredentialsFile,
+    '--prometheus.google-iam.credentials-file',
+  );
   const client = await new GoogleAuth({
     scopes: ['https://www.googleapis.com/auth/monitoring.read'],
     // The project is in the URL. Without one here, the library would run gcloud and call an API to find it.

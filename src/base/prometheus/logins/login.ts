@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { loginNames, usesLogin } from '../../config/login-settings.ts';
 import { describeError } from '../../foundation/errors.ts';
 import type { Logger } from '../../foundation/logger.ts';
@@ -18,6 +19,13 @@ export interface Login {
 
 const networkRemedy =
   'check that the login service can be reached: DNS, network policies, --prometheus.proxy-url, and NODE_EXTRA_CA_CERTS for a private CA';
+
+/** The libraries read these files, and quote a path that doesn't exist. It may be the secret itself. */
+const fileVariables = [
+  'GOOGLE_APPLICATION_CREDENTIALS',
+  'AWS_WEB_IDENTITY_TOKEN_FILE',
+  'AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE',
+];
 
 /** Undefined if the settings have no login that renews itself. */
 export function createLogin(settings: PrometheusSettings, logger: Logger): Login | undefined {
@@ -59,7 +67,9 @@ async function logInOnce(
   abort: AbortController,
 ): Promise<Credential> {
   const { logIn } = await method.load();
-  const secrets: string[] = [];
+  const secrets = fileVariables
+    .flatMap((name) => process.env[name] || [])
+    .filter((path) => !existsSync(path));
   const hide = (secret: string): void => void secrets.push(secret);
   const send = createExchange(settings, abort.signal, hide);
   // A network error ends the login: the libraries would retry for seconds, or replace it with a vague one.

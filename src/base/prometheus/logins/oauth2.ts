@@ -15,7 +15,10 @@ interface TokenAnswer {
 export async function logIn({ settings, exchange, hide }: LoginContext): Promise<Credential> {
   const { prometheusOauth2ClientId: id = '', prometheusOauth2Scopes: scopes } = settings;
   const url = new URL(settings.prometheusOauth2TokenUrl ?? '');
-  const secret = await readCredential(settings.prometheusOauth2ClientSecretFile ?? '', 'client secret file');
+  const secret = await readCredential(
+    settings.prometheusOauth2ClientSecretFile ?? '',
+    '--prometheus.oauth2.client-secret-file',
+  );
   hide(secret);
   const grant = {
     grant_type: 'client_credentials',

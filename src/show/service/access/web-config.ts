@@ -90,7 +90,8 @@ export async function readWebConfig(path: string): Promise<WebConfig> {
     try {
       return Buffer.from(await readText(resolve(dirname(path), named)));
     } catch (error) {
-      problems.push(`${what} (${named}) ${(error as FileError).problem}`);
+      // The name is left out, because it may be the secret itself.
+      problems.push(`${what} ${(error as FileError).problem}`);
       return undefined;
     }
   };
@@ -98,8 +99,10 @@ export async function readWebConfig(path: string): Promise<WebConfig> {
     if (problems.length > 0) throw new ConfigError(problems.map((problem) => `${path}: ${problem}`));
   };
 
-  const text = await read('it', resolve(path));
-  const { content, problem } = parseSecretYaml(text?.toString('utf8') ?? '');
+  const text = await readText(resolve(path)).catch((error: FileError) => {
+    throw new ConfigError([`the file of --web.config.file ${error.problem}`]);
+  });
+  const { content, problem } = parseSecretYaml(text);
   if (problem !== undefined) problems.push(`it ${problem}`);
   failIfWrong();
   // An empty file means no TLS and no login, as in the exporters.
@@ -119,8 +122,8 @@ export async function readWebConfig(path: string): Promise<WebConfig> {
   };
   if (tls?.cert !== undefined && tls.key !== undefined) problems.push(...certificateProblems(tls));
   const bearerTokens: string[] = [];
-  for (const named of bearer_token_files) {
-    const token = (await read('a bearer token file', named))?.toString('utf8').trim();
+  for (const [i, named] of bearer_token_files.entries()) {
+    const token = (await read(`entry ${i + 1} of bearer_token_files`, named))?.toString('utf8').trim();
     if (token !== undefined) bearerTokens.push(token);
     if (token !== undefined && !(token.length >= shortestToken && /^[\x21-\x7e]+$/.test(token))) {
       problems.push(

@@ -33,6 +33,7 @@ export interface ApiOptions extends Partial<ListenSettings> {
   readonly past?: PastReader;
   readonly state?: Partial<RefreshState>;
   readonly access?: () => WebConfig;
+  readonly hostNames?: readonly string[] | undefined;
   readonly packed?: () => PackedText | undefined;
   readonly logger?: Logger;
 }
@@ -71,6 +72,7 @@ export async function startApi(snapshot: Snapshot | undefined, options: ApiOptio
     packed,
     service: createServiceMetrics({ version: '1.2.3' }),
     access,
+    hostNames: options.hostNames,
     comparePassword: compare,
   });
   const server = await listen(app, { host: '127.0.0.1', port: 0, ...options });

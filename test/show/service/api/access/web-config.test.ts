@@ -72,7 +72,7 @@ describe('the web configuration', () => {
     ['tls_server_config: { cert_file: tls.crt, key_file: other.key }', 'MISMATCH'],
     [
       'tls_server_config: { cert_file: no.crt, key_file: tls.key }',
-      'cert_file (no.crt) cannot be read (no such file)',
+      'cert_file cannot be read (no such file)',
     ],
     ['tls_server_config: { cert_file: token, key_file: tls.key }', 'not a certificate with its key'],
     [`${verified}, client_ca_file: token }`, 'client_ca_file holds no certificate'],
@@ -87,7 +87,7 @@ describe('the web configuration', () => {
     [`basic_auth_users: { alice: "${hash.slice(0, -1)}" }`, 'must be a bcrypt hash'],
     [`basic_auth_users: { "a:b": "${hash}" }`, 'or contain a colon'],
     [`basic_auth_users:\n  alice: ${hash}\n  alice: ${hash}\n`, 'it is not valid YAML'],
-    ['bearer_token_files: [gone]', 'a bearer token file (gone) cannot be read (no such file)'],
+    ['bearer_token_files: [gone]', 'entry 1 of bearer_token_files cannot be read (no such file)'],
   ])('rejects %j: %s', async (text, message) => {
     expect(await problemsOf(text)).toContain(message);
   });
@@ -102,13 +102,13 @@ describe('the web configuration', () => {
       'tls_server_config: { cert_file: tls.crt, key_file: other.key }\n' +
         `basic_auth_users: { alice: "${hash}" }\nbearer_token_files: [short-token, long-text, gone]\n`,
     );
-    for (const part of ['MISMATCH', 'short-token', 'long-text', 'gone']) expect(problems).toContain(part);
-    for (const secret of ['two words', hash, 'PRIVATE']) expect(problems).not.toContain(secret);
+    for (const part of ['MISMATCH', 'short-token', 'long-text', 'entry 3']) expect(problems).toContain(part);
+    for (const secret of ['two words', 'gone', hash, 'PRIVATE']) expect(problems).not.toContain(secret);
   });
 
-  it('names a missing file', async () => {
+  it('names the option of a missing file', async () => {
     await expect(readWebConfig('/no/such/web.yaml')).rejects.toThrow(
-      'it (/no/such/web.yaml) cannot be read (no such file)',
+      'the file of --web.config.file cannot be read (no such file)',
     );
   });
 });

@@ -1,5 +1,8 @@
+import { familyNameOf } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
-import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../rank/ranking/workload-index.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { summaryOfPod } from '../advice/remedies/covering-request.ts';
@@ -22,6 +25,20 @@ export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
   const summary =
     summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ??
     workloadsNamedLike(workload.name, snapshot).find(isOwn) ??
-    snapshot.scaledToZero?.find((idle) => isOfOwner(idle) && idle.workload.name === workload.name);
+    snapshot.scaledToZero?.find((idle) => isOfOwner(idle) && idle.workload.name === workload.name) ??
+    familyOfRun({ cluster, namespace, ...workload }, snapshot);
   return { summary, margin: snapshot.requestMargin };
+}
+
+/** A run that has ended has no summary of its own. Its name doesn't show its size, so a family with several sizes gives none. */
+function familyOfRun(run: WorkloadKey, snapshot: Snapshot): WorkloadSummary | undefined {
+  const name = familyNameOf(run);
+  const [only, ...others] = allWorkloads(snapshot).filter(
+    ({ workload: { cluster, namespace, kind, name: other } }) =>
+      cluster === run.cluster &&
+      namespace === run.namespace &&
+      ownerNameOf(other) === name &&
+      workloadMatcher(`${namespace}/${kind}/${name}`)({ namespace, workload: run }),
+  );
+  return others.length === 0 ? only : undefined;
 }

@@ -4,7 +4,7 @@ import type { WorkloadException } from '../../base/config/exception-settings.ts'
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
-import { readWorkloadName, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
 import { roundUp } from './memory-amount.ts';
@@ -18,7 +18,7 @@ export function exceptionLookup(all: readonly WorkloadException[] = []): Excepti
   const entries = all.map((exception, place) => ({
     exception,
     place,
-    matches: workloadMatcher(exception.workload),
+    matches: ownerMatcher(exception.workload),
   }));
   const byName = groupBy(entries, ({ exception }) => readWorkloadName(exception.workload.toLowerCase()).name);
   return (workload) => {

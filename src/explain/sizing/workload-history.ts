@@ -6,6 +6,7 @@
  */
 
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import { lastingKinds } from '../../rank/cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
@@ -78,8 +79,9 @@ export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<H
     ofWorkload: (workload, running) => historyOf(workload, running, reading),
     owners: index.owners,
     lastingOwners: () => (stillExists ? index.owners().filter(stillExists) : []),
-    families: () => index.families.map(({ key }) => key),
-    familyOf: (workload) => index.familyOf(workload)?.key,
+    // A CronJob stays what it is, also if runs without a known owner have joined it.
+    families: () => index.families.map(({ key }) => key).filter(({ kind }) => !lastingKinds.has(kind)),
+    familyOf: (workload) => (lastingKinds.has(workload.kind) ? undefined : index.familyOf(workload)?.key),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { sentences } from '../../base/foundation/words.ts';
-import { kindMatcher, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import { kindMatcher, ownerMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import { clusterFindings, type Finding, findAll } from './findings.ts';
@@ -75,7 +75,7 @@ export function chooseWorkloads(
     wanted.length === 0 || wanted.some((one) => values.includes(one));
   const kinds = choice.kinds.map(kindMatcher);
   const { workloads: names = [], teams = [], teamOf } = choice;
-  const named = names.map(workloadMatcher);
+  const named = names.map(ownerMatcher);
   const isNamed = (workload: WorkloadKey): boolean =>
     named.some((matches) => matches({ namespace: workload.namespace, workload }));
   const chosen = review.workloads.filter(

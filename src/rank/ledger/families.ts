@@ -6,6 +6,9 @@
  * generated name and be short-lived, and one must have ended before another began. Sizes that alternate are separate families.
  * The larger ones have their request as a role, such as `task:8gi`.
  *
+ * An owner of Jobs, such as KEDA's ScaledJob, is the family of the Jobs that have its name but no known owner. If its Jobs recur,
+ * it is a family even without those, and so it stays between its runs. Only a CronJob has a series that shows whether it exists.
+ *
  * A family takes its team from its last runs. The review lists its current runs, or the family while it has none.
  */
 
@@ -13,13 +16,23 @@ import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { looksGenerated } from '../cluster/names/generated-name.ts';
-import { withRole } from '../cluster/names/role.ts';
+import { lastingKinds, withRole } from '../cluster/names/role.ts';
 import type { WorkloadKey } from '../cluster/pods/pod.ts';
 import { possibleFamilyOf } from '../cluster/workloads/run-family.ts';
 import { workloadKeyText } from '../cluster/workloads/workload.ts';
-import { createRowPool, type HourRow, highest, listHours, peakAt, type RowPool, raise } from './hour-rows.ts';
+import { oneTemplateKinds } from '../inputs/workloads/owner-kinds.ts';
+import {
+  createRowPool,
+  type HourRow,
+  higherHours,
+  highest,
+  listHours,
+  peakAt,
+  type RowPool,
+  raise,
+} from './hour-rows.ts';
 import type { Template } from './ledger.ts';
-import { noteLastNode } from './ledger.ts';
+import { minAgeHours, noteLastNode } from './ledger.ts';
 import { requestOfSpec } from './pod-peaks.ts';
 import { type SizedRun, sizesOfRuns } from './run-sizes.ts';
 
@@ -30,7 +43,10 @@ interface OwnerTemplates {
 
 interface Family {
   readonly key: WorkloadKey;
-  /** The runs are merged into one template for each set of amounts, because thousands would be too slow to size. */
+  /**
+   * The runs are merged into one template for each set of amounts, because thousands would be too slow to size. If the key is a
+   * real owner, its own templates are not among them.
+   */
   readonly templates: readonly MergedTemplate[];
 }
 
@@ -70,6 +86,21 @@ function hasRecurred(runs: readonly Run[]): boolean {
   return runs.some(({ firstHour }) => firstHour > firstEnd);
 }
 
+/** The pods of any other creator have a stem, or no controller. */
+function ownsJobs({ owner: { kind }, templates }: OwnerTemplates): boolean {
+  if (kind === 'Pod' || oneTemplateKinds.has(kind)) return false;
+  return templates.some(
+    ({ spec }) => spec.creator.kind === kind && spec.stem === undefined && !spec.isSummary,
+  );
+}
+
+/** Whether there was an hour in which all of an owner's pods had started later than its first one. */
+function hasStartedAgain({ templates }: OwnerTemplates): boolean {
+  const hours = { first: startOf(templates), last: endOf(templates) };
+  const ages = templates.map(({ columns }) => listHours(columns.get('age'), hours)).reduce(higherHours);
+  return ages.some((age, sinceFirst) => age < Math.min(minAgeHours, sinceFirst));
+}
+
 export interface Families {
   readonly families: readonly Family[];
   /** Returns the family of a run. For a family, it returns that family. */
@@ -86,6 +117,20 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
   const rows = createRowPool(hoursKept);
   const byMember = new Map<string, Family>();
   const withOneSize = new Map<string, Family>();
+  const mergeRuns = (runs: readonly OwnerTemplates[]): MergedTemplate[] => {
+    const templates = runs.flatMap((run) => run.templates);
+    return [...groupBy(templates, amountsText).values()].map((parts) => merge(parts, rows));
+  };
+  const jobOwners = [...owners.values()].filter(ownsJobs);
+  for (const { owner } of jobOwners) {
+    const text = workloadKeyText({ ...owner, kind: 'Job' });
+    const runs = candidates.get(text)?.members;
+    if (runs === undefined) continue;
+    candidates.delete(text);
+    const family = { key: owner, templates: mergeRuns(runs) };
+    for (const one of [owner, ...runs.map((run) => run.owner)]) byMember.set(workloadKeyText(one), family);
+    withOneSize.set(text, family);
+  }
   for (const [text, { key, members }] of candidates) {
     const runs = members.filter(({ templates }) => endOf(templates) - startOf(templates) < longestRunHours);
     const generated = members.filter(({ owner }) => looksGenerated(owner.name));
@@ -96,18 +141,15 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
     for (const [i, size] of sizes.filter((one) => hasRecurred(one.runs)).entries()) {
       const name =
         i === 0 ? key.name : withRole(key.name, formatQuantity(quantityOfBytes(size.requestBytes)));
-      const alike = groupBy(
-        size.runs.flatMap(({ templates }) => templates),
-        amountsText,
-      );
-      const family = {
-        key: { ...key, name },
-        templates: [...alike.values()].map((parts) => merge(parts, rows)),
-      };
+      const family = { key: { ...key, name }, templates: mergeRuns(size.runs) };
       byMember.set(workloadKeyText(family.key), family);
       for (const { owner } of size.runs) byMember.set(workloadKeyText(owner), family);
       if (sizes.length === 1) withOneSize.set(text, family);
     }
+  }
+  for (const one of jobOwners) {
+    if (!lastingKinds.has(one.owner.kind) && hasStartedAgain(one))
+      valueAt(byMember, workloadKeyText(one.owner), () => ({ key: one.owner, templates: [] }));
   }
   return {
     families: [...new Set(byMember.values())],

@@ -2,7 +2,7 @@
 
 import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
-import { rolesOfSiblings } from '../cluster/names/role.ts';
+import { lastingKinds, rolesOfSiblings } from '../cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
 import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { type Families, findFamilies } from './families.ts';
@@ -19,7 +19,7 @@ export interface WorkloadTemplates {
 }
 
 export interface WorkloadIndex extends Families {
-  /** The top controllers of all templates. */
+  /** The top controllers of all templates. Runs that have joined an owner of their name are left out, unless it is a family. */
   owners(): WorkloadKey[];
   templatesOf(workload: WorkloadKey, running: readonly Pod[]): WorkloadTemplates;
 }
@@ -42,8 +42,10 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
   }
   const ownedBy = (key: string): Template[] => byOwner.get(key)?.templates ?? [];
   const { families, familyOf } = findFamilies(byOwner, ledger.rows.hoursKept);
+  const isJoined = (owner: WorkloadKey): boolean =>
+    owner.kind === 'Job' && lastingKinds.has(familyOf(owner)?.key.kind ?? '');
   return {
-    owners: () => [...byOwner.values()].map(({ owner }) => owner),
+    owners: () => [...byOwner.values()].map(({ owner }) => owner).filter((owner) => !isJoined(owner)),
     families,
     familyOf,
     templatesOf(workload, running) {
@@ -56,6 +58,7 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
         ...current.map((one) => workloadKeyText(ownerOf(one))),
       ]);
       const family = families.length > 0 ? familyOf(current[0] ? ownerOf(current[0]) : workload) : undefined;
+      if (family !== undefined) keys.add(workloadKeyText(family.key));
       const owned = [...keys].flatMap(ownedBy).concat(family?.templates ?? []);
       const all = withoutOtherRoles(owned, current, window);
       return { all, current: current.length > 0 ? current : lastOf(all), lives };

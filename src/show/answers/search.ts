@@ -1,7 +1,8 @@
 /** Finds nodes, workloads and pods by a part of their name. */
 import { z } from 'zod';
 import { searchMatcher } from '../../rank/cluster/names/workload-name.ts';
-import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
+import { isRunOfFamily } from '../../rank/ranking/workload-size.ts';
 import { answerSchemas, cluster, clusterField, type Unwritten } from './schema.ts';
 
 const maxMatchesPerType = 5;
@@ -29,11 +30,8 @@ interface Named {
   readonly name: string;
 }
 
-export function matchListOf(
-  { nodes, workloads }: Snapshot,
-  text: string,
-  inCluster?: string,
-): Unwritten<MatchList> {
+export function matchListOf(snapshot: Snapshot, text: string, inCluster?: string): Unwritten<MatchList> {
+  const { nodes } = snapshot;
   const part = text.trim().toLowerCase();
   const isSearched = searchMatcher(text);
   // Names that start with the text come first, the shortest first, so that an exact match is never cut off.
@@ -47,10 +45,11 @@ export function matchListOf(
       .slice(0, maxMatchesPerType)
       .map((one) => ({ type, ...clusterField(one.cluster), namespace: one.namespace, name: one.name }));
   const foundNodes = nodes.map(({ node }) => node).filter(({ name }) => name.toLowerCase().includes(part));
-  // Bare and static pods are found as pods.
-  const foundWorkloads = workloads
+  // Bare and static pods are found as pods, and a family in place of its runs.
+  const foundWorkloads = allWorkloads(snapshot)
+    .filter((one) => (one.family ? !isRunOfFamily(one) : !['Pod', 'Node'].includes(one.workload.kind)))
     .map(({ workload }) => workload)
-    .filter((workload) => !['Pod', 'Node'].includes(workload.kind) && isSearched({ ...workload, workload }));
+    .filter((workload) => isSearched({ ...workload, workload }));
   const foundPods = nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod).filter(isSearched));
   return {
     matches: [

@@ -4,7 +4,9 @@ import { PrometheusError } from '../../base/prometheus/failures.ts';
 import type { KillSizing } from '../../explain/advice/remedies/kill-fix.ts';
 import { sizingOfKill } from '../../explain/incidents/kill-sizing.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import { lastingKinds } from '../../rank/cluster/names/role.ts';
 import { podOrWorkloadMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
+import { namePrefixOf } from '../../rank/cluster/workloads/run-family.ts';
 import { type FoundEvictions, listEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findNamedEnd, type NamedEnd } from '../../sources/incidents/named-end.ts';
 import type { ExplainedEviction } from '../../sources/incidents/past-eviction.ts';
@@ -81,9 +83,10 @@ export async function explainEnd(
 async function readSizing(end: PodEnd, source: SourceWithPast, context: CommandContext): Promise<KillSizing> {
   if (source.kind !== 'prometheus') return {};
   const isAbout = podOrWorkloadMatcher(`${end.namespace}/${end.workload?.name ?? end.name}`);
-  // A CronJob usually has no pod now that could lead to its history.
-  const subject = end.workload?.kind === 'CronJob' && {
-    subject: { namespaces: [end.namespace], podPrefix: end.workload.name },
+  // A job usually has no pod now that could lead to its history.
+  const { namespace, name, workload = { kind: 'Pod', name } } = end;
+  const subject = (workload.kind === 'CronJob' || !lastingKinds.has(workload.kind)) && {
+    subject: { prefixes: [{ namespace, prefix: namePrefixOf({ name, workload }) }] },
   };
   try {
     const needs = { needsWindow: true, isAbout, ...subject };

@@ -2,7 +2,7 @@
 
 import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
-import { readWorkloadName, workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { pageCacheWithLimits } from '../../sources/extras/page-cache.ts';
 import { scaledToZeroPlan } from '../../sources/extras/plan.ts';
 import { timeOver } from '../../sources/extras/time-over.ts';
@@ -43,7 +43,7 @@ export async function explainScaledToZero(
       : await loadOwnPrometheus(source, context, needs);
   if (reading === undefined) return false;
   const { snapshot, history } = reading.loaded;
-  const isNamed = workloadMatcher(name);
+  const isNamed = ownerMatcher(name);
   const found = snapshot.scaledToZero?.filter(({ workload }) => isNamed({ namespace, workload })) ?? [];
   if (found.length === 0) return false;
   // The workload may have a pod that the snapshot lacks: a Pending pod has no node, and a new pod has no stats yet.

@@ -3,7 +3,9 @@ import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
+import { workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { listWorkloadEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findKills } from '../../sources/incidents/kill-list.ts';
 import type { CommandContext } from './command-context.ts';
@@ -58,25 +60,29 @@ function withNewerKills(scraped: readonly Kill[], reported: readonly Kill[]): re
 
 const isScrapedKill = (kill: Kill): kill is ScrapedKill => kill.isScraped === true;
 
+/** The name that finds the ends of all pods of its workload, or of all runs of its family. */
+function sharedNameOf(pod: Pod, { snapshot }: LoadedSource['loaded']): string {
+  const key = ownerKeyText(pod);
+  const family = snapshot.workloads.find(({ workload }) => workloadKeyText(workload) === key)?.family;
+  const { kind, name } = family ?? pod.workload;
+  return `${pod.namespace}/${kind}/${ownerNameOf(name)}`;
+}
+
 /** The last kill of any pod of its workload, if the history has it. */
 export async function readWorkloadKill(
-  { cluster, namespace, workload }: Pod,
+  pod: Pod,
   { source, loaded }: LoadedSource,
   context: CommandContext,
 ): Promise<readonly PodEnd[]> {
   if (source.kind !== 'prometheus') return [];
   const nowMs = context.clock();
-  const name = `${workload.kind}/${ownerNameOf(workload.name)}`;
+  const { cluster, namespace } = pod;
+  const name = sharedNameOf(pod, loaded);
   const search = { namespace, name, sinceMs: nowMs - searchedMs, nowMs };
   const records = { isWanted: (end: PodEnd) => end.cluster === cluster, isOnlyLast: true };
   try {
     const { kills } = await withBackend(source, context, (backend) => findKills(backend, search, records));
-    const reported = (loaded.kills ?? []).filter(
-      (end) =>
-        end.namespace === namespace &&
-        end.workload?.kind === workload.kind &&
-        end.workload.name === ownerNameOf(workload.name),
-    );
+    const reported = (loaded.kills ?? []).filter(workloadMatcher(name));
     return reported.length === 0 ? kills : withNewerKills(kills, reported).slice(0, 1);
   } catch (error) {
     if (error instanceof PrometheusError) return [];
@@ -90,11 +96,9 @@ export async function readEvictions(
   { source, loaded }: LoadedSource,
   context: CommandContext,
 ): Promise<readonly PodEnd[] | undefined> {
-  const { cluster, namespace, workload } = pod;
-  const isOwn = (end: PodEnd): boolean =>
-    (end.cluster ?? cluster) === cluster &&
-    end.namespace === namespace &&
-    ownerNameOf(end.workload?.name ?? '') === ownerNameOf(workload.name);
+  const { cluster, namespace } = pod;
+  const isNamed = workloadMatcher(sharedNameOf(pod, loaded));
+  const isOwn = (end: PodEnd): boolean => (end.cluster ?? cluster) === cluster && isNamed(end);
   if (source.kind !== 'prometheus') return loaded.ends?.filter(isEviction).filter(isOwn);
   const nowMs = context.clock();
   try {

@@ -4,7 +4,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { formatDuration } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
-import { labelMatcher } from '../../base/prometheus/promql.ts';
+import { labelMatcher, oneOf } from '../../base/prometheus/promql.ts';
 import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
 import { lastingKinds } from '../../rank/cluster/names/role.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -12,9 +12,13 @@ import { controllerOf, ownerIn } from '../../rank/cluster/workloads/owner.ts';
 import { prefixOf } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { namePrefixOf, possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
-import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askByName, askDownsampled, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
-import { askPodCreators, collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
+import {
+  askPodCreators,
+  collectLastingOwners,
+  ownerQuery,
+} from '../../rank/inputs/workloads/owner-inputs.ts';
 import type { NamePrefix } from '../ledger/selection.ts';
 
 interface RunQuestion extends Question {
@@ -39,15 +43,29 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
   const keys = given.scope.labels.ksm;
   const scope = narrow(given.scope, namespace ? [labelMatcher(keys.namespace, '=', namespace)] : []);
   const question = { ...given, client: forHistory(given.client), scope };
+  const range = formatDuration(given.windowMs);
   const [creators, { owners }] = await Promise.all([
-    askPodCreators(question, formatDuration(given.windowMs), [...lastingKinds]),
+    askPodCreators(question, range, [...lastingKinds]),
     collectLastingOwners(question),
   ]);
   const withPods = new Set(running.map(ownerKeyText));
+  const otherJobs = new Set<string>();
   const ofRuns = creators.flatMap((sample) => {
     const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = sample.labels;
     const workload = controllerOf(sample) ?? { kind: 'Pod', name };
-    return possibleFamilyOf(workload) ? { namespace, prefix: namePrefixOf({ name, workload }) } : [];
+    if (possibleFamilyOf(workload)) return { namespace, prefix: namePrefixOf({ name, workload }) };
+    if (workload.kind === 'Job') otherJobs.add(workload.name);
+    return [];
+  });
+  // An owner can also number its Jobs, or name them after a date.
+  const jobOwners = await askByName([...otherJobs], (some) => {
+    const query = ownerQuery(narrow(scope, [oneOf('job_name', some)]), 'job_name', range);
+    return askDownsampled('owner_history', query, question);
+  });
+  const ofJobOwners = jobOwners.flatMap((sample) => {
+    const { [keys.namespace]: namespace = '', job_name: name = '' } = sample.labels;
+    const workload = ownerIn(sample);
+    return workload ? { namespace, prefix: namePrefixOf({ name, workload }) } : [];
   });
   const ofIdleOwners = owners.flatMap((sample) => {
     const [owner, namespace = ''] = [ownerIn(sample), sample.labels[keys.namespace]];
@@ -56,7 +74,7 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
       ? { namespace, prefix: prefixOf(workload) }
       : [];
   });
-  return rarestPrefixes([...ofRuns, ...ofIdleOwners]);
+  return rarestPrefixes([...ofRuns, ...ofJobOwners, ...ofIdleOwners]);
 }
 
 /** @param all has a prefix once for each of its runs. */

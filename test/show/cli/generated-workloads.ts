@@ -100,6 +100,29 @@ const stories: Record<string, (teller: Teller) => void> = {
         row: 'ledger-driver:exec',
       });
   },
+  ScaledJob(teller) {
+    runs(teller, (_, life) => {
+      const job = `api-${teller.suffix()}`;
+      teller.add(`${job}-${teller.suffix()}`, `Job/${job}`, { ...life, workload: 'ScaledJob/api' });
+    });
+  },
+  'owner that numbers its Jobs'(teller) {
+    runs(teller, (i, life) =>
+      teller.add(`api-${i}-${teller.suffix()}`, `Job/api-${i}`, { ...life, workload: 'Schedule/api' }),
+    );
+  },
+  'owner whose Job ran once'({ add, suffix }) {
+    add(`api-0-${suffix()}`, 'Job/api-0', { from: 20, until: 9, workload: 'JobSet/api', row: false });
+  },
+  'CronJob whose first runs have no known owner'(teller) {
+    runs(teller, (i, life) => {
+      const job = `api-${29_000_000 + 300 * i}`;
+      teller.add(`${job}-${teller.suffix()}`, `Job/${job}`, {
+        ...life,
+        ...(i > 1 && { workload: 'CronJob/api' }),
+      });
+    });
+  },
 };
 
 function referenceOf(text: string) {

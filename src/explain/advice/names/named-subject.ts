@@ -2,11 +2,17 @@
 
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
+import { looksGenerated } from '../../../rank/cluster/names/generated-name.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { hasRole, isGroup, ownerNameOf } from '../../../rank/cluster/names/role.ts';
-import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import {
+  ofNamedWorkload,
+  ownerMatcher,
+  readWorkloadName,
+} from '../../../rank/cluster/names/workload-name.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { namedWorkloadOf } from './named-workload.ts';
 import { closestName } from './nearest-name.ts';
 
 type NamedSubject =
@@ -22,8 +28,10 @@ const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
  * Returns whether a name means the pod's workload. Without a kind, the name of a pod means that pod, and not the pods that it
  * owns. To select those, the name needs their role, as in `driver:exec`.
  */
-function standsForWorkload(name: string, { workload }: Pod): boolean {
+function standsForWorkload(name: string, pod: Pod): boolean {
+  const { workload } = pod;
   if (name.split('/').length > 2) return true;
+  if (!ownerMatcher(name)(pod)) return looksGenerated(workload.name);
   return workload.kind === 'Pod' ? hasRole(name) || isGroup(name) : workload.kind !== 'Node';
 }
 
@@ -43,10 +51,10 @@ export function findNamed({ nodes }: Snapshot, name: string, namespace: string |
     .flatMap((node) => node.pods.map(({ pod }) => pod))
     .filter((pod) => pod.namespace === (namespace ?? pod.namespace));
   if (pods.some((pod) => podPath(pod) === name)) return { type: 'pod', path: name };
-  const isInWorkload = workloadMatcher(name);
+  const inWorkload = new Set(ofNamedWorkload(pods, name));
   const paths = pods.flatMap((pod) => {
-    if (isInWorkload(pod) && standsForWorkload(name, pod))
-      return `${pod.namespace}/${pod.workload.kind}/${hasRole(name) ? pod.workload.name : ownerNameOf(pod.workload.name)}`;
+    if (inWorkload.has(pod) && standsForWorkload(name, pod))
+      return `${pod.namespace}/${pod.workload.kind}/${hasRole(name) ? readWorkloadName(name).name : ownerNameOf(namedWorkloadOf(pod, name).name)}`;
     return name === pod.name ? podPath(pod) : [];
   });
   const node =

@@ -3,15 +3,26 @@ import { closest } from 'fastest-levenshtein';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
-import { readWorkloadName, workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
-import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import {
+  ofNamedWorkload,
+  ownerMatcher,
+  readWorkloadName,
+  workloadMatcher,
+} from '../../../rank/cluster/names/workload-name.ts';
+import type { Pod, WorkloadRef } from '../../../rank/cluster/pods/pod.ts';
+import { possibleFamilyOf } from '../../../rank/cluster/workloads/run-family.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { judgePod } from '../threats/judge-pod.ts';
 import { nearestFirst } from '../threats/threat.ts';
 
-function workloadPath({ namespace, workload }: Pod): string {
+function workloadPath({ namespace, workload }: Pick<Pod, 'namespace' | 'workload'>): string {
   return `${namespace}/${workload.kind}/${workload.name}`;
+}
+
+/** The workload of a pod that matches a name. If the pod matches as a run, that is its family. */
+export function namedWorkloadOf(pod: Pod, wanted: string): WorkloadRef {
+  return (ownerMatcher(wanted)(pod) ? undefined : possibleFamilyOf(pod.workload)) ?? pod.workload;
 }
 
 /** The pods of a workload. @throws NotFoundError if there are none. */
@@ -21,9 +32,9 @@ export function requireWorkload(
   namespace?: string,
 ): readonly RankedPod[] {
   const all = nodes.flatMap(({ pods }) => pods);
-  const isWanted = workloadMatcher(wanted);
-  const found = all.filter(({ pod }) => isWanted(pod) && pod.namespace === (namespace ?? pod.namespace));
-  if (found.length > 0) return found;
+  const pods = all.map(({ pod }) => pod).filter((pod) => pod.namespace === (namespace ?? pod.namespace));
+  const found = new Set(ofNamedWorkload(pods, wanted));
+  if (found.size > 0) return all.filter(({ pod }) => found.has(pod));
   const paths = new Map(all.map(({ pod }) => [pod.workload.name, workloadPath(pod)]));
   const place = namespace === undefined ? 'on any node' : `in namespace ${namespace}`;
   throw new NotFoundError(`no pod of ${wanted} found ${place}`, {
@@ -51,9 +62,13 @@ export function namesWorkload({ nodes }: Snapshot, wanted: string): boolean {
 export function closestPodOf(snapshot: Snapshot, wanted: string): string {
   const withRoles = requireWorkload(snapshot, wanted);
   // An owner's name selects the pods of its roles (`owner:role`) only if the owner has no pods of its own.
-  const exact = withRoles.filter(({ pod }) => pod.workload.name === readWorkloadName(wanted).name);
+  const exact = withRoles.filter(
+    ({ pod }) => namedWorkloadOf(pod, wanted).name === readWorkloadName(wanted).name,
+  );
   const pods = exact.length > 0 ? exact : withRoles;
-  const paths = [...new Set(pods.map(({ pod }) => workloadPath(pod)))];
+  const paths = [
+    ...new Set(pods.map(({ pod }) => workloadPath({ ...pod, workload: namedWorkloadOf(pod, wanted) }))),
+  ];
   if (paths.length > 1) {
     throw new UsageError(`several workloads are named ${wanted}: ${enumerate(paths)}`, {
       remedy: 'add -n NAMESPACE',

@@ -1,3 +1,5 @@
+import { isGroup, lastingKinds } from './role.ts';
+
 /**
  * Matches a name that ends in an ordinal or in five random characters. Kubernetes picks those without vowels and the digits 0, 1
  * and 3, so that they spell no word (`String` in k8s.io/apimachinery/pkg/util/rand).
@@ -39,6 +41,19 @@ const endOfBarePod = /(?<!-\d+)-[a-z\d]{8}$/;
 /** A workload's name without the UUID, hash or random characters that a program may have appended to it. */
 export function withoutUniqueEnd(name: string, kind: string): string {
   return name.replace(kind === 'Pod' && !uniqueEnd.test(name) ? endOfBarePod : uniqueEnd, '');
+}
+
+/** The name that a workload would share with other runs; undefined if its kind or name shows that it is no run. */
+export function familyNameOf({
+  kind,
+  name,
+}: {
+  readonly kind: string;
+  readonly name: string;
+}): string | undefined {
+  if (lastingKinds.has(kind) || isGroup(name)) return undefined;
+  const shared = withoutUniqueEnd(name, kind);
+  return shared === name ? undefined : shared;
 }
 
 /**

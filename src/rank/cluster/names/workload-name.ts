@@ -1,5 +1,6 @@
 /** How users name a workload: `api`, `deploy/api`, `shop/api` or `shop/Deployment/api`. */
-import { ownerNameOf } from './role.ts';
+import { familyNameOf } from './generated-name.ts';
+import { hasRole, ownerNameOf } from './role.ts';
 
 /** Kinds that own pods, with the short names of `kubectl api-resources`. */
 const kinds = {
@@ -54,11 +55,13 @@ interface InWorkload {
   readonly workload?: { readonly kind: string; readonly name: string } | undefined;
 }
 
+type Matcher = (subject: InWorkload) => boolean;
+
 /**
- * Returns a test for the workload that a user named. In `jobs/report`, `jobs` matches both the kind and the namespace, because a
- * namespace can have the name of a kind. An owner's name matches all its roles.
+ * Returns a test for the workload that a user named, without the runs of that name. In `jobs/report`, `jobs` matches both the kind
+ * and the namespace, because a namespace can have the name of a kind. An owner's name matches all its roles.
  */
-export function workloadMatcher(text: string): (subject: InWorkload) => boolean {
+export function ownerMatcher(text: string): Matcher {
   const { namespace, kind, name } = readWorkloadName(text.toLowerCase());
   const prefix = kind ?? namespace;
   const isKind = kindMatcher(prefix ?? '');
@@ -70,6 +73,35 @@ export function workloadMatcher(text: string): (subject: InWorkload) => boolean 
       return workloadNamespace === namespace && isKind(workload.kind);
     return prefix === undefined || workloadNamespace === prefix || isKind(workload.kind);
   };
+}
+
+/** A larger size of a family has its request in its name, as in `task:8gi`. The names of its runs don't show that. */
+const sizeSuffix = /[:-]\d+[kmgt]i$/i;
+
+/** Like `ownerMatcher`, but also matches the runs whose names add a generated suffix, such as `report-x7k2p` for `report`. */
+export function workloadMatcher(text: string): Matcher {
+  const isOwner = ownerMatcher(text);
+  const isFamily = ownerMatcher(hasRole(text) ? text.replace(sizeSuffix, '') : text);
+  // If the owners of Jobs aren't exported, a Job can belong to a CronJob, or to a kind that isn't listed here.
+  const { kind = 'job' } = readWorkloadName(text);
+  const mayOwnJobs = ['cronjob', undefined].includes(kindBySpelling.get(withoutGroup(kind)));
+  return (subject) => {
+    if (isOwner(subject)) return true;
+    const { namespace, workload } = subject;
+    const name = workload && familyNameOf(workload);
+    if (workload === undefined || name === undefined) return false;
+    const familyKind = workload.kind === 'Job' && mayOwnJobs ? withoutGroup(kind) : workload.kind;
+    return isFamily({ namespace, workload: { kind: kindBySpelling.get(familyKind) ?? familyKind, name } });
+  };
+}
+
+/** Returns those of the named workload, or else those of its runs. So `api` means a Deployment, and not also its Job `api-x7k2p`. */
+export function ofNamedWorkload<Subject extends InWorkload>(
+  all: readonly Subject[],
+  text: string,
+): Subject[] {
+  const own = all.filter(ownerMatcher(text));
+  return own.length > 0 ? own : all.filter(workloadMatcher(text));
 }
 
 /** Matches a pod by its own name, with or without its namespace, or by the name of its workload. */

@@ -1,13 +1,12 @@
 /** Runs whose names differ only in a generated suffix, such as CI runners, form a family, which is named without the suffix. */
-import { longestPrefix, withoutUniqueEnd } from '../names/generated-name.ts';
-import { isGroup, lastingKinds, ownerNameOf } from '../names/role.ts';
+import { familyNameOf, longestPrefix } from '../names/generated-name.ts';
+import { ownerNameOf } from '../names/role.ts';
 import type { Pod, WorkloadRef } from '../pods/pod.ts';
 
 /** Returns the family that a workload of this kind and name could belong to. The ledger decides whether that family exists. */
 export function possibleFamilyOf<Workload extends WorkloadRef>(workload: Workload): Workload | undefined {
-  if (lastingKinds.has(workload.kind) || isGroup(workload.name)) return undefined;
-  const name = withoutUniqueEnd(workload.name, workload.kind);
-  return name === workload.name ? undefined : { ...workload, name };
+  const name = familyNameOf(workload);
+  return name === undefined ? undefined : { ...workload, name };
 }
 
 /** How the names of all pods of this one's workload or family start. Empty if it is not named after its workload. */

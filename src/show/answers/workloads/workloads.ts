@@ -210,8 +210,8 @@ interface Reviewed {
 function withFamilies(all: readonly Reviewed[]): readonly Reviewed[] {
   const groups = groupBy(all, ({ summary }) => workloadKeyText(summary.family ?? summary.workload));
   return [...groups.values()].flatMap((members) => {
-    const family = members.find(({ summary }) => summary.family && !isRunOfFamily(summary));
-    if (family === undefined) return members;
+    const family = members.find(({ summary }) => !isRunOfFamily(summary));
+    if (family === undefined || members.every(({ summary }) => !summary.family)) return members;
     const { pods, requestedBytes, addedBytes, freedBytes } = totalsOf(
       members.flatMap(({ amounts }) => amounts ?? []),
     );

@@ -5,8 +5,10 @@ import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
 import { explainEnding } from '../../../explain/incidents/ending-wording.ts';
 import type { Kill } from '../../../explain/incidents/kills.ts';
 import type { PodEnd } from '../../../explain/incidents/pod-end.ts';
+import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
+import type { WorkloadRef } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundKills } from '../../../sources/incidents/kill-list.ts';
 import { endingRow } from '../../answers/incidents/endings.ts';
 import { type KillList, type KillRow, killRowOf } from '../../answers/incidents/kills.ts';
@@ -43,9 +45,25 @@ const csvColumns = ['time', 'namespace', 'pod', 'container', 'node', 'cause', 'u
 
 const maxListedRows = 15;
 
+/** Names the workload of a kill. If several runs of a family were killed, they have its name. */
+function workloadNamer(all: readonly WorkloadRef[]): (workload: WorkloadRef) => string {
+  const runs = groupBy(all, (workload) => familyNameOf(workload) ?? '');
+  const shared = new Set(
+    [...runs].flatMap(([name, same]) => (same.some((one) => one.name !== same[0]?.name) ? name : [])),
+  );
+  return (workload) => {
+    const name = familyNameOf(workload);
+    return name !== undefined && shared.has(name) ? name : workload.name;
+  };
+}
+
+const workloadOf = ({ name, workload = { kind: 'Pod', name } }: PodEnd): WorkloadRef => workload;
+
 /** A crash loop is one row. @param kills newest first. */
 function foldedKills(kills: readonly KillRow[], layout: Layout): string {
-  const nameOf = ({ namespace, pod, workload }: KillRow): string => `${namespace}/${workload?.name ?? pod}`;
+  const ownerOf = ({ pod, workload }: KillRow): WorkloadRef => workload ?? { kind: 'Pod', name: pod };
+  const workloadName = workloadNamer(kills.map(ownerOf));
+  const nameOf = (row: KillRow): string => `${row.namespace}/${workloadName(ownerOf(row))}`;
   const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
   const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
   const folded: readonly Column<(typeof lasts)[number]>[] = [
@@ -74,8 +92,12 @@ export function killListFormats(list: KillList): Answer {
 
 /** The last kill of a pod or workload that was not evicted, and how often it was killed. */
 export function lastKillFormats(last: PodEnd, facts: KillFacts & Pick<FoundKills, 'kills'>): Answer {
+  const name = workloadNamer(facts.kills.map(workloadOf))(workloadOf(last));
+  const named = name === workloadOf(last).name ? last : { ...last, workload: { ...workloadOf(last), name } };
+  const screen = endingFormats(named, facts).table;
   return {
     ...endingFormats(last, facts),
+    ...(screen && { table: screen }),
     ...dataFormats({
       ...endingRow(last),
       ...explainEnding(last, facts.sizing),
@@ -87,8 +109,7 @@ export function lastKillFormats(last: PodEnd, facts: KillFacts & Pick<FoundKills
 /** Returns a note about OOM kills for the list of evictions, which doesn't include them. */
 export function killsNote(kills: readonly Kill[]): string | undefined {
   if (kills.length === 0) return undefined;
-  const names = new Set(
-    kills.map(({ namespace, name, workload }) => `${namespace}/${workload?.name ?? name}`),
-  );
+  const workloadName = workloadNamer(kills.map(workloadOf));
+  const names = new Set(kills.map((kill) => `${kill.namespace}/${workloadName(workloadOf(kill))}`));
   return `This period also has ${count(kills.length, 'OOM kill')}, of ${enumerate([...names], 3)}. To list them, add --kills.`;
 }

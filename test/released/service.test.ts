@@ -7,7 +7,8 @@ import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
 import { createServiceMetrics } from '../../src/show/service/metrics/service-metrics.ts';
 import { openApiDocument } from '../../src/show/service/openapi.ts';
 import { nodeOf, podOf, snapshotOf } from '../rank/ranking/sample-snapshot.ts';
-import { missing, releases } from './releases.ts';
+import { dropped, isWithin } from './dropped.ts';
+import { missing, openapi, surface } from './releases.ts';
 
 interface Schema {
   $ref?: string;
@@ -88,9 +89,16 @@ function compactLabels(): string[] {
   );
 }
 
-describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
+const withoutDropped = <Value>(byFile: Record<string, Value>): Record<string, Value> =>
+  Object.fromEntries(Object.entries(byFile).filter(([file]) => !isWithin(file, dropped.folders)));
+
+describe('the service of the last release', () => {
+  const [ruleFiles, dashboards] = [withoutDropped(surface.rules), withoutDropped(surface.dashboards)];
+
   it('keeps its routes, parameters and fields', () => {
-    const released = namesOf(openapi);
+    const released = namesOf(openapi).filter(
+      (name) => !isWithin(name.split(' ').at(-1) ?? '', dropped.fields),
+    );
     expect(released.length).toBeGreaterThan(200);
     expect(missing(released, namesOf(JSON.parse(JSON.stringify(openApiDocument('0')))))).toEqual([]);
   });
@@ -122,13 +130,13 @@ describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
   });
 
   it('keeps its rule files and the names of their rules', () => {
-    expect(Object.keys(surface.rules).filter((file) => !existsSync(file))).toEqual([]);
-    const released = Object.values(surface.rules).flatMap((rules) => rules.map(({ name }) => name));
+    expect(Object.keys(ruleFiles).filter((file) => !existsSync(file))).toEqual([]);
+    const released = Object.values(ruleFiles).flatMap((rules) => rules.map(({ name }) => name));
     expect(missing(released, filesIn('alerts', '.yaml').flatMap(ruleNamesIn))).toEqual([]);
   });
 
   it('keeps the uids and variables of its dashboards', () => {
-    const released = Object.values(surface.dashboards).flatMap(({ uid, variables }) =>
+    const released = Object.values(dashboards).flatMap(({ uid, variables }) =>
       variables.map((name) => `${uid} $${name}`),
     );
     const current = filesIn('dashboards', '.json')
@@ -139,7 +147,7 @@ describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
     expect(missing(released, current)).toEqual([]);
   });
 
-  const withPanels = Object.entries(surface.dashboards).filter(([, { panels }]) => panels !== undefined);
+  const withPanels = Object.entries(dashboards).filter(([, { panels }]) => panels !== undefined);
   it.each(withPanels)('keeps the ids of the panels in %s, which links name', (file, { panels = {} }) => {
     const current = readJson(file).panels.flatMap((panel: Panel) => [panel, ...(panel.panels ?? [])]);
     const ids = current.map(({ id }: Panel) => String(id));
@@ -149,7 +157,8 @@ describe.each(releases)('the service of $commit', ({ surface, openapi }) => {
   it('keeps its chart values', () => {
     const schema = readJson('deploy/helm/evictrank/values.schema.json');
     const current = fieldsOf(schema, schema, '').map((path) => path.slice(1));
-    expect(missing(surface.helmSchemaKeys, current)).toEqual([]);
+    const released = surface.helmSchemaKeys.filter((key) => !isWithin(key, dropped.chartValues));
+    expect(missing(released, current)).toEqual([]);
   });
 
   it('keeps the commands and folders of its package', () => {

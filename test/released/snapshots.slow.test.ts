@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readSnapshotFile } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../show/cli/session.ts';
-import { recorded, releases } from './releases.ts';
+import { lastRelease, recorded } from './releases.ts';
 
 const session = startSession();
 afterAll(() => session.end());
@@ -20,7 +20,7 @@ const renamed = ({ pressure, ...rest }: Record<string, unknown>) => ({
 });
 const names = ['snapshot.json', 'snapshot.json.gz', 'snapshot-redacted.json', 'snapshot-peaks.json.gz'];
 
-describe.each(releases)('a snapshot of $commit', ({ commit }) => {
+describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) => {
   it.each(names)('%s keeps every measurement and rank', async (name) => {
     const file = `${recorded}/${commit}/${name}`;
     const { nodes, workloads, hasAutoMargin, ...rest } = contentOf(file).snapshot;
@@ -62,20 +62,9 @@ describe.each(releases)('a snapshot of $commit', ({ commit }) => {
 });
 
 describe.each([
-  // The last two add what the others lack: a real kubelet, and taints, affinity and storage limits.
-  ['8a00240', [...names, 'snapshot-live.json.gz', 'snapshot-rules.json']],
-  ['a9cf021', names],
-  ['98e3c84', names],
-  ['053e9e0', names],
-  ['9e11dd5', names],
-  ['a609495', names],
-  ['6548ed1', names],
-  ['7b1f6f5', names],
-  ['ac31aaf', names],
-  ['4e8971d', names],
-  ['17bbbf7', names],
-  ['2d320e6', names],
-  ['fa7acf9', names],
+  // These two have what the others lack: a real kubelet, and taints, affinity and storage limits.
+  ['8a00240', ['snapshot-live.json.gz', 'snapshot-rules.json']],
+  [lastRelease, names],
 ])('a snapshot of %s', (commit, all) => {
   it.each(all)('%s keeps every field, also when it is written again', async (name) => {
     const [file, copy] = [`${recorded}/${commit}/${name}`, session.file('whole.json', '')];

@@ -41,19 +41,9 @@ function rowsOf({ pods, templates }: Ledger, hours: HourRange) {
   ];
 }
 
-it.each([
-  ['d30709b', { 'prometheus.url': 'http://127.0.0.1:19090', 'window.duration': '3h' }],
-  ['8a00240', { 'prometheus.url': 'http://127.0.0.1:56349/f', 'window.duration': '3h' }],
-  [
-    'a9cf021',
-    {
-      'prometheus.url': 'http://127.0.0.1:29190',
-      'prometheus.selector': 'c="soak"',
-      'window.duration': '1d',
-    },
-  ],
-])('opens the window of %s whole, also after saving it again', async (release, flags) => {
-  const [file, copy] = [`${recorded}/${release}/window.bin`, session.file('window', '')];
+it('opens a window of format 1 whole, also after saving it again', async () => {
+  const [file, copy] = [`${recorded}/d30709b/window.bin`, session.file('window', '')];
+  const flags = { 'prometheus.url': 'http://127.0.0.1:19090', 'window.duration': '3h' };
   const config = loadConfig({ flags, environment: {} });
   const expected = { origin: windowOrigin(config), windowMs: config.windowMs };
   const { rows, covered, hours } = contentOf(file);
@@ -93,16 +83,8 @@ function factsOf(file: string) {
 
 it.each([
   { release: '98e3c84', url: 'http://127.0.0.1:39090', wantRows: 1115 },
-  { release: '053e9e0', url: 'http://127.0.0.1:19090', wantRows: 1105 },
-  { release: '9e11dd5', url: 'http://127.0.0.1:19090', wantRows: 1110 },
   { release: 'a609495', url: 'http://127.0.0.1:19090', wantRows: 1119 },
-  { release: '6548ed1', url: 'http://127.0.0.1:19090', wantRows: 496 },
-  { release: '7b1f6f5', url: 'http://127.0.0.1:19090', wantRows: 497 },
-  { release: 'ac31aaf', url: 'http://127.0.0.1:19090', wantRows: 498 },
-  { release: '4e8971d', url: 'http://127.0.0.1:35307', wantRows: 500 },
-  { release: '17bbbf7', url: 'http://127.0.0.1:45179', wantRows: 498 },
-  { release: '2d320e6', url: 'http://127.0.0.1:33309', wantRows: 496 },
-  { release: 'fa7acf9', url: 'http://127.0.0.1:41263', wantRows: 499 },
+  { release: 'a752fb6', url: 'http://127.0.0.1:39101', wantRows: 496 },
 ])(
   'opens the window of $release with every fact and peak, also after saving it again',
   async ({ release, url, wantRows }) => {

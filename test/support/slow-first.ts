@@ -31,7 +31,6 @@ const slowFiles: readonly string[] = [
   'dashboards/first-screens',
   'show/cli/first-answer',
   'show/cli/kubelets-ahead',
-  'released/earlier-command-lines',
   'show/cli/kubelets-ahead',
 ];
 

@@ -148,7 +148,7 @@ async function onTerminal(columns: number, ...args: string[]): Promise<SessionRe
   });
   return terminal.run(...args).finally(terminal.end);
 }
-const demo = ['--snapshot', 'test/released/recorded/6548ed1/snapshot-peaks.json.gz'];
+const demo = ['--snapshot', 'test/released/recorded/a752fb6/snapshot-peaks.json.gz'];
 
 test('starts with the highest ratios, and folds replicas across nodes', async () => {
   const { stdout } = await onTerminal(120, 'pods', ...demo);

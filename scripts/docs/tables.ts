@@ -17,10 +17,7 @@ export const docTables: Readonly<Record<string, () => string>> = {
   commands: () =>
     markdownTable(
       ['Command', 'Purpose'],
-      Object.entries(commands).map(([name, [summary, , alias]]) => [
-        alias === undefined ? `\`${name}\`` : `\`${name}\`, \`${alias}\``,
-        summary,
-      ]),
+      Object.entries(commands).map(([name, [summary]]) => [`\`${name}\``, summary]),
     ),
   metrics: () =>
     metricGroups()

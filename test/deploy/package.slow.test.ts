@@ -76,7 +76,7 @@ async function expectRanks(command: string) {
   const prometheus = await startPrometheusWith(seriesOf(cluster, { ...span, usageStepMs: minuteMs }));
   onTestFinished(() => prometheus.stop());
   const source = [`--prometheus.url=${prometheus.url}`, priorityClassesFlag(cluster), '--window.duration=1h'];
-  expect(await runIn(scratch, command, 'rank', '--node', caseNodes.seed, ...source)).toMatch(
+  expect(await runIn(scratch, command, 'node', caseNodes.seed, ...source)).toMatch(
     /1 +logging\/log-shipper.*\n *2 +ingress\/ingress-nginx/,
   );
 

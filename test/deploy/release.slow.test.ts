@@ -11,7 +11,7 @@ const missing = missingProgram('helm') || missingProgram('krew') || missingProgr
 const noJsonnet = missingProgram('jsonnet');
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 const example = resolve('docs/example');
-const rank = ['rank', '--pods', join(example, 'pods.json'), '--summary', join(example, 'node-7.json')];
+const rank = ['node', '--pods', join(example, 'pods.json'), '--summary', join(example, 'node-7.json')];
 const ranking = /1 +logging\/log-shipper .*\n2 +ingress\/ingress-nginx /;
 
 function emptyFolder(): string {

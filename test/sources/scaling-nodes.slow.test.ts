@@ -147,7 +147,7 @@ test.each(pools)('covers the need of a job on a generated pool: %j', async (pool
 });
 
 test.each(['fixed', 'upgraded'])('a full cluster that is %s has no spare node', async (store) => {
-  expect((await reviewOf(store)).spareNodes).toMatchObject([{ spareNodes: 0 }]);
+  expect((await reviewOf(store)).capacity).toMatchObject([{ spareNodes: 0 }]);
   expect(await run(store, 'lose-node', 'n1')).toMatch(
     /^Without n1, 1 pod would be Pending\..*1 pod would fit on no node/s,
   );
@@ -157,6 +157,6 @@ test.each([
   ['scaling', 'n1'],
   ['fargate', 'fargate-a'],
 ])('the pods of a lost node wait for a new one: %s', async (store, node) => {
-  expect((await reviewOf(store)).spareNodes).toMatchObject([{ spareNodes: null, addsNodes: true }]);
+  expect((await reviewOf(store)).capacity).toMatchObject([{ spareNodes: null }]);
   expect(await run(store, 'lose-node', node)).toContain('1 pod would wait for a new node');
 });

@@ -87,7 +87,7 @@ function explainStorageLimit({ owner, limit }: LimitMessage): EvictionMeaning {
 
 /** The next step on a node that is short of a resource. */
 export function nodeRemedy(resource: string): string {
-  if (resource === 'memory') return 'Find what uses the memory of the node: evictrank rank --node NODE.';
+  if (resource === 'memory') return 'Find what uses the memory of the node: evictrank node NODE.';
   if (resource === 'pids')
     return 'Find the pod that starts too many processes or threads, and set podPidsLimit in the kubelet.';
   return /inodes/i.test(resource)

@@ -90,7 +90,7 @@ function ancestorAtStart(cgroup: string, text: string): string | undefined {
 }
 
 const oomKill = `${noEviction}, but an OOM kill`;
-const fitRequests = `${nodeKillRemedy} To find the pods over their request, run evictrank rank --node NODE.`;
+const fitRequests = `${nodeKillRemedy} To find the pods over their request, run evictrank node NODE.`;
 const findReport = "To see whose memory ran out, paste the kernel's lines around this one too.";
 
 const scopes: Readonly<Record<Scope, { readonly what: string; readonly remedy: string }>> = {

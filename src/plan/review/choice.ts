@@ -42,23 +42,17 @@ export interface ReviewChoice extends ReviewFilters {
 }
 
 /** Largest first, unknown values last, ties by name. */
-export const mainSortKeys = {
+export const sortKeys = {
   danger: dangerOf,
   freed: ({ effect }) => effect && -effect.changeBytes,
   added: ({ effect }) => effect?.changeBytes,
   name: () => 0,
-} as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
-
-/** The sort keys of earlier releases, which are still accepted. */
-export const olderSortKeys = {
   change: ({ effect }) => effect && Math.abs(effect.changeBytes),
   request: ({ requestBytes, replicas }) => (requestBytes === undefined ? undefined : requestBytes * replicas),
   peak: ({ hourly }) => hourly?.peakBytes,
   'time-over-request': ({ hourly }) => hourly?.timeOverRequestRatio,
   'oom-kills': ({ oomKills }) => oomKills,
 } as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;
-
-export const sortKeys = { ...mainSortKeys, ...olderSortKeys };
 
 export type SortKey = keyof typeof sortKeys;
 

@@ -23,17 +23,13 @@ interface CommandFile {
  * answers.
  */
 export const commands: Readonly<
-  Record<string, readonly [summary: string, load: () => Promise<CommandFile>, alias?: string]>
+  Record<string, readonly [summary: string, load: () => Promise<CommandFile>]>
 > = {
   why: ['The same as evictrank NAME', () => import('./commands/why.ts')],
   nodes: ['Show how close each node is to an eviction', () => import('./commands/nodes.ts')],
-  node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts'), 'rank'],
+  node: ['Show the pods of a node in eviction order', () => import('./commands/node.ts')],
   pods: ['List 7-day ratios, QoS classes, groups and ranks', () => import('./commands/pods.ts')],
-  pod: [
-    'Explain when and why a pod is evicted, and what helps',
-    () => import('./commands/pod.ts'),
-    'explain',
-  ],
+  pod: ['Explain when and why a pod is evicted, and what helps', () => import('./commands/pod.ts')],
   simulate: ['Show which pods are evicted if more memory is used', () => import('./commands/simulate.ts')],
   protect: ['Find the smallest changes that keep important pods', () => import('./commands/protect.ts')],
   'lose-node': ['Show what is evicted if a node is lost', () => import('./commands/lose-node.ts')],
@@ -45,7 +41,7 @@ export const commands: Readonly<
     () => import('./commands/backtest.ts'),
   ],
   check: ['Check permissions, or the metrics in a Prometheus', () => import('./commands/check.ts')],
-  message: ['Explain an eviction message', () => import('./commands/message.ts'), 'explain-message'],
+  message: ['Explain an eviction message', () => import('./commands/message.ts')],
   thresholds: [
     "Check the eviction thresholds in a kubelet's configuration",
     () => import('./commands/thresholds.ts'),
@@ -101,8 +97,7 @@ function withCommand(words: readonly string[]): readonly string[] {
 }
 
 function isCommand(word: string): boolean {
-  const aliases = Object.values(commands).map(([, , alias]) => alias);
-  return ['help', '__complete', ...Object.keys(commands), ...aliases].includes(word);
+  return ['help', '__complete', ...Object.keys(commands)].includes(word);
 }
 
 /** Whether the words after `nodes` or `pods` name one of them. `deploy/api` names several. */
@@ -233,16 +228,13 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
     Object.assign(context, { presentMs, clock: () => atMs });
   });
   try {
-    for (const [name, [summary, load, alias]] of sortBy(Object.entries(commands), ([name]) =>
+    for (const [name, [summary, load]] of sortBy(Object.entries(commands), ([name]) =>
       helpOrder.indexOf(name),
     )) {
       const group = Object.keys(helpGroups).find((title) => helpGroups[title]?.includes(name));
       const command = program.command(name, { hidden: group === undefined }).description(summary);
       if (group !== undefined) command.helpGroup(group);
-      if (alias !== undefined) command.alias(alias);
-      if (words.includes(name) || (alias !== undefined && words.includes(alias))) {
-        (await load()).define(command, context);
-      }
+      if (words.includes(name)) (await load()).define(command, context);
     }
     if (words[0] === '__complete') {
       const { complete } = await import('./commands/completion.ts');

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 
 export function commandNames(program: Command): readonly string[] {
-  return ['help', ...program.commands.flatMap((one) => [one.name(), ...one.aliases()])];
+  return ['help', ...program.commands.map((one) => one.name())];
 }
 
 /** For each command, the words that users may type instead of its name. */

@@ -160,11 +160,11 @@ describe('the evictions of the demo', () => {
   });
 
   it('can be inspected with --at', async () => {
-    const stdout = await run('rank', '--node', caseNodes.leaky, '--at=-7h5m');
+    const stdout = await run('node', caseNodes.leaky, '--at=-7h5m');
     expect(stdout).not.toContain('kubectl');
     expect(stdout).toContain('analytics/pdf-export');
     const { stderr } = await session.run(
-      'rank',
+      'node',
       '--at=2020-01-01T00:00:00Z',
       `--prometheus.url=${prometheus.url}`,
     );

@@ -78,7 +78,7 @@ it('almost valid kubectl files are ranked, or rejected in one line', async () =>
       ),
       async ([podFile, summaryFile]) => {
         const { status, stderr } = await session.run(
-          'rank',
+          'node',
           '--pods',
           session.file('pods.json', JSON.stringify(podFile) ?? ''),
           '--summary',
@@ -103,7 +103,7 @@ it.each([
     ['--snapshot', file],
     ['--pods', file, '--summary', file],
   ]) {
-    const { status, stdout, stderr } = await session.run('rank', ...source);
+    const { status, stdout, stderr } = await session.run('node', ...source);
     expect([status, stdout]).toEqual([1, '']);
     expect(stderr).toContain('deep.json');
     expect(stderr).not.toMatch(/RangeError|call stack/);

@@ -8,7 +8,7 @@ export interface Distance {
   readonly atMost: number | undefined;
 }
 
-/** A pod as evictrank ranks it. */
+/** A pod as evictrank nodes it. */
 export interface PredictedPod {
   readonly pod: string;
   /** Undefined: never evicted, or unknown. */
@@ -17,7 +17,7 @@ export interface PredictedPod {
   readonly usageMib: number | undefined;
 }
 
-/** A node in an answer of evictrank's API or in `evictrank rank --output json`. */
+/** A node in an answer of evictrank's API or in `evictrank node --output json`. */
 export interface AnsweredNode {
   readonly complete: boolean;
   readonly pods: readonly {

@@ -64,9 +64,9 @@ afterAll(async () => {
   session.end();
 });
 
-/** The errors of `evictrank rank` in each trial. */
+/** The errors of `evictrank node` in each trial. */
 async function faultsOf(source: readonly string[]): Promise<Readonly<Record<string, readonly string[]>>> {
-  const { stdout } = await session.run('rank', '--output', 'json', ...source, ...settings);
+  const { stdout } = await session.run('node', '--output', 'json', ...source, ...settings);
   const { nodes } = JSON.parse(stdout) as { nodes: (AnsweredNode & { node: string })[] };
   return Object.fromEntries(
     run.trials.map((trial) => {

@@ -70,12 +70,7 @@ export async function findOrderMisses(
     const answer = await ask<{ nodes: (AnsweredNode & { orderWarning: string | null })[] }>(
       predictedAtMs,
       // The recording is shorter than an hour.
-      async (session) => [
-        'rank',
-        `--node=${scenario}`,
-        '--window.duration=1h',
-        ...(await source(session, trial)),
-      ],
+      async (session) => ['node', scenario, '--window.duration=1h', ...(await source(session, trial))],
     );
     const [node] = answer.nodes;
     let left = (node && predictionIn(node)) ?? [];

@@ -201,11 +201,6 @@ describe('the review of the demo cluster', () => {
     expect(values(JSON.parse(text))).toEqual(values(review).sort((a, b) => b - a));
   });
 
-  test('names only lower bounds as floor', () => {
-    expect(named('payments/ledger', narrowReview).floor).toBe('init_container');
-    expect(named('search/indexer').floor).toBeNull();
-  });
-
   test('has the request after the patch, which a limit can hold back', () => {
     expect(named('media/transcoder').patchedRequestBytes).toBe(mi(512));
     expect(named('shop/recommendations').patchedRequestBytes).toBeNull();

@@ -44,7 +44,7 @@ async function run(command: string, id: CollectorId, ...flags: readonly string[]
 }
 
 async function expectRanked(id: CollectorId, isBound: boolean, flags = priorityClasses): Promise<void> {
-  const { stdout } = await run('rank', id, '--output=json', threshold, ...flags);
+  const { stdout } = await run('node', id, '--output=json', threshold, ...flags);
   const [ladder] = (JSON.parse(stdout) as { nodes: [MemoryOrder] }).nodes;
   expect(ladder.pods.map(({ pod }) => pod)).toEqual(evicted);
   expect(Math.abs((ladder.headroomBytes ?? 0) / 2 ** 20 - headroomMi)).toBeLessThan(5);
@@ -153,7 +153,7 @@ describe('with the settings that check prints', () => {
 test('rank reports if page cache uses up the memory of a node, and how long its processes waited', async () => {
   // The time is known after the second scrape.
   await until(async () => {
-    const { stdout } = await run('rank', 'page-cache', threshold, ...priorityClasses);
+    const { stdout } = await run('node', 'page-cache', threshold, ...priorityClasses);
     expect(stdout).toContain('67% of the memory in use on real-node (3Gi) is page cache.');
     expect(stdout).toContain('processes waited for memory 0.0% of the time');
   });

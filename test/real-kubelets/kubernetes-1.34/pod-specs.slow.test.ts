@@ -123,7 +123,7 @@ describe.each([
 ] as const)('%s over Prometheus', (scenario, count, warning) => {
   it('has the order of the kubelet with pod specs', async () => {
     const [, logged = ''] = /pods=(\[.*\])/.exec(recordedText(`${scenario}/kubelet-eviction.log`)) ?? [];
-    const [node] = JSON.parse((await run(scenario, ['rank', '-o', 'json'], scenario)).stdout).nodes;
+    const [node] = JSON.parse((await run(scenario, ['node', '-o', 'json'], scenario)).stdout).nodes;
     const order = node.pods.map(({ namespace, pod }: Record<string, string>) => `${namespace}/${pod}`);
     expect(order).toHaveLength(count);
     expect(order).toEqual(JSON.parse(logged));
@@ -131,7 +131,7 @@ describe.each([
   });
 
   it('has a warning without them', async () => {
-    const { stdout, stderr } = await run(scenario, ['rank']);
+    const { stdout, stderr } = await run(scenario, ['node']);
     expect(stdout).toMatch(warning);
     expect(stderr).toContain('--kubernetes.pod-specs=true');
   });
@@ -150,7 +150,7 @@ it('names only the pods whose series contradict each other', async () => {
 });
 
 it('notices requests that do not fit together', async () => {
-  expect((await run('deferred', ['rank'])).stdout).toContain('deferred resize');
+  expect((await run('deferred', ['node'])).stdout).toContain('deferred resize');
 });
 
 it('does not take the specs of other pods', async () => {
@@ -159,5 +159,5 @@ it('does not take the specs of other pods', async () => {
 });
 
 it('does not use current specs for a past time', async () => {
-  expect((await run('pod-level', ['rank', '--at=-30s'], 'pod-level')).stdout).toContain('order is uncertain');
+  expect((await run('pod-level', ['node', '--at=-30s'], 'pod-level')).stdout).toContain('order is uncertain');
 });

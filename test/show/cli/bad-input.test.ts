@@ -16,11 +16,11 @@ const pod: ListedPod = {
 const pods = podList([pod]);
 const summary = statsSummary([pod]);
 
-/** Runs `rank` on these files and returns its output. */
+/** Runs `node` on these files and returns its output. */
 async function rank(files: { pods?: unknown; summary?: unknown; nodes?: unknown }, ...more: string[]) {
   const nodes = files.nodes === undefined ? [] : ['--nodes', session.file('nodes.json', files.nodes)];
   return session.run(
-    'rank',
+    'node',
     '--pods',
     session.file('pods.json', files.pods ?? pods),
     '--summary',
@@ -78,14 +78,14 @@ describe('an invalid file ends the command with one line that names it', () => {
   test('is too large', async () => {
     const path = session.file('huge.json', '');
     truncateSync(path, 4097 * 2 ** 20);
-    const { status, stderr } = await session.run('rank', '--pods', path, '--summary', path);
+    const { status, stderr } = await session.run('node', '--pods', path, '--summary', path);
     expect(stderr).toMatch(/huge\.json: is larger than the limit of 4 GiB/);
     expect(status).toBe(1);
   });
 
   test('is missing', async () => {
     const { status, stderr } = await session.run(
-      'rank',
+      'node',
       '--pods',
       '/nowhere.json',
       '--summary',
@@ -129,14 +129,14 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
       ['review', '--prometheus.service=a/b', '--prometheus.url=x', '--kubeconfig=x'],
       /url and --prometheus.service are different/,
     ],
-    [['rank', '--context', 'x', '--pods', 'y'], /--pods and --context are different sources/],
-    [['rank', '--pods', 'x'], /--summary with the memory usage is missing/],
+    [['node', '--context', 'x', '--pods', 'y'], /--pods and --context are different sources/],
+    [['node', '--pods', 'x'], /--summary with the memory usage is missing/],
     [['nodes', '-l', 'a=b', '--snapshot', 'x'], /--selector works only with the running cluster/],
-    [['rank', '--snapshot', 'x', '--pods', 'y'], /--pods and --snapshot are different sources/],
-    [['rank', '--output', 'xml', '--snapshot', 'x'], /xml/],
-    [['rank', '--signal', 'luck', '--snapshot', 'x'], /luck/],
+    [['node', '--snapshot', 'x', '--pods', 'y'], /--pods and --snapshot are different sources/],
+    [['node', '--output', 'xml', '--snapshot', 'x'], /xml/],
+    [['node', '--signal', 'luck', '--snapshot', 'x'], /luck/],
     [
-      ['rank', '--signal', 'disk', '--basis', 'peak', '--prometheus.url', 'http://127.0.0.1:1'],
+      ['node', '--signal', 'disk', '--basis', 'peak', '--prometheus.url', 'http://127.0.0.1:1'],
       /only memory has peaks.* nodefs\.available/,
     ],
     [['simulate', '--pod', 'nonsense', '--snapshot', 'x'], /nonsense/],
@@ -152,7 +152,7 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
   });
 
   test('an unknown node is answered with the closest name', async () => {
-    const { status, stderr } = await rank({}, '--node', 'nod-1');
+    const { status, stderr } = await rank({}, 'nod-1');
     expect(stderr).toBe('evictrank: node nod-1 not found (did you mean node-1?)\n');
     expect(status).toBe(1);
   });
@@ -173,9 +173,9 @@ describe('output', () => {
     const escapeCode = '\u001B[';
     const colored = startSession({ isTerminal: true, environment: { TERM: 'xterm' } });
     const plain = startSession({ isTerminal: true, environment: { NO_COLOR: '1' } });
-    expect((await colored.run('rank', ...files)).stdout).toContain(escapeCode);
-    expect((await plain.run('rank', ...files)).stdout).not.toContain(escapeCode);
-    expect((await session.run('rank', ...files)).stdout).not.toContain(escapeCode);
+    expect((await colored.run('node', ...files)).stdout).toContain(escapeCode);
+    expect((await plain.run('node', ...files)).stdout).not.toContain(escapeCode);
+    expect((await session.run('node', ...files)).stdout).not.toContain(escapeCode);
     colored.end();
     plain.end();
   });
@@ -183,7 +183,7 @@ describe('output', () => {
   test('omits columns of a table that is too wide, and truncates no name', async () => {
     const name = 'a-deployment-with-a-long-name-7d9f8b6c5d-x0zzz';
     const narrow = startSession({ columns: 80 });
-    const { stdout } = await narrow.run('rank', ...clusterFiles(narrow, [{ ...pod, name }]));
+    const { stdout } = await narrow.run('node', ...clusterFiles(narrow, [{ ...pod, name }]));
     narrow.end();
     const [, titles = '', , row = ''] = stdout.split('\n');
     expect(titles.trim().split(/ +/)).toEqual(['#', 'POD', 'OVER', 'DISTANCE']);
@@ -208,11 +208,11 @@ describe('output', () => {
 
 test('a snapshot ranks like the files it was created from', async () => {
   const files = clusterFiles(session, [pod]);
-  const direct = await session.run('rank', ...files, '--output', 'json');
+  const direct = await session.run('node', ...files, '--output', 'json');
   for (const name of ['cluster.json', 'cluster.json.gz']) {
     const path = session.file(name, '');
     expect((await session.run('snapshot', path, ...files)).status).toBe(0);
-    const again = await session.run('rank', '--snapshot', path, '--output', 'json');
+    const again = await session.run('node', '--snapshot', path, '--output', 'json');
     expect(JSON.parse(again.stdout)).toEqual(JSON.parse(direct.stdout));
   }
 });
@@ -220,7 +220,7 @@ test('a snapshot ranks like the files it was created from', async () => {
 test.each(['not json', '{}', '{"format":"evictrank-snapshot","version":999}'])(
   'an invalid snapshot is rejected in one line: %s',
   async (content) => {
-    const { status, stderr } = await session.run('rank', '--snapshot', session.file('bad.json', content));
+    const { status, stderr } = await session.run('node', '--snapshot', session.file('bad.json', content));
     expect(stderr.trim().split('\n')).toHaveLength(1);
     expect(stderr).toContain('bad.json');
     expect(status).toBe(1);

@@ -55,7 +55,7 @@ async function outcome(child: ChildProcess) {
 
 describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
   test.each(['table', 'json'])('writes a long %s completely into a pipe', async (format) => {
-    const { status, stdout, stderr } = await outcome(evictrank(['rank', ...files, '--output', format]));
+    const { status, stdout, stderr } = await outcome(evictrank(['node', ...files, '--output', format]));
     expect(stderr).toBe('');
     expect(status).toBe(0);
     expect(stdout.length).toBeGreaterThan(longOutputBytes);
@@ -63,21 +63,21 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
   });
 
   test('ends without an error if its reader ends', async () => {
-    const child = evictrank(['rank', ...files, '--output', 'json']);
+    const child = evictrank(['node', ...files, '--output', 'json']);
     child.stdout?.once('data', () => child.stdout?.destroy());
     expect(await outcome(child)).toMatchObject({ status: 0, stderr: '' });
   });
 
   test('reports in one line that it cannot write', async () => {
     const full = openSync('/dev/full', 'w');
-    const { status, stderr } = await outcome(evictrank(['rank', ...files], { stdout: full }));
+    const { status, stderr } = await outcome(evictrank(['node', ...files], { stdout: full }));
     closeSync(full);
     expect(stderr).toBe('evictrank: cannot write (ENOSPC)\n');
     expect(status).toBe(1);
   });
 
   test('reads pods from standard input', async () => {
-    const child = evictrank(['rank', '--pods', '-', '--summary', summaryFile, '--output', 'csv'], {
+    const child = evictrank(['node', '--pods', '-', '--summary', summaryFile, '--output', 'csv'], {
       stdin: 'pipe',
     });
     child.stdin?.end(readFileSync(podsFile));
@@ -99,7 +99,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
   });
 
   test('explains a message from standard input', async () => {
-    const child = evictrank(['explain-message'], { stdin: 'pipe' });
+    const child = evictrank(['message'], { stdin: 'pipe' });
     child.stdin?.end(
       'The node was low on resource: memory. Container api was using 1408Mi, which exceeds its request of 1Gi. ',
     );
@@ -125,12 +125,12 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
 
   test.each<[string, string[], number]>([
     ['requested help', ['--help'], 0],
-    ['help of a command', ['help', 'rank'], 0],
+    ['help of a command', ['help', 'node'], 0],
     ['the version', ['--version'], 0],
     ['no command without a cluster', ['--kubeconfig', '/nowhere'], 1],
     ['an unknown command', ['rnak', '--snapshot=none'], 2],
-    ['an unknown option', ['rank', '--nonsense'], 2],
-    ['a missing source', ['rank', '--snapshot', '/nowhere'], 1],
+    ['an unknown option', ['node', '--nonsense'], 2],
+    ['a missing source', ['node', '--snapshot', '/nowhere'], 1],
   ])('ends %s with its exit code', async (_name, args, status) => {
     expect((await outcome(evictrank(args))).status).toBe(status);
   });

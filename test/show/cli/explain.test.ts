@@ -6,10 +6,10 @@ const session = startSession({ columns: 100 });
 afterAll(session.end);
 const files = seedFiles(session);
 
-describe('evictrank explain', () => {
+describe('evictrank pod', () => {
   test('shows the place of a pod of the worked example, the reasons, and what would change it', async () => {
     const { status, stdout, stderr } = await session.run(
-      ...['explain', 'ingress/ingress-nginx', '--verbose'],
+      ...['pod', 'ingress/ingress-nginx', '--verbose'],
       ...files,
     );
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
@@ -60,7 +60,7 @@ describe('evictrank explain', () => {
   });
 
   test('accepts a name that is unique, and prints JSON like the API', async () => {
-    const { stdout } = await session.run('explain', 'api-7d9f', ...files, '--output', 'json');
+    const { stdout } = await session.run('pod', 'api-7d9f', ...files, '--output', 'json');
     expect(JSON.parse(stdout)).toMatchObject({
       namespace: 'prod',
       pod: 'api-7d9f',
@@ -85,7 +85,7 @@ describe('evictrank explain', () => {
       'kind: KubeletConfiguration\nevictionHard:\n  memory.available: 500Mi\nmemoryThrottlingFactor: 0.5\n',
     );
     const run = await session.run(
-      ...['explain', 'ingress-nginx', ...files],
+      ...['pod', 'ingress-nginx', ...files],
       ...['--kubelet-config', file, '--output', 'json'],
     );
     expect(run.stderr).toContain('evictionHard is set, which');
@@ -126,14 +126,14 @@ describe('evictrank explain', () => {
     [['prod/api-7d9f', ...files, '--output', 'xml'], 2, 'Allowed choices are table, json'],
     [['prod/api-7d9f', ...files, '--kubelet-config', '/nowhere'], 1, 'cannot be read (no such file)'],
   ])('%j ends with %i', async (words, status, note) => {
-    const run = await session.run('explain', ...words);
+    const run = await session.run('pod', ...words);
     expect(run.stderr).toContain(note);
     expect(run).toMatchObject({ status, stdout: '' });
   });
 
   test('fits the width of the terminal', async () => {
     const narrow = startSession({ columns: 60 });
-    const { stdout } = await narrow.run('explain', 'ingress-nginx', ...files);
+    const { stdout } = await narrow.run('pod', 'ingress-nginx', ...files);
     narrow.end();
     expect(Math.max(...stdout.split('\n').map((line) => line.length))).toBeLessThanOrEqual(60);
   });
@@ -141,11 +141,11 @@ describe('evictrank explain', () => {
 
 const message =
   'The node was low on resource: memory. Threshold quantity: 100Mi, available: 84Mi. Container api was using 1408Mi, request is 1Gi, has larger consumption of memory. ';
-describe('evictrank explain-message', () => {
+describe('evictrank message', () => {
   test('explains a message without any source', async () => {
     const environment = { EVICTRANK_PROMETHEUS_URL: 'http://127.0.0.1:1' };
     const elsewhere = startSession({ columns: 100, environment });
-    const { stdout } = await elsewhere.run('explain-message', message);
+    const { stdout } = await elsewhere.run('message', message);
     elsewhere.end();
     expect(stdout).toMatchInlineSnapshot(`
       "Evicted because the node ran low on memory: 84 MiB available, below the threshold of 100 MiB.
@@ -171,7 +171,7 @@ describe('evictrank explain-message', () => {
     [['hello'], 1, 'not an eviction message'],
     [[message.replace('1408Mi', '1.4.8Mi')], 1, 'quantities must match'],
   ])('%j ends with %i', async (words, status, note) => {
-    const run = await session.run('explain-message', ...words);
+    const run = await session.run('message', ...words);
     expect(run.stderr).toContain(note);
     expect(run).toMatchObject({ status, stdout: '' });
   });

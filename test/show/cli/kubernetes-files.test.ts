@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import type { SignalOrder } from '../../../src/show/answers/signals/signal-order.ts';
 import { startSession } from './session.ts';
 
-/** How pods, nodes, priority classes and stats of files are joined, tested through `rank`. */
+/** How pods, nodes, priority classes and stats of files are joined, tested through `node`. */
 const session = startSession();
 afterAll(session.end);
 
@@ -50,7 +50,7 @@ function summary(pods: readonly object[], node: object = {}): object {
 async function rank(given: { pods: readonly object[]; summaries: readonly object[] }, ...flags: string[]) {
   const summaries = given.summaries.map((content, i) => session.file(`summary-${i}.json`, content));
   const { status, stdout, stderr } = await session.run(
-    'rank',
+    'node',
     ...['--pods', session.file('pods.json', { kind: 'List', items: given.pods })],
     ...['--summary', ...summaries],
     ...['--output', 'json'],
@@ -236,7 +236,7 @@ describe('the image filesystem', () => {
 
   test('has to be set if the summary does not show it', async () => {
     const { status, stderr } = await session.run(
-      'rank',
+      'node',
       ...['--pods', session.file('pods.json', { kind: 'List', items: pods })],
       ...['--summary', session.file('summary.json', summary(podStats))],
       ...['--signal', 'disk'],
@@ -258,7 +258,7 @@ describe('lists', () => {
     ['of one object', pod('x')],
   ])('%s are read', async (_name, content) => {
     const { list, stats: statsFile } = files(content);
-    const { stdout } = await session.run('rank', '--pods', list, '--summary', statsFile, '--output', 'csv');
+    const { stdout } = await session.run('node', '--pods', list, '--summary', statsFile, '--output', 'csv');
     expect(stdout).toContain(',x,');
   });
 
@@ -267,7 +267,7 @@ describe('lists', () => {
       kind: 'List',
       items: [{ kind: 'Service', metadata: {} }, pod('x')],
     });
-    const { stdout, stderr, status } = await session.run('rank', '--pods', list, '--summary', statsFile);
+    const { stdout, stderr, status } = await session.run('node', '--pods', list, '--summary', statsFile);
     expect(stderr).toBe('');
     expect(stdout).toContain('a/x');
     expect(status).toBe(0);
@@ -277,7 +277,7 @@ describe('lists', () => {
     const { list, stats: statsFile } = files({ kind: 'List', items: [pod('x')] });
     const broken = session.file('broken.json', '{');
     const { stdout, stderr, status } = await session.run(
-      'rank',
+      'node',
       '--pods',
       list,
       '--summary',

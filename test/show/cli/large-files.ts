@@ -41,7 +41,7 @@ export function save(session: Session, content: Content): string {
 const lines = (length: number, line: (n: number) => string) =>
   Array.from({ length }, (_, n) => `${line(n)}\n`).join('');
 export const pods = ['evictions', '--pods'];
-const [snapshot, thresholds] = [['rank', '--snapshot'], ['thresholds']];
+const [snapshot, thresholds] = [['node', '--snapshot'], ['thresholds']];
 
 export const manyKeys = `kind: List\nitems: []\n${lines(10_000, (n) => `key${n}: 1`)}`;
 
@@ -49,7 +49,7 @@ export const refusedFiles: [name: string, limit: string, args: string[], content
   ['a large text', '64 MiB', thresholds, () => 65 * Mi],
   ['a large list', '4 GiB', pods, () => 4097 * Mi],
   ['a large snapshot', '511 MiB', snapshot, () => 512 * Mi],
-  ['large settings', '16 MiB', ['rank', '--config.file'], () => 17 * Mi],
+  ['large settings', '16 MiB', ['node', '--config.file'], () => 17 * Mi],
   ['20 MB of YAML', '16 MiB for YAML', pods, () => '- a\n'.repeat(5_000_000)],
   ['a large item', '64 MiB for one object', pods, () => `{"items":["${'a'.repeat(65 * Mi)}"]}`],
   [

@@ -42,7 +42,7 @@ function withoutDefaults({ name, requests, limits }: WrittenContainer): object {
   return { name, resources: { requests: { ...zeros, ...requests }, limits } };
 }
 
-describe('rank has', () => {
+describe('node has', () => {
   /** All cases on one node, in one run. */
   async function rank<Case extends { readonly id: number }>(
     cases: readonly Case[],
@@ -56,7 +56,7 @@ describe('rank has', () => {
       ...podOf(one),
     }));
     const { nodes } = await answer<{ nodes: [MemoryOrder] }>(
-      'rank',
+      'node',
       ...clusterFiles(session, pods),
       ...flags,
     );
@@ -108,7 +108,7 @@ describe('rank has', () => {
   });
 });
 
-describe('explain has the OOM scores of the kubelet 1.20', () => {
+describe('pod has the OOM scores of the kubelet 1.20', () => {
   const result = z.object({
     container: z.string(),
     // The kubelet crashes on a node without memory, so there is no score.
@@ -139,7 +139,7 @@ describe('explain has the OOM scores of the kubelet 1.20', () => {
       stats: using(1),
     };
     const nodes = nodeList(one.memoryCapacityBytes, kubeletVersion);
-    return answer<PodExplanation>('explain', 'a/pod', ...clusterFiles(session, [pod], { nodes }));
+    return answer<PodExplanation>('pod', 'a/pod', ...clusterFiles(session, [pod], { nodes }));
   }
 
   test.each(cases.map((one) => [caseName(one), one] as const))('%s', async (_, one) => {
@@ -161,7 +161,7 @@ describe('explain has the OOM scores of the kubelet 1.20', () => {
   });
 });
 
-describe('explain has the OOM scores and Memory QoS of the kubelet 1.37', () => {
+describe('pod has the OOM scores and Memory QoS of the kubelet 1.37', () => {
   const unified = z.record(z.string(), z.coerce.number());
   const score = z.object({ container: z.string(), oomScoreAdj: z.int() });
   const scores = readOracleCases('../oracle-1.37/oom', z.object({ ...caseHead, result: z.array(score) }));
@@ -185,7 +185,7 @@ describe('explain has the OOM scores and Memory QoS of the kubelet 1.37', () => 
     const settings = { kind: 'KubeletConfiguration', memoryReservationPolicy, memoryThrottlingFactor };
     const nodes = nodeList(one.memoryCapacityBytes, 'v1.37.2', one.nodeAllocatableBytes);
     const { explanation } = await answer<PodExplanation>(
-      ...['explain', 'n/p', '--kubelet-config', session.file('kubelet.json', settings)],
+      ...['pod', 'n/p', '--kubelet-config', session.file('kubelet.json', settings)],
       ...clusterFiles(session, [{ namespace: 'n', name: 'p', ...one.pod, stats: using(1) }], { nodes }),
     );
     const { containers = [], memoryQos } = explanation.resources ?? {};
@@ -218,14 +218,14 @@ describe('explain has the OOM scores and Memory QoS of the kubelet 1.37', () => 
   }
 });
 
-describe('explain-message reads what the kubelet 1.37 wrote', () => {
+describe('message reads what the kubelet 1.37 wrote', () => {
   const cases = readOracleCases(
     '../oracle-1.37/message',
     z.object({ ...caseHead, resource: z.string(), message: z.string() }),
   );
   test.each(cases.map((one) => [caseName(one), one] as const))('%s', async (_, { message }) => {
     type Meaning = Extract<EvictionMeaning, { readonly kind: 'node_pressure' }>;
-    const { resource, threshold, named } = await answer<Meaning>('explain-message', message);
+    const { resource, threshold, named } = await answer<Meaning>('message', message);
     // The parsed parts must reproduce the message.
     const sentences = [
       `The node was low on resource: ${resource}. `,

@@ -25,7 +25,7 @@ interface RankingCase {
   readonly pods: readonly ListedPod[];
   /** In eviction order; those of one group tie. */
   readonly groups: readonly (readonly string[])[];
-  /** The kubelet skips them, and `rank` lists them last. */
+  /** The kubelet skips them, and `node` lists them last. */
   readonly protected: readonly string[];
 }
 
@@ -34,7 +34,7 @@ async function expectOrders(cases: readonly RankingCase[], ...flags: readonly st
   const pods = cases.flatMap(({ id, pods: own }) =>
     own.map((pod) => ({ ...pod, node: `case-${id}`, namespace: `${id}-${pod.namespace}` })),
   );
-  const run = await session.run('rank', ...clusterFiles(session, pods), ...flags, '-o', 'json');
+  const run = await session.run('node', ...clusterFiles(session, pods), ...flags, '-o', 'json');
   expect(run.status, run.stderr).toBe(0);
   const { nodes } = JSON.parse(run.stdout) as { nodes: MemoryOrder[] };
   const ladders = new Map(nodes.map((ladder) => [ladder.node, ladder.pods]));
@@ -67,7 +67,7 @@ async function expectOrdersBy(
   for (const [flags, some] of byFlags) await expectOrders(some, ...flags.split(' '));
 }
 
-describe('rank has the order of the kubelet 1.20', () => {
+describe('node has the order of the kubelet 1.20', () => {
   const podFields = { name: z.string(), namespace: z.string(), priority: nullable(z.int()) };
   const requests = (name: string, resource: string, amount: number | bigint | undefined) => ({
     name,
@@ -196,7 +196,7 @@ describe('rank has the order of the kubelet 1.20', () => {
   });
 });
 
-describe('rank has the order of the kubelet 1.37', () => {
+describe('node has the order of the kubelet 1.37', () => {
   const pod = z.object({
     metadata: z.object({ name: z.string() }),
     spec: z.looseObject({}),

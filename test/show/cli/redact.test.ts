@@ -26,7 +26,7 @@ interface Ranks {
 }
 
 async function ranksOf(...source: readonly string[]): Promise<Ranks> {
-  const { stdout, status } = await session.run('rank', ...source, '--output', 'json');
+  const { stdout, status } = await session.run('node', ...source, '--output', 'json');
   expect(status).toBe(0);
   return JSON.parse(stdout) as Ranks;
 }

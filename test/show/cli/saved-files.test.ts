@@ -30,7 +30,7 @@ function saved(content: string | Buffer): string {
   return path;
 }
 const rank = (content: string | Buffer) =>
-  session.run('rank', '--pods', saved(content), '--summary', summary);
+  session.run('node', '--pods', saved(content), '--summary', summary);
 const windows = (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
 
 describe.each<[string, (text: string) => Buffer]>([
@@ -55,7 +55,7 @@ describe.each<[string, (text: string) => Buffer]>([
 
   test('settings', async () => {
     const file = saved(encode('kubelet.memory-threshold: 450Mi\n'));
-    expect((await session.run('rank', '--config.file', file, ...cluster)).stdout).toMatch(/450 ?Mi/);
+    expect((await session.run('node', '--config.file', file, ...cluster)).stdout).toMatch(/450 ?Mi/);
   });
 
   test('a wrong value in --kubelet-config', async () => {
@@ -73,7 +73,7 @@ describe.each<[string, (text: string) => Buffer]>([
 
   test('a snapshot', async () => {
     const { stdout } = await session.run('snapshot', '-', ...cluster);
-    expect((await session.run('rank', '--snapshot', saved(encode(stdout)))).stdout).toMatch(order);
+    expect((await session.run('node', '--snapshot', saved(encode(stdout)))).stdout).toMatch(order);
   });
 });
 
@@ -110,9 +110,9 @@ test.each([
 });
 
 test.each([
-  ['rank', '--snapshot'],
+  ['node', '--snapshot'],
   ['evictions', '--pods'],
-  ['rank', '--config.file'],
+  ['node', '--config.file'],
 ])('%s %s names a directory as one', async (...args) => {
   expect((await session.run(...args, dirname(summary))).stderr).toContain('it is a directory');
 });

@@ -31,7 +31,7 @@ function lacksMetricName(query: string): boolean {
 const lowerLabels = (key: string, value: unknown) =>
   key === 'metric' ? JSON.parse(JSON.stringify(value).toLowerCase()) : value;
 
-test.each(['check', 'rank', 'review', 'evictions'])(
+test.each(['check', 'node', 'review', 'evictions'])(
   '%s answers the same with the restrictions of Google and Azure',
   async (command) => {
     const strict = await startWireServer((response, { path, form }) => {

@@ -48,7 +48,7 @@ const row = async (node: GivenNode, ...args: string[]) => (await json(node, 'nod
 
 describe('a kubelet without a memory threshold', () => {
   it('is ranked, and says that the kernel kills instead', async () => {
-    const { stdout, stderr } = await run(k3s, 'rank');
+    const { stdout, stderr } = await run(k3s, 'node');
     expect(stdout).toMatch(/no hard threshold.*sweeper.*front/s);
     expect(stdout).toContain('The kernel kills jobs/sweeper first');
     expect(stderr).toBe('');
@@ -76,9 +76,9 @@ describe('a kubelet without a memory threshold', () => {
   });
 
   it('is only suspected if memory is reserved', async () => {
-    expect((await run({ ...k3s, allocatable: '3Gi' }, 'rank')).stderr).toContain('k3s sets none by default');
-    expect((await run({ ...linux, allocatable: '4046Mi' }, 'rank')).stderr).toContain('is lower, or off');
-    expect((await run(linux, 'rank')).stderr).toBe('');
+    expect((await run({ ...k3s, allocatable: '3Gi' }, 'node')).stderr).toContain('k3s sets none by default');
+    expect((await run({ ...linux, allocatable: '4046Mi' }, 'node')).stderr).toContain('is lower, or off');
+    expect((await run(linux, 'node')).stderr).toBe('');
   });
 
   it('evicts only in a simulation that sets a threshold', async () => {
@@ -122,6 +122,6 @@ describe('Windows and virtual nodes', () => {
   });
 
   it('keep the order on Windows', async () => {
-    expect((await run(windows, 'rank')).stdout).toMatch(/Windows node, headroom unknown.*sweeper.*front/s);
+    expect((await run(windows, 'node')).stdout).toMatch(/Windows node, headroom unknown.*sweeper.*front/s);
   });
 });

@@ -60,10 +60,10 @@ it.each(all)('%s never leads to a printed NaN or infinity', async (_name, values
   const session = startSession();
   onTestFinished(session.end);
   for (const command of [
-    ['rank'],
-    ['rank', '--output=csv'],
+    ['node'],
+    ['node', '--output=csv'],
     ['review'],
-    ['explain', 'a/x'],
+    ['pod', 'a/x'],
     ['simulate', '--node=n1'],
   ]) {
     const { stdout, stderr } = await session.run(...command, `--prometheus.url=${backend.url}`);
@@ -90,7 +90,7 @@ it.each(['1e308', '1e900', '99999999999999999999', '9223372036854775807', '1e-99
       '--summary',
       session.file('n1.json', { node, pods: stats }),
     ];
-    for (const command of [['rank'], ['rank', '--output=json'], ['review'], ['simulate', '--node=n1']]) {
+    for (const command of [['node'], ['node', '--output=json'], ['review'], ['simulate', '--node=n1']]) {
       const { stdout, stderr } = await session.run(...command, ...files);
       expect(stdout + stderr).not.toBe('');
       expect(stdout + stderr, command.join(' ')).not.toMatch(notFinite);

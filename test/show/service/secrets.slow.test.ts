@@ -155,7 +155,7 @@ async function seenWith({ flags, environment, query = '', sent }: Case, at: (nam
   }
   for (const [mode, ...command] of [
     ['fail', 'check'],
-    ['fail', 'explain', 'a/x'],
+    ['fail', 'pod', 'a/x'],
     ['warn', 'check'],
     ['warn', 'snapshot', '-'],
   ] as const) {

@@ -1,6 +1,6 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 
-import { ordinal, requestText } from '../../../base/foundation/words.ts';
+import { ordinal, requestText, size } from '../../../base/foundation/words.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -18,6 +18,7 @@ export function findCounterfactuals(ranked: RankedPod, node: RankedNode, snapsho
   return [
     ...coverUsage(ranked, node, snapshot),
     ...otherPriorities(ranked, snapshot).map((priority) => withPriority(ranked, node, priority)),
+    ...atOwnPeak(ranked, node),
   ];
 }
 
@@ -51,6 +52,15 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
       sentence: `A memory request of ${requestText(requestBytes)} would cover ${usage}${then} would be ${placeText(places.now)}${atPeak ?? ''}.${room}`,
     },
   ];
+}
+
+function atOwnPeak(ranked: RankedPod, node: RankedNode) {
+  const { usageBytes } = ranked.peak;
+  const isHigher = usageBytes !== undefined && usageBytes > (ranked.now.usageBytes ?? usageBytes);
+  if (ranked.now.rank === undefined || !isHigher) return [];
+  const places = placesAfter(ranked, node, { usageBytes });
+  const sentence = `If only this pod rose to its peak of ${size(usageBytes)}, it would be ${placeText(places.now)}.`;
+  return [{ kind: 'own_peak' as const, ...places, sentence }];
 }
 
 function withPriority(ranked: RankedPod, node: RankedNode, { priority, priorityClass }: ClassPriority) {

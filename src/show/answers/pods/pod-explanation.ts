@@ -26,7 +26,6 @@ import { storageLimit } from '../signals/disk-and-pids.ts';
 import { actions, orderedPod, orderedPodOf } from '../signals/memory-order.ts';
 import { dangerCause, podDangerFacts, podDangerField } from '../signals/nearest-threat.ts';
 import { containerUse, containerUses, limitDanger } from './containers.ts';
-import { olderKinds, type WithOlderFields, withOlderFields } from './older-explanation.ts';
 import { podHistory, shortHistory, shortHistoryOf } from './pod-history.ts';
 import { podLead } from './pod-lead.ts';
 
@@ -57,8 +56,6 @@ const basisExplanation = z
     usageBytes: bytesOrNull,
     values: comparedValues.nullable(),
     neighbors,
-    // cspell:ignore neighbours
-    neighbours: neighbors.nullable().describe('The same as neighbors; null if peaks are unknown.'),
     tiedWith: z.array(z.string()),
   })
   .register(answerSchemas, { id: 'BasisExplanation' });
@@ -70,10 +67,8 @@ const place = z
 const counterfactual = z
   .object({
     kind: z
-      .enum(['request', 'priority', ...olderKinds])
-      .describe(
-        'request is the recommended request; request_covers_now and request_covers_peak have no margin. own_peak: only this pod is at its peak.',
-      ),
+      .enum(['request', 'priority', 'own_peak'])
+      .describe('request is the recommended request. own_peak: only this pod is at its peak.'),
     change: z.object({
       requestBytes: bytes.optional(),
       priority: z.int().optional(),
@@ -132,7 +127,7 @@ const resources = z
         }),
         areSettingsAssumed: z.boolean().describe('False only if they are from --kubelet-config.'),
         pod: cgroupMemory,
-        containers: z.array(z.object({ ...cgroupFields, container: z.string(), isInit: z.boolean() })),
+        containers: z.array(z.object({ ...cgroupFields, container: z.string() })),
         ancestors: z.object({ kubepods: cgroupMemory, burstable: cgroupMemory }).nullable(),
       })
       .describe('What a kubelet with the MemoryQoS feature and these settings writes.'),
@@ -195,7 +190,7 @@ export type PodExplanation = z.infer<typeof podExplanation>;
 
 /** A pod with the reasons for its rank. */
 export interface ExplainedPod extends Unwritten<Omit<PodExplanation, 'explanation' | 'verdict'>> {
-  readonly explanation: WithOlderFields;
+  readonly explanation: ReturnType<typeof explainPod>;
 }
 
 export function explainedPod(
@@ -235,6 +230,6 @@ export function explainedPod(
     isMemoryFine: verdictOf(found.node, 'memory.available').state === 'fine',
     warnings: podWarnings(found, snapshot.isPast),
     pressureWarnings: pressureWarnings(found, snapshot.isPast),
-    explanation: withOlderFields(explainPod(snapshot, found, extras), found),
+    explanation: explainPod(snapshot, found, extras),
   };
 }

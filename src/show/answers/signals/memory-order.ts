@@ -1,4 +1,4 @@
-/** The pods of a node in eviction order, as the API and `evictrank rank` show them. */
+/** The pods of a node in eviction order, as the API and `evictrank node` show them. */
 
 import { z } from 'zod';
 import { compareText } from '../../../base/foundation/text.ts';

@@ -1,5 +1,5 @@
 /**
- * Computes the field `danger` of pods and nodes, and the matching gauges, which earlier releases already had. Each reports the
+ * Computes the field `danger` of pods and nodes, and the matching gauges. Each reports the
  * nearest threat, or the eviction for memory if there is no threat.
  */
 import { z } from 'zod';
@@ -81,14 +81,14 @@ export interface NodeDanger {
 }
 
 /** The field `danger` covers only evictions and limits, so this skips a signal without a threshold, which evicts nothing. */
-function releasedThreat(node: RankedNode, threats: readonly PodThreat[]): PodThreat | undefined {
+function reportedThreat(node: RankedNode, threats: readonly PodThreat[]): PodThreat | undefined {
   return threats.find(({ ofNode }) => ofNode === undefined || !rowOf(node, ofNode.cause).isOff);
 }
 
 /** Undefined for a pod that is never evicted, and is not near a limit. */
 export function podDanger(found: FoundPod): PodDanger | undefined {
   const { ranked, node } = found;
-  const threat = releasedThreat(node, judgePod(found));
+  const threat = reportedThreat(node, judgePod(found));
   const { state, isOff } = rowOf(node, 'memory.available');
   if (threat !== undefined || isOff || isCriticalPod(ranked.pod)) return threat;
   const { rank, tied } = ranked.now;
@@ -98,7 +98,7 @@ export function podDanger(found: FoundPod): PodDanger | undefined {
 /** The pods whose node has a signal in danger, or that are near a limit. */
 export function podsInDanger(node: RankedNode): PodInDanger[] {
   return [...judgePods(node)].flatMap(([ranked, threats]) => {
-    const danger = releasedThreat(node, threats);
+    const danger = reportedThreat(node, threats);
     return danger === undefined ? [] : [{ ranked, danger }];
   });
 }

@@ -79,7 +79,7 @@ export function nodeOrders(detected: RankedNode, choice: OrderChoice, snapshot: 
 }
 
 /**
- * As in earlier releases, `disk` and `inodes` mean nodefs here. If another filesystem is in danger, that one is shown instead, as
+ * `disk` and `inodes` mean nodefs here. If another filesystem is in danger, that one is shown instead, as
  * in every other answer.
  */
 function shownSignal(ranked: RankedNode, name: SignalName): RowSignal {
@@ -88,7 +88,7 @@ function shownSignal(ranked: RankedNode, name: SignalName): RowSignal {
   return isDiskOrPidSignal(named) && !isDanger(rowOf(ranked, nearest).state) ? named : nearest;
 }
 
-/** Earlier releases had these fields in every order, so they remain, although only memory has values for them. */
+/** Every order has these fields, although only memory has values for them. */
 const memoryOnlyFields = {
   orderWarning: null,
   limitedBy: null,

@@ -46,9 +46,7 @@ export async function complete(
   environment: NodeJS.ProcessEnv,
 ): Promise<string> {
   const [current = '', previous] = words.toReversed();
-  const command = program.commands.find((one) =>
-    [one.name(), ...one.aliases()].some((name) => words.slice(0, -1).includes(name)),
-  );
+  const command = program.commands.find((one) => words.slice(0, -1).includes(one.name()));
   const option = command?.options.find((one) => one.required && [one.long, one.short].includes(previous));
   const choices = async (): Promise<readonly string[]> => {
     if (command === undefined) {

@@ -14,7 +14,6 @@ import { addTableOptions, verboseOption } from '../terminal/output.ts';
 import { distanceHelp } from '../views/pods.ts';
 
 interface NodeOptions extends SourceOptions, OrderOptions {
-  readonly node?: string;
   readonly history?: true;
 }
 
@@ -22,7 +21,6 @@ interface NodeOptions extends SourceOptions, OrderOptions {
 export function define(command: Command, context: CommandContext): void {
   command
     .argument('[NODE]', 'default: all nodes, those in danger first', bareName)
-    .addOption(new Option('--node <NAME>').argParser(bareName).hideHelp())
     .option('--history', 'use Prometheus, which adds what grew on NODE and its last 7 days')
     .addOption(signalOption('memory, and any other in danger'))
     .addOption(
@@ -54,7 +52,7 @@ LIMITED BY is what runs out first: the memory of the node, or the part of it tha
     'evictrank node node-7 --signal disk',
     'evictrank node --prometheus.url=http://localhost:9090 --basis peak --output json',
   ]);
-  command.action(async (name: string | undefined, given: NodeOptions) => {
+  command.action(async (node: string | undefined, given: NodeOptions) => {
     const signal = signalNamed(given.signal);
     const { basis } = given;
     const needsHistory = given.history ?? basis === 'peak';
@@ -63,7 +61,6 @@ LIMITED BY is what runs out first: the memory of the node, or the part of it tha
       throw new UsageError(`only memory has peaks: omit --basis for ${signal}`);
     }
     if (needsHistory && isWithoutHistory(source)) throw new UsageError(noPrometheus);
-    const node = name ?? given.node;
     // The history of a named node is read separately.
     const needsNodeDays = given.history === true && node === undefined;
     const wanted = { needsWindow: basis === 'peak' || needsNodeDays, needsNodeDays, scope: { node } };

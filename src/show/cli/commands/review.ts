@@ -5,7 +5,7 @@ import { requireWorkload } from '../../../explain/advice/names/named-workload.ts
 import { canReview, kubectl } from '../../../explain/advice/remedies/commands.ts';
 import { unusedExceptionText } from '../../../explain/sizing/exceptions.ts';
 import { withAgreedRaises } from '../../../plan/review/agreed-raises.ts';
-import { chooseWorkloads, mainSortKeys, olderSortKeys, sortKeys } from '../../../plan/review/choice.ts';
+import { chooseWorkloads, sortKeys } from '../../../plan/review/choice.ts';
 import { type Review, reviewCapacity } from '../../../plan/review/review.ts';
 import { workloadFindings } from '../../../plan/review/workload-findings.ts';
 import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
@@ -74,10 +74,7 @@ export function define(command: Command, context: CommandContext): void {
     .option('--include-large', 'also patch large raises of chosen workloads without a limit')
     .option('--include-small', 'also patch changes too small to be worth a restart')
     .addOption(
-      new Option('--sort <KEY>', 'order of the workloads')
-        .choices(Object.keys(mainSortKeys))
-        .argParser(sortKey)
-        .default('danger'),
+      new Option('--sort <KEY>', 'order of the workloads').choices(Object.keys(sortKeys)).default('danger'),
     )
     .addOption(new Option('--include-memory-autoscaled').hideHelp())
     .option('--top <N>', 'only the first N; sorted by danger, N in danger and N others', wholeNumber)
@@ -102,9 +99,7 @@ export function define(command: Command, context: CommandContext): void {
     `
 More options:
   --include-leaks              also raise all workloads that keep growing
-  --include-memory-autoscaled  also size workloads that are scaled on memory
-
-Older keys of --sort: ${Object.keys(olderSortKeys).join(', ')}.`,
+  --include-memory-autoscaled  also size workloads that are scaled on memory`,
   );
   command.action(async (names: readonly string[], given: ReviewOptions) => {
     const source = chooseSource(given, context, { needsHistory: true });
@@ -232,12 +227,6 @@ function nodesOfNamespaces({ nodes }: Snapshot, namespaces: readonly string[]): 
   return nodes
     .map((node) => ({ ...node, pods: node.pods.filter(({ pod }) => namespaces.includes(pod.namespace)) }))
     .filter(({ pods }) => pods.length > 0);
-}
-
-/** Parses `--sort`. It also accepts the older keys, which the help doesn't list next to the option. */
-function sortKey(text: string): string {
-  if (Object.hasOwn(sortKeys, text)) return text;
-  throw new InvalidArgumentError(`Allowed choices are ${Object.keys(sortKeys).join(', ')}.`);
 }
 
 function wholeNumber(text: string): number {

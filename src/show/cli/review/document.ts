@@ -19,7 +19,6 @@ import { reviewTotals } from '../../report/scope.ts';
 import { findingsOf } from '../../report/text.ts';
 import { windowEventsOf } from '../../report/window-events.ts';
 import { csvText } from '../terminal/output.ts';
-import { floorOf, spareNodesOf } from './older-names.ts';
 
 /** A workload in JSON and CSV. */
 const fields = {
@@ -71,7 +70,6 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     cluster: { ...memory, ...sums },
     changeFirst: firstChanges(review),
     window: windowEventsOf(review),
-    spareNodes: spareNodesOf(review),
     capacity: review.capacity ? capacityRows(review.capacity, review.windowSeconds ?? 0) : null,
     teamLabel: review.teamLabel ?? null,
     groups: groupTotals(review),
@@ -85,7 +83,6 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     })),
     workloads: workloads.map((one) => ({
       ...reviewRow(one),
-      floor: floorOf(one),
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
       patchedRequestBytes: one.patchedRequestBytes ?? null,
       exception: exceptionText(one) ?? null,
@@ -116,7 +113,6 @@ export function reviewCsv(
       ...(hasClusterLabel ? ['cluster'] : []),
       ...Object.keys(fields),
       'findings',
-      'floor',
       'limitToRaiseBytes',
       'exception',
       ...Object.keys(planFields(undefined)),
@@ -130,7 +126,6 @@ export function reviewCsv(
       ...reviewRow(one),
       findings: one.findings.map(({ id }) => id).join(' '),
       limitToRaiseBytes: limitToRaiseOf(one) ?? null,
-      floor: floorOf(one),
       exception: exceptionText(one) ?? null,
       ...planFields(entryOf(one, review)),
       peakRequestRatio:

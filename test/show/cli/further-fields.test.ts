@@ -8,15 +8,15 @@ const files = seedFiles(session);
 const json = async (...args: string[]) => JSON.parse((await session.run(...args, '-o', 'json')).stdout);
 const line = 'pods ranked for eviction pods=["logging/log-shipper","prod/api-7d9f","batch/batch-import"]';
 
-test('explain-message compares a logged order with a source', async () => {
-  const { comparison } = await json('explain-message', line, '--node', 'ip-10-0-1-8', ...files);
+test('message compares a logged order with a source', async () => {
+  const { comparison } = await json('message', line, '--node', 'ip-10-0-1-8', ...files);
   expect(comparison).toMatchObject({ compared: 3, agreed: 1, parting: { place: 2, decidedBy: 'priority' } });
   expect((await session.run('message', line, ...files)).stdout).toContain('ranked prod/api-7d9f 2nd');
   expect((await session.run('message', line, '--node', 'x', ...files)).stderr).toContain('node x not found');
 });
 
-test('explain-message needs no source', async () => {
-  expect(await json('explain-message', line)).toMatchObject({ comparison: null, notes: [] });
+test('message needs no source', async () => {
+  expect(await json('message', line)).toMatchObject({ comparison: null, notes: [] });
 });
 
 test('the CSV of simulate ends with the outcome and the available memory', async () => {

@@ -13,17 +13,15 @@ const snapshot = snapshotOf([nodeOf({ pods, capacityBytes: 2 ** 22, allocatableB
   peaks: { b: 500 },
 });
 
-it('an explanation has exact requests, the peak of the pod alone, and both spellings of neighbors', async () => {
+it('an explanation has the peak of the pod alone, and its neighbors', async () => {
   const { body } = await (await startApi(snapshot)).get('/api/v1/pods/default/b');
   const { counterfactuals, now, peak } = (body as PodExplanation).explanation;
   expect(counterfactuals).toMatchObject([
     { kind: 'request' },
-    { kind: 'request_covers_now', change: { requestBytes: 300 }, now: { rank: 3 }, fitsOnNode: true },
-    { kind: 'request_covers_peak', change: { requestBytes: 500 }, peak: { rank: 3 } },
     { kind: 'own_peak', change: { usageBytes: 500 }, now: { rank: 1 } },
   ]);
-  expect(now.neighbours?.map(({ pod }) => pod)).toEqual(['a', 'c']);
-  expect(peak.neighbours?.map(({ pod }) => pod)).toEqual(['a']);
+  expect(now.neighbors.map(({ pod }) => pod)).toEqual(['a', 'c']);
+  expect(peak.neighbors.map(({ pod }) => pod)).toEqual(['a']);
 });
 
 it('the pods of a node have their phase, their peak, and whether they are static', async () => {

@@ -93,7 +93,7 @@ export const unrankedTable = table({
   ...size,
   title: unrankedTableTitle,
   description:
-    'The kubelet never evicts static and system-critical pods. What they use above their request gets other pods evicted. A pod without a group is on a node that lacks data. Pods without a request are not listed.',
+    'The kubelet never evicts static and system-critical pods. What they use above their request gets other pods evicted. A pod without a group is on a node that lacks data. A pod of another group has a PriorityClass of unknown value: set --priority-classes. Pods without a request are not listed.',
   noValue: 'None found',
   sortBy: 'Peak / request',
   descending: true,

@@ -42,6 +42,8 @@ export const headroomOf = (matchers: string): string =>
 export const groupOf = (matchers: string): string =>
   select(metrics.podComparatorGroup.name, 'basis="now"', matchers);
 
+export const evictableOf = (matchers: string): string => groupOf(`${matchers},group!="protected"`);
+
 /** If replicas disagree for a moment, the worse state counts. */
 export const stateOf = (matchers: string): string =>
   `min by (${nodeKey}) (${select(metrics.nodeState.name, matchers)})`;
@@ -56,11 +58,19 @@ export function sortableStateOf(matchers: string): string {
 export const memoryRankOf = (matchers: string): string =>
   `(${select(metrics.podKernelRank.name, matchers)} or on (${nodeKey}) ${select(metrics.podEvictionRiskRank.name, 'basis="now"', matchers)})`;
 
+/** The nodes on which a pod of unknown priority may be evicted before the pod of rank 1. */
+function withOpenOrder(nodes: string): string {
+  const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', nodes);
+  const unranked = `(${evictableOf(nodes)} unless on (${podKey}) ${rank})`;
+  const ofFirst = `(${groupOf(nodes)} and on (${podKey}) ${rank} == 1)`;
+  return `(${unranked} and on (${nodeKey}, group) ${ofFirst} unless on (${nodeKey}) ${select(metrics.podKernelRank.name, nodes)})`;
+}
+
 /** The pods that are first in line for the worst signal of their node. @param matchers may also choose among pods. */
 export function firstInLine(nodes: string, matchers = nodes): string {
   const state = select(metrics.nodeState.name, nodes);
   const inDanger = `${select(metrics.nodeDangerPod.name, matchers)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
-  const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight}`;
+  const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight} unless on (${nodeKey}) ${withOpenOrder(nodes)}`;
   return `${inDanger} or ${calm}`;
 }
 

@@ -10,7 +10,7 @@ import { links } from '../links.ts';
 import { colors, evictedNow, groups, states } from '../look.ts';
 import { barGauge, timeSeries } from '../panels.ts';
 import {
-  groupOf,
+  evictableOf,
   headroomOf,
   labeled,
   memoryRankOf,
@@ -28,8 +28,9 @@ const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
 const usage = podValue(metrics.podMemoryUsage, onNode);
 const outsidePods = nodeValue(metrics.nodeMemoryOutsidePods, onNode);
 const request = podValue(metrics.podMemoryRequest, onNode);
+const evictable = maxBy(`${podKey}, group`, evictableOf(onNode));
 /** Keeps the pods that can be evicted. */
-const ranked = (vector: string): string => `${vector} and on (${podKey}) ${rank}`;
+const ranked = (vector: string): string => `${vector} and on (${podKey}) ${evictable}`;
 const bytes = { unit: 'bytes' } as const;
 
 const diskHeadroom = minBy(nodeKey, select(metrics.nodeDiskHeadroom.name, onNode));
@@ -191,17 +192,15 @@ const diskTrend = timeSeries({
 const order = table({
   title: 'Order for memory',
   description:
-    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Evicted after is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
+    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Evicted after is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. A pod has no rank if its priority is unknown, and the others then have their earliest rank: set --priority-classes. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
   noValue:
     'No pod is ranked: the memory usage of this node is missing, or it has only pods that are never evicted',
   width: 24,
   height: 11,
   sortBy: 'Rank',
-  labels: [ranked(maxBy(`${podKey}, qos_class`, everyPod(onNode)))],
+  labels: [ranked(maxBy(`${podKey}, qos_class`, everyPod(onNode))), evictable],
   columns: {
-    Rank: {
-      expr: `${rank} * on (${podKey}) group_right () ${maxBy(`${podKey}, group`, groupOf(onNode))}`,
-    },
+    Rank: { expr: rank },
     Pod: { label: 'pod', links: links.pod },
     Namespace: { label: 'namespace' },
     Group: { label: 'group', shown: groups },

@@ -221,7 +221,7 @@ const ranks = timeSeries({
   title: 'Rank of its pods on their nodes',
   description:
     'The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first.',
-  noValue: 'Not ranked: its pods are never evicted, or their nodes lack data',
+  noValue: 'Not ranked: its pods are never evicted, their priority is unknown, or their nodes lack data',
   // A line for each pod is unreadable with more than a few.
   lines: { first: `min(${inStep('min', rank)})`, last: `max(${inStep('max', rank)})` },
   shown: {

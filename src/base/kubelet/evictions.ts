@@ -1,11 +1,12 @@
 import { type Headroom, leastFreed, type MemoryCandidate, mostFreed, nearestThreshold } from './headroom.ts';
 import type { RankedCandidate } from './rank.ts';
+import { isRankOpen, mayOvertake } from './unknown-priority.ts';
 
 /**
  * How much more memory a node's pods can use before the kubelet evicts each pod: the headroom plus what earlier
  * evictions free, at least 0. Tied pods have the same distance. The results are in the order of `ranked`; undefined =
  * unknown or protected.
- * @param ranked the result of `rankCandidates` for memory.
+ * @param ranked the result of `rankPods` for memory.
  * @param unplacedBytes usage of pods with an unknown rank: they may be evicted, and free it, at any time.
  * @param minimumReclaimBytes evictions continue until this much is back, so later pods may be nearer.
  */
@@ -20,8 +21,9 @@ export function evictionDistances(
     const unknown = ranked.map(() => undefined);
     return { atLeastBytes: unknown, atMostBytes: unknown };
   }
+  const open = ranked.filter(({ standing }) => isRankOpen(standing));
   const latest = (reclaimBytes: number): (number | undefined)[] =>
-    distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed, reclaimBytes);
+    distancesFrom(ranked, nearest.bytes + unplacedBytes, mostFreed, reclaimBytes, open);
   // The upper bound ignores the minimum reclaim: if usage grows slowly, the kubelet finishes each round of evictions and starts
   // the next only at the threshold. The exception is a pod that the current round will evict, whose distance is 0.
   const inOneGo = minimumReclaimBytes > 0 ? latest(minimumReclaimBytes) : [];
@@ -35,11 +37,13 @@ export function evictionDistances(
   };
 }
 
+/** @param early pods without a rank that are assumed to be evicted first in their group, instead of last. */
 function distancesFrom(
   ranked: readonly RankedCandidate<MemoryCandidate>[],
   headroomBytes: number,
   freedBy: (candidate: MemoryCandidate) => number,
   minimumReclaimBytes: number,
+  early: readonly RankedCandidate<MemoryCandidate>[] = [],
 ): (number | undefined)[] {
   /** Headroom after the evictions of all earlier ranks. */
   let reachBytes = headroomBytes;
@@ -47,21 +51,27 @@ function distancesFrom(
   let rankBytes = 0;
   let rank: number | undefined;
   return ranked.map(({ candidate, standing }) => {
-    if (standing.rank === undefined) return undefined;
+    if (standing.rank === undefined) {
+      if (!candidate.isProtected) rankBytes += freedBy(candidate);
+      return undefined;
+    }
     if (standing.rank !== rank) {
       reachBytes += rankBytes;
       rankBytes = 0;
       rank = standing.rank;
     }
     rankBytes += freedBy(candidate);
-    return Math.max(0, headroomBytes, reachBytes - minimumReclaimBytes);
+    let earlyBytes = 0;
+    for (const other of early)
+      if (mayOvertake(other.standing, standing)) earlyBytes += freedBy(other.candidate);
+    return Math.max(0, headroomBytes, reachBytes + earlyBytes - minimumReclaimBytes);
   });
 }
 
 export interface Eviction<T extends MemoryCandidate> extends RankedCandidate<T> {
   readonly headroomBeforeBytes: number;
   readonly headroomAfterBytes: number;
-  /** False: the eviction is unnecessary if earlier ones also free their page cache. */
+  /** False: the eviction is unnecessary if earlier ones also free their page cache, or if a pod of unknown priority is evicted first. */
   readonly isCertain: boolean;
 }
 
@@ -85,13 +95,18 @@ export function evictUntilRelieved<T extends MemoryCandidate>(
   let mostBytes = headroomBytes;
   /** Evictions continue below this headroom: 0 at first, then the minimum reclaim. */
   let wantedBytes = 0;
+  /** The pods without a rank that have not been evicted yet. */
+  const open = new Set(ranked.filter(({ standing }) => isRankOpen(standing)));
   for (const one of ranked) {
     if (leastBytes >= wantedBytes || one.candidate.isProtected) {
       survivors.push(one);
       continue;
     }
     const headroomBeforeBytes = leastBytes;
-    const isCertain = mostBytes < wantedBytes;
+    const rivals = [...open].filter((other) => mayOvertake(other.standing, one.standing));
+    const isCertain =
+      rivals.reduce((sum, other) => sum + mostFreed(other.candidate), mostBytes) < wantedBytes;
+    open.delete(one);
     leastBytes += leastFreed(one.candidate);
     mostBytes += mostFreed(one.candidate);
     wantedBytes = minimumReclaimBytes;

@@ -7,8 +7,8 @@
  */
 import { wholeValue } from '../foundation/quantity.ts';
 import type { KubeletRules } from './kubelet-version.ts';
-import type { EvictionCandidate } from './rank.ts';
 import { type Signal, type ThresholdValue, thresholdQuantity } from './threshold.ts';
+import type { PodToRank } from './unknown-priority.ts';
 
 export type MemorySignal = Extract<Signal, 'memory.available' | 'allocatableMemory.available'>;
 
@@ -110,7 +110,7 @@ export function nearestThreshold({ nodeBytes, podsBytes }: Headroom): NearestThr
 }
 
 /** A pod and the memory that its eviction frees. */
-export interface MemoryCandidate extends EvictionCandidate {
+export interface MemoryCandidate extends PodToRank {
   /** Anonymous and known shared memory; undefined = no source has it, so all usage is assumed to be freed. */
   readonly rss?: number | undefined;
   /** False: no container is running, so there is nothing to free. */

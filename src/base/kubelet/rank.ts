@@ -76,7 +76,7 @@ const overRequest: Criterion = {
 };
 
 /** Criteria in order of precedence (`rank…Pressure` in pkg/kubelet/eviction/helpers.go). */
-type Policy = readonly (Criterion | GroupCriterion)[];
+export type Policy = readonly (Criterion | GroupCriterion)[];
 
 /** This policy also ranks for disk space, with the usage of one filesystem and the ephemeral-storage request. */
 export const memoryPolicy: Policy = [noStats, exceedsRequest, priority, overRequest];
@@ -90,7 +90,7 @@ export const inodesPolicy: Policy = [noStats, exceedsZero, priority, overRequest
 /** `usage` is in processes. Pods can't request them, so `request` is 0, and every pod is `within_request`. */
 export const pidPolicy: Policy = [priority, noStats, overRequest];
 
-export interface RankedCandidate<T extends EvictionCandidate> {
+export interface RankedCandidate<T> {
   readonly candidate: T;
   readonly standing: Standing;
 }

@@ -72,6 +72,8 @@ export interface Danger {
   readonly hit: readonly HitPod[];
   /** The kernel may kill this pod instead of the first, depending on shared memory. */
   readonly otherHit?: HitPod | undefined;
+  /** True if `otherHit` is a candidate because its priority is unknown. */
+  readonly isOrderOpen?: boolean | undefined;
   /** Recent evictions from the node, or OOM kills of the workload. Newest first. */
   readonly ends: readonly PodEnd[];
   /** The node and its signal or pod, from which the steps are planned. Undefined for a past eviction or kill. */

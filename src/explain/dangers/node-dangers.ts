@@ -34,14 +34,14 @@ export const kindOfSignal = (signal: SignalRow['signal']): DangerKind =>
   resources[SIGNALS[signal].resource].kind;
 
 export function nodeDanger(ranked: RankedNode, threat: NodeThreat, systemUseOf: SystemUseOf): Danger {
-  const { cause: signal, when, secondsLeft, left, leftRatio, hit, otherHit } = threat;
+  const { cause: signal, when, secondsLeft, left, leftRatio, hit, otherHit, isOrderOpen } = threat;
   const row = rowOf(ranked, signal);
   const silence = signal === 'memory.available' ? ranked.node.lastShortage : undefined;
   return {
     kind: kindOfSignal(signal),
     cluster: ranked.node.cluster,
     node: ranked.node.name,
-    ...{ when, secondsLeft, left, leftRatio, hit, otherHit },
+    ...{ when, secondsLeft, left, leftRatio, hit, otherHit, isOrderOpen },
     ...(silence ? being('silent since it ran short of memory') : problemOf(row, threat)),
     cause: silence ? silenceCause(silence, ranked) : causeOf(ranked, row, systemUseOf),
     ends: [],

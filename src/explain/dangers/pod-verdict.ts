@@ -3,12 +3,13 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { limitsSubject } from '../../rank/cluster/problems/problem.ts';
 import { hasResult } from '../../rank/inputs/refresh/extras.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
-import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';
+import { certainlyFirst } from '../../rank/ranking/uncertain-order.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { judgePod } from '../advice/threats/judge-pod.ts';
@@ -79,7 +80,7 @@ export function podVerdict(
   const doubt = doubtAbout(pod, snapshot);
   if (doubt !== undefined) return verdict('unknown', doubt);
   const [steady] = joined;
-  if (steady === undefined) return calm(found, snapshot);
+  if (steady === undefined) return calm(found);
   return {
     ...verdict('steady', `${subjectOf(steady)} ${steady.predicate}, but is not heading there.`),
     danger: steady,
@@ -93,7 +94,8 @@ function dangerOf(found: FoundPod, threat: PodThreat, { nodes }: WatchedSnapshot
 }
 
 const subjectOf = ({ workload }: Danger): string => (workload === undefined ? 'its node' : 'it');
-const isEvictedNext = ({ when, hit }: Danger, pod: Pod): boolean => when === 'now' && hit.includes(pod);
+const isEvictedNext = ({ when, hit, isOrderOpen }: Danger, pod: Pod): boolean =>
+  when === 'now' && hit.includes(pod) && !isOrderOpen;
 
 function inDanger(danger: Danger, pod: Pod): PodVerdict {
   const { kind, secondsLeft, predicate } = danger;
@@ -118,7 +120,7 @@ function doubtAbout(pod: Pod, { problems, storeLagSeconds, extras }: WatchedSnap
     : undefined;
 }
 
-function calm({ ranked: { pod, now }, node }: FoundPod, snapshot: WatchedSnapshot): PodVerdict {
+function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
   if (pod.cgroupLimit === 'unknown')
     return verdict('unknown', 'it may have a pod-level limit, which no series shows.');
   if (isCriticalPod(pod)) return verdict('safe', 'the kubelet never evicts it.');
@@ -126,7 +128,8 @@ function calm({ ranked: { pod, now }, node }: FoundPod, snapshot: WatchedSnapsho
   if (state !== 'fine') return verdict('unknown', 'its node has too little data. Run evictrank check.');
   const left = `its node has ${readableBytes(memoryLeft(node) ?? 0)} of memory left`;
   if (now.group === 'within_request') return verdict('safe', `${left}.`);
-  const is = unknownClassesOn(node, snapshot).length > 0 ? 'may be' : 'is';
-  const isFirst = now.rank === 1 && !isEvictionOff(node);
+  const is = certainlyFirst(node.pods)?.pod === pod ? 'is' : 'may be';
+  const mayBeFirst = now.rank === 1 || (isRankOpen(now) && now.group === node.pods[0]?.now.group);
+  const isFirst = mayBeFirst && !isEvictionOff(node);
   return verdict('safe_for_now', `${left}${isFirst ? `, but this pod ${is} first in line` : ''}.`);
 }

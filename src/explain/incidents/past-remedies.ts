@@ -11,6 +11,7 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
+import { importantFirst } from '../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -29,6 +30,7 @@ import { fits } from '../advice/remedies/counterfactuals.ts';
 import { coveringRequest, highestUsage, workloadOfPod } from '../advice/remedies/covering-request.ts';
 import { type Change, otherPriorities, proposeChanges } from '../advice/remedies/proposals.ts';
 import { systemRemedy } from '../advice/words/kill-wording.ts';
+import { priorityStep } from '../advice/words/uncertain-rank.ts';
 import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
@@ -176,7 +178,9 @@ function objectionTo(
   snapshot: Snapshot,
 ): string | undefined {
   const { pod } = ranked;
-  const sacrificed = evictedInstead.filter((other) => other.pod.priority > pod.priority);
+  if ([ranked, ...evictedInstead].some((one) => one.pod.priority === undefined) && evictedInstead.length > 0)
+    return `A higher request or priority might have had more important pods evicted instead, because priorities are unknown. ${priorityStep}`;
+  const sacrificed = evictedInstead.filter((other) => importantFirst(other.pod, pod) < 0);
   if (sacrificed.length > 0)
     return `A higher request or priority would have had more important pods evicted instead: ${podNames(sacrificed)}.`;
   const isTop =

@@ -3,6 +3,7 @@
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { isOwnLimitSignal } from '../../base/kubelet/eviction-evidence.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../../base/kubelet/threshold.ts';
+import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { mountOf } from '../../rank/cluster/pods/disk-and-pids.ts';
 import { availableField } from '../../rank/inputs/catalogue/disk-inputs.ts';
@@ -13,6 +14,7 @@ import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import { nameOf } from '../advice/nodes/node-order.ts';
 import { mountText } from '../advice/nodes/signal-sentences.ts';
 import { amountText, unitOf } from '../advice/words/signal-wording.ts';
+import { priorityStep, priorityText, whyRankIsOpen } from '../advice/words/uncertain-rank.ts';
 import type { ScrapedEviction } from './pod-end.ts';
 
 interface Point {
@@ -137,6 +139,7 @@ function describeShortage(ranked: RankedNode, signal: DiskOrPidSignal, first: Po
 }
 
 function describePlace(place: PodInOrder | undefined, signal: DiskOrPidSignal): string {
+  if (place && isRankOpen(place.now)) return `Unknown: ${whyRankIsOpen(place.pod)}. ${priorityStep}`;
   if (place?.now.rank === undefined) {
     return 'Unknown: Prometheus does not have the usage or request of this pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
   }
@@ -146,5 +149,5 @@ function describePlace(place: PodInOrder | undefined, signal: DiskOrPidSignal): 
     request === 0
       ? 'no ephemeral-storage request'
       : `an ephemeral-storage request of ${requestText(request)}`;
-  return `It had rank ${now.rank} for disk: it used ${amountText(usage, signal)}, with ${requested} and priority ${pod.priority}. Pods over their request are evicted first, starting with the lowest priority.`;
+  return `It had rank ${now.rank} for disk: it used ${amountText(usage, signal)}, with ${requested} and ${priorityText(pod)}. Pods over their request are evicted first, starting with the lowest priority.`;
 }

@@ -28,7 +28,7 @@ export function splitBySamples(eviction: ScrapedEviction, node: RankedNode): Sam
     .map((ranked) => {
       const { rank } = ranked.now;
       if (rank === undefined) return ranked;
-      const ahead = unsampled.filter(({ now }) => (now.rank ?? rank) < rank).length;
+      const ahead = unsampled.filter(({ now }) => (now.rank ?? 0) < rank).length;
       return { ...ranked, now: { ...ranked.now, rank: rank - ahead } };
     });
   const unknown = { rank: undefined, group: undefined, decidedBy: undefined };

@@ -1,7 +1,7 @@
 /** Compares the order in a kubelet's log with the predicted one. */
 
 import { count, enumerate, ordinal, sentences } from '../../base/foundation/words.ts';
-import type { EvictionCandidate } from '../../base/kubelet/rank.ts';
+import { isRankOpen, type PodToRank } from '../../base/kubelet/unknown-priority.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   type Decider,
@@ -73,7 +73,7 @@ function nodeWithMost(names: ReadonlySet<string>, nodes: readonly RankedNode[]):
 
 /** The kubelet logs critical pods but skips them, so they are not compared. Tied pods may come in any order. */
 function compareWith(node: RankedNode, logged: ReadonlySet<string>): OrderComparison {
-  const order = rankNodeAgain(node, 'now');
+  const order = rankNodeAgain(node, 'now').filter(({ standing }) => !isRankOpen(standing));
   const known = new Set(order.map(({ candidate }) => nameOf(candidate)));
   const evictable = new Map(evictableOf(order).map((one) => [nameOf(one.candidate), one]));
   const actual = [...logged].flatMap((name) => evictable.get(name) ?? []);
@@ -91,7 +91,7 @@ function compareWith(node: RankedNode, logged: ReadonlySet<string>): OrderCompar
   };
 }
 
-function partingAt(place: number, kubelet: EvictionCandidate, ours: EvictionCandidate): Parting {
+function partingAt(place: number, kubelet: PodToRank, ours: PodToRank): Parting {
   const { decidedBy, sentence } = explainOrder(ours, kubelet);
   return {
     place,

@@ -1,7 +1,7 @@
 /** What new pods do to the memory of a node. */
 
 import { add } from '../../base/kubelet/headroom.ts';
-import { simulateEvictions } from '../../explain/advice/simulation/simulate.ts';
+import { possibleEvictions, simulateEvictions } from '../../explain/advice/simulation/simulate.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Arrivals } from './place-pods.ts';
@@ -9,7 +9,7 @@ import type { Arrivals } from './place-pods.ts';
 export interface PodSummary {
   readonly namespace: string;
   readonly pod: string;
-  readonly priority: number;
+  readonly priority: number | undefined;
 }
 
 export interface HostOutcome {
@@ -20,7 +20,7 @@ export interface HostOutcome {
   readonly headroomBytes: number;
   /** Memory runs out on a node without a hard threshold, so the OOM killer acts instead of the kubelet. */
   readonly isOutOfMemory: boolean;
-  /** The pods that are evicted because of the new pods. Those that the node evicts anyway are left out. */
+  /** The pods that are or may be evicted because of the new pods. Those that the node evicts anyway are left out. */
   readonly evicted: readonly PodSummary[];
 }
 
@@ -51,9 +51,9 @@ export function simulateArrivals(
   );
   const order = [...run.evictions, ...run.survivors];
   const evictedAnyway = new Set(
-    simulateEvictions(node, {}).evictions.map(({ candidate }) => node.pods[candidate.index]),
+    possibleEvictions(simulateEvictions(node, {})).map(({ candidate }) => node.pods[candidate.index]),
   );
-  const evicted = run.evictions
+  const evicted = possibleEvictions(run)
     .filter(({ candidate }) => !evictedAnyway.has(remaining.pods[candidate.index]))
     .map(({ candidate }) => summarize(candidate));
   return (some) => {

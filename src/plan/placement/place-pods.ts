@@ -11,7 +11,7 @@ import { arePortsInConflict, type HostPort } from '../../base/kubernetes/host-po
 import type { LabelMap } from '../../base/kubernetes/scheduling-rules.ts';
 import { canSimulate } from '../../explain/advice/simulation/simulate.ts';
 import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
-import { comparePods, type Pod } from '../../rank/cluster/pods/pod.ts';
+import { comparePods, importantFirst, type Pod } from '../../rank/cluster/pods/pod.ts';
 import { taintText } from '../../rank/cluster/pools/pools.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { scoredBytes } from '../rehearsal/scheduler.ts';
@@ -141,7 +141,7 @@ export function placePods(
 function compareStart(a: NewPod, b: NewPod): number {
   return (
     Number(a.nodeName === undefined) - Number(b.nodeName === undefined) ||
-    b.pod.priority - a.pod.priority ||
+    importantFirst(a.pod, b.pod) ||
     requestedBytes(b.pod, b.scheduling) - requestedBytes(a.pod, a.scheduling) ||
     comparePods(a.pod, b.pod)
   );

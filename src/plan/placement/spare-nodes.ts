@@ -4,6 +4,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { excessiveSystemUse } from '../../explain/advice/causes/system-use.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
+import { mayHavePriority } from '../../rank/cluster/pods/pod.ts';
 import { maxSpareNodes, type SpareLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import { schedulingInputs } from '../../rank/inputs/catalogue/scheduling-inputs.ts';
 import { keptScheduling } from '../../rank/ranking/kept-scheduling.ts';
@@ -55,7 +56,7 @@ function limitOfObstacles(obstacles: readonly Obstacle[]): SpareLimit {
 const likelyHosts = 150;
 
 /** A negative priority marks a pod that is meant to give way, such as a placeholder. */
-const isAtStake = ({ priority }: Pick<Pod, 'priority'>): boolean => priority >= 0;
+const isAtStake = (pod: Pick<Pod, 'priority'>): boolean => mayHavePriority(pod, 0);
 
 /**
  * Counts until a pod is evicted or fits on no node. Nodes whose pods request the most are lost first.

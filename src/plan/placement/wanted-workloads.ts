@@ -27,7 +27,9 @@ export function wantedWorkloads(
   priorityClasses: ReadonlyMap<string, number>,
   objects?: NamespaceObjects,
 ): WantedWorkloads {
-  const ofPods = priorities.map((one) => [one.priorityClass ?? '', one.priority] as const);
+  const ofPods = priorities.flatMap(({ priorityClass = '', priority }) =>
+    priority === undefined ? [] : [[priorityClass, priority] as const],
+  );
   const ofManifests = manifests.priorityClasses.map(({ name, value }) => [name, value] as const);
   const { priorityOf, problems } = classPriorities(new Map([...ofPods, ...priorityClasses, ...ofManifests]));
   const defaultClass = manifests.priorityClasses.findLast(({ globalDefault }) => globalDefault)?.name;

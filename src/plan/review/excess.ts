@@ -4,6 +4,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
+import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -15,7 +16,7 @@ import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { unknownClassesOn } from '../../rank/ranking/uncertain-order.ts';
+import { rivalsOf } from '../../rank/ranking/uncertain-order.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 /** The default thresholds of EvictrankWorkloadOverRequest. */
@@ -80,7 +81,7 @@ export function judgeExcesses(snapshot: Snapshot, running: readonly WorkloadWith
           summary,
           pods,
           entry: snapshot.plan?.get(workloadKeyText(workload)),
-          ...exposureOf(pods, nodes, snapshot),
+          ...exposureOf(pods, nodes),
         }
       : { summary, pods };
   });
@@ -100,16 +101,17 @@ const isAmongFirst = (rank = Infinity): boolean => rank <= firstPlaces.length;
 function exposureOf(
   pods: readonly RankedPod[],
   nodes: ReadonlyMap<string, RankedNode>,
-  snapshot: Snapshot,
 ): Pick<JudgedWorkload, 'isExposed' | 'place'> {
-  const first = pods.flatMap(({ pod, now, peak }) => {
+  const first = pods.flatMap((ranked) => {
+    const { pod, now, peak } = ranked;
     const node =
-      (isAmongFirst(now.rank) || isAmongFirst(peak.rank)) && nodes.get(joinKey(pod.cluster, pod.node));
-    return node ? { node, rank: now.rank } : [];
+      [now, peak].some((place) => isAmongFirst(place.rank) || isRankOpen(place)) &&
+      nodes.get(joinKey(pod.cluster, pod.node));
+    return node ? { node, ranked, rank: now.rank } : [];
   });
-  const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, rank }) => {
-    // An alert states the rank as a fact, so nodes on which unknown priority classes make it uncertain are left out.
-    if (unknownClassesOn(node, snapshot).length > 0) return [];
+  const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, ranked, rank }) => {
+    // An alert states the rank as a fact, so a rank that unknown priorities may change is left out.
+    if (rivalsOf(node.pods, ranked).length > 0) return [];
     const { headroom } = node.signals['memory.available'];
     return rank && isAmongFirst(rank) && headroom !== undefined && !isEvictionOff(node)
       ? { rank, headroomBytes: Math.max(0, headroom) }

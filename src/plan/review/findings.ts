@@ -1,7 +1,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
-import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { PriorityCount } from '../../rank/ranking/snapshot.ts';
 
 export interface Finding<Id extends string = string> {
   readonly id: Id;
@@ -116,7 +116,7 @@ export const nodeFindings = {
 
 interface ClusterSubject {
   /** The number of evictable pods for each known priority. */
-  readonly priorities: Snapshot['priorities'];
+  readonly priorities: readonly (PriorityCount & { readonly priority: number })[];
   /** Evictable pods whose class has an unknown value. */
   readonly unmappedPods: number;
   readonly waitingPods: readonly WaitingPod[];

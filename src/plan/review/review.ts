@@ -16,7 +16,7 @@ import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
-import type { PriorityCount, Snapshot } from '../../rank/ranking/snapshot.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
 import { estimateNodes } from '../placement/nodes-needed.ts';
@@ -126,10 +126,8 @@ export function* reviewInSteps(
   const unmapped = new Set(
     problems.filter(({ kind }) => kind === 'priority_class_unmapped').map(({ subject }) => subject),
   );
-  const evictable = priorities.filter(({ priority }) => priority < SYSTEM_CRITICAL_PRIORITY);
-  const isUnmapped = ({ priorityClass = '' }: PriorityCount): boolean => unmapped.has(priorityClass);
   const podsOf = groupPods(nodes);
-  const outliversOf = outlivers(nodes, unmapped);
+  const outliversOf = outlivers(nodes);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
   const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
@@ -198,8 +196,12 @@ export function* reviewInSteps(
       measuredNodes: memories.filter(isWhole).length,
       findings: [
         ...findAll(clusterFindings, {
-          priorities: evictable.filter((one) => !isUnmapped(one)),
-          unmappedPods: evictable.filter(isUnmapped).reduce((sum, { pods }) => sum + pods, 0),
+          priorities: priorities.flatMap(({ priority, ...one }) =>
+            priority !== undefined && priority < SYSTEM_CRITICAL_PRIORITY ? { ...one, priority } : [],
+          ),
+          unmappedPods: priorities
+            .filter(({ priority }) => priority === undefined)
+            .reduce((sum, { pods }) => sum + pods, 0),
           waitingPods: facts.waitingPods,
           largestAllocatableBytes: allocatable.length === 0 ? Infinity : Math.max(...allocatable),
         }),
@@ -263,21 +265,16 @@ function summarizeScaledToZero(
 }
 
 /** Finds the pods of a lower QoS class that the node evicts after a Guaranteed pod, because their priority is higher. */
-function outlivers(
-  nodes: readonly RankedNode[],
-  unmappedClasses: ReadonlySet<string>,
-): (pod: Pod) => readonly RankedPod[] {
+function outlivers(nodes: readonly RankedNode[]): (pod: Pod) => readonly RankedPod[] {
   const evicting = nodes.filter((node) => !isEvictionOff(node));
   const byNode = new Map(evicting.map(({ node, pods }) => [joinKey(node.cluster, node.name), pods]));
-  const isKnown = ({ priorityClass }: Pod): boolean => !unmappedClasses.has(priorityClass ?? '');
   return (pod) =>
-    pod.qosClass === 'Guaranteed' && isKnown(pod)
+    pod.qosClass === 'Guaranteed'
       ? (byNode.get(joinKey(pod.cluster, pod.node)) ?? []).filter(
           ({ pod: other, now }) =>
             now.group === 'within_request' &&
             other.qosClass !== 'Guaranteed' &&
-            isKnown(other) &&
-            other.priority > pod.priority,
+            (other.priority ?? -Infinity) > (pod.priority ?? Infinity),
         )
       : [];
 }

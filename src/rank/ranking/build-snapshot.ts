@@ -4,6 +4,7 @@ import { extend } from '../../base/foundation/objects.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { KubeletThresholds } from '../../base/kubernetes/kubelet-thresholds.ts';
 import type { Cluster } from '../cluster/nodes/cluster.ts';
+import { importantFirst } from '../cluster/pods/pod.ts';
 import { inputIds } from '../inputs/catalogue/catalogue.ts';
 import type { CollectedInputs } from '../inputs/refresh/collect.ts';
 import type { PodHistory } from '../ledger/pod-history.ts';
@@ -102,7 +103,7 @@ export function inputStates({ rows }: CollectedInputs): InputState[] {
 }
 
 export function countPriorities(nodes: readonly RankedNode[]): PriorityCount[] {
-  const counts: { priority: number; priorityClass: string | undefined; pods: number }[] = [];
+  const counts: { priority: number | undefined; priorityClass: string | undefined; pods: number }[] = [];
   for (const { pods } of nodes) {
     for (const { pod } of pods) {
       const { priority, priorityClass } = pod;
@@ -111,5 +112,5 @@ export function countPriorities(nodes: readonly RankedNode[]): PriorityCount[] {
       else known.pods++;
     }
   }
-  return counts.sort((a, b) => b.priority - a.priority || b.pods - a.pods);
+  return counts.sort((a, b) => importantFirst(a, b) || b.pods - a.pods);
 }

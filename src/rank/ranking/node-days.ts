@@ -11,6 +11,7 @@ import type { NodeWeek } from '../ledger/node-week.ts';
 import { isEvictionOff } from './memory-eviction.ts';
 import type { NodeDays, RankedNode } from './ranked-node.ts';
 import { isHeadroomUpperBound } from './signal-state.ts';
+import { certainlyFirst } from './uncertain-order.ts';
 
 /** Memory of a node at another time, or the highest values of a period. */
 export interface NodeUsage {
@@ -101,5 +102,5 @@ function summarizeDays(ranked: RankedNode, peaks: readonly NodeUsage[]): NodeDay
 
 /** The pod that is evicted first if every pod is at its peak. */
 export function firstAtPeaks(ranked: RankedNode): Pod | undefined {
-  return isEvictionOff(ranked) ? undefined : ranked.pods.find(({ peak }) => peak.rank === 1)?.pod;
+  return isEvictionOff(ranked) ? undefined : certainlyFirst(ranked.pods, 'peak')?.pod;
 }

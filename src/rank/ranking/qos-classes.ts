@@ -1,4 +1,5 @@
 import type { QosClass } from '../../base/kubelet/qos.ts';
+import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { RankedNode } from './ranked-node.ts';
 
 type QosCounts = Partial<Record<QosClass, number>>;
@@ -14,10 +15,10 @@ export function countQosClasses({ pods }: RankedNode): QosCounts {
 
 /**
  * Pods that are evicted before a pod of a lower QoS class, which an order by class would get wrong. Undefined if the node
- * is not ranked, or the class of a ranked pod is unknown.
+ * is not ranked, or the class of a ranked pod or a priority that matters is unknown.
  */
 export function countQosInversions({ complete, pods }: RankedNode): number | undefined {
-  if (!complete) return undefined;
+  if (!complete || pods.some(({ now }) => isRankOpen(now))) return undefined;
   const lastRank: Record<QosClass, number> = { BestEffort: 0, Burstable: 0, Guaranteed: 0 };
   for (const { pod, now } of pods) {
     if (now.rank === undefined) continue;

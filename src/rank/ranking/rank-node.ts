@@ -6,12 +6,8 @@ import {
   nearestThreshold,
   subtract,
 } from '../../base/kubelet/headroom.ts';
-import {
-  type ComparatorGroup,
-  memoryPolicy,
-  rankCandidates,
-  type Standing,
-} from '../../base/kubelet/rank.ts';
+import { type ComparatorGroup, memoryPolicy, type Standing } from '../../base/kubelet/rank.ts';
+import { rankPods } from '../../base/kubelet/unknown-priority.ts';
 import type { KubeletLimits } from '../../base/kubernetes/kubelet-thresholds.ts';
 import type { Node } from '../cluster/nodes/cluster.ts';
 import { memoryCandidates } from '../cluster/pods/memory-candidates.ts';
@@ -22,6 +18,7 @@ import type { PodCounts, PodOnBasis, RankedNode, RankedPod } from './ranked-node
 import { thresholdAmounts } from './signal-readings.ts';
 import { withSignalRows } from './signal-rows.ts';
 import { softIfFirst } from './signal-state.ts';
+import { certainlyFirst } from './uncertain-order.ts';
 
 const noHeadroom: Headroom = { nodeBytes: undefined, podsBytes: undefined };
 
@@ -82,8 +79,8 @@ function softThresholdOf(node: Node, headroom: Headroom, soft: KubeletLimits['so
   return soft && headroomBytes !== undefined ? { headroomBytes, gracePeriod: soft.gracePeriod } : undefined;
 }
 
-/** Evictable pods in their order, then those whose rank is unknown, then those that are never evicted. */
-function rankOnBothBases(
+/** Evictable pods in their order, then those whose request is unknown, then those that are never evicted. */
+export function rankOnBothBases(
   pods: readonly Pod[],
   peaks: readonly (PodPeak | undefined)[] | undefined,
   headroom: Headroom,
@@ -93,11 +90,11 @@ function rankOnBothBases(
   const peakStandings: Standing[] = [];
   if (peaks !== undefined) {
     const atPeak = memoryCandidates(pods, (i) => ({ usageBytes: peaks[i]?.peakBytes }));
-    for (const { candidate, standing } of rankCandidates(atPeak.placed, memoryPolicy)) {
+    for (const { candidate, standing } of rankPods(atPeak.placed, memoryPolicy)) {
       peakStandings[candidate.index] = standing;
     }
   }
-  const now = rankCandidates(placed, memoryPolicy);
+  const now = rankPods(placed, memoryPolicy);
   const unplacedBytes = unplaced.reduce((sum, i) => sum + (pods[i]?.usageBytes ?? 0), 0);
   const distances = evictionDistances(now, headroom, unplacedBytes, minimumReclaimBytes);
   const ranked = now.map(({ candidate: { index }, standing }, i) =>
@@ -109,7 +106,7 @@ function rankOnBothBases(
     }),
   );
   if (unplaced.length === 0) return ranked;
-  const evictable = now.filter(({ standing }) => standing.rank !== undefined).length;
+  const evictable = now.filter(({ standing }) => standing.group !== 'protected').length;
   const unranked = unplaced.map((index) =>
     rankedPod(pods[index] as Pod, peaks?.[index], { peak: peakStandings[index] }),
   );
@@ -187,7 +184,7 @@ export function countPods(pods: readonly RankedPod[]): PodCounts {
     groups[now.group] = (groups[now.group] ?? 0) + 1;
     groupUsageBytes[now.group] = (groupUsageBytes[now.group] ?? 0) + (now.usageBytes ?? 0);
   }
-  const first = pods.find(({ now }) => now.rank === 1)?.pod;
+  const first = certainlyFirst(pods)?.pod;
   const firstToGo = first && { namespace: first.namespace, pod: first.name };
   return { pods: pods.length, groups, groupUsageBytes, firstToGo };
 }

@@ -12,7 +12,7 @@ import type { PastTrends } from './trend.ts';
 /** `now` = current working set; `peak` = highest of the window. */
 export type Basis = 'now' | 'peak';
 
-/** A pod's rank on one basis, and the values behind it. On an incomplete node it has neither group nor rank. */
+/** A pod's rank on one basis, and the values behind it. On an incomplete node it has neither group nor rank. With an unknown priority it may have only a group. */
 export interface PodOnBasis extends Omit<Standing, 'group'> {
   readonly group: Standing['group'] | undefined;
   readonly usageBytes: number | undefined;
@@ -45,7 +45,7 @@ export interface PodCounts {
   readonly groups: Readonly<Partial<Record<ComparatorGroup, number>>>;
   /** The memory that the pods of each group use. */
   readonly groupUsageBytes: Readonly<Partial<Record<ComparatorGroup, number>>>;
-  /** The pod that is evicted first; undefined if there is none, or the node is not ranked. */
+  /** The pod that is evicted first; undefined if there is none, or it is unknown. */
   readonly firstToGo: { readonly namespace: string; readonly pod: string } | undefined;
 }
 
@@ -99,8 +99,8 @@ export interface RankedNode {
   readonly peakBytes: number | undefined;
   readonly podCounts: PodCounts;
   /**
-   * The pods in eviction order by current usage, with ties sorted by namespace and name. Pods of unknown rank follow, and
-   * protected pods come last.
+   * The pods in eviction order by current usage, with ties sorted by namespace and name. Pods of unknown priority end
+   * their group. Pods of unknown request follow all groups, and protected pods come last.
    */
   readonly pods: readonly RankedPod[];
 }

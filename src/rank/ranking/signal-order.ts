@@ -5,8 +5,9 @@ import { measuredParts } from '../../base/kubelet/disk-usage.ts';
 import { evictionDistances } from '../../base/kubelet/evictions.ts';
 import { leastFreed, type MemoryCandidate } from '../../base/kubelet/headroom.ts';
 import { heldMemory } from '../../base/kubelet/memory-kinds.ts';
-import { inodesPolicy, memoryPolicy, pidPolicy, rankCandidates } from '../../base/kubelet/rank.ts';
+import { inodesPolicy, memoryPolicy, pidPolicy } from '../../base/kubelet/rank.ts';
 import { type DiskOrPidSignal, SIGNALS } from '../../base/kubelet/threshold.ts';
+import { rankPods } from '../../base/kubelet/unknown-priority.ts';
 import type { NodeDiskAndPids, PodDiskAndPids } from '../cluster/pods/disk-and-pids.ts';
 import type { Pod } from '../cluster/pods/pod.ts';
 import type { RankedPod } from './ranked-node.ts';
@@ -82,7 +83,7 @@ function measuredOrder(
   const candidates: (MemoryCandidate & { readonly pod: Pod })[] = [];
   const unknown: PodInOrder[] = [];
   for (const { pod } of pods) {
-    const { namespace, name, priority, isRunning, diskAndPids } = pod;
+    const { namespace, name, priority, priorityClass, isRunning, diskAndPids } = pod;
     const isProtected = isCriticalPod(pod);
     if (diskAndPids === undefined && !isProtected) {
       unknown.push(unranked(pod));
@@ -90,11 +91,21 @@ function measuredOrder(
     }
     const usage = diskAndPids && measure.usage(diskAndPids);
     const request = diskAndPids === undefined ? 0 : measure.request(diskAndPids);
-    candidates.push({ pod, namespace, name, priority, isProtected, isRunning, usage, request });
+    candidates.push({
+      pod,
+      namespace,
+      name,
+      priority,
+      priorityClass,
+      isProtected,
+      isRunning,
+      usage,
+      request,
+    });
   }
   if (unknown.length > 0 && candidates.every((one) => one.isProtected || one.usage === undefined))
     return undefined;
-  const ranked = rankCandidates(candidates, measure.policy);
+  const ranked = rankPods(candidates, measure.policy);
   // There is no upper bound, because the kubelet first removes dead containers and unused images.
   const headroom = { nodeBytes: untilEviction, podsBytes: undefined };
   const { atLeastBytes } = evictionDistances(ranked, headroom, 0, minimumReclaim);
@@ -106,7 +117,7 @@ function measuredOrder(
     freed: leastFreed(candidate),
     distance: atLeastBytes[i],
   }));
-  const evictable = places.filter(({ now }) => now.rank !== undefined).length;
+  const evictable = places.filter(({ now }) => now.group !== 'protected').length;
   return places.toSpliced(evictable, 0, ...unknown);
 }
 

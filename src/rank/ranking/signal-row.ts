@@ -4,6 +4,7 @@ import type { Standing } from '../../base/kubelet/rank.ts';
 import type { DiskOrPidSignal } from '../../base/kubelet/threshold.ts';
 import type { Pod } from '../cluster/pods/pod.ts';
 import type { ThresholdSource } from './node-thresholds.ts';
+import { certainlyFirst } from './uncertain-order.ts';
 
 /** `memory.available` stands for both memory signals, which share one order. */
 export type RowSignal = 'memory.available' | DiskOrPidSignal;
@@ -118,7 +119,7 @@ export function unknownPods(order: readonly PodInOrder[]): readonly Pod[] {
 
 /** Returns undefined if the next pod is unknown, or if the kubelet evicts nothing for the signal. */
 export function nextPodOf(row: SignalRow): Pod | undefined {
-  return row.isOff ? undefined : row.order?.find(({ now }) => now.rank === 1)?.pod;
+  return row.isOff ? undefined : certainlyFirst(row.order ?? [])?.pod;
 }
 
 /** Returns undefined if no pod uses anything, and for process IDs: each thread takes one, but the kubelet's stats count only processes. */

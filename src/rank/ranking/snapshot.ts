@@ -102,7 +102,7 @@ export interface InputState {
 }
 
 export interface PriorityCount {
-  readonly priority: number;
+  readonly priority: number | undefined;
   readonly priorityClass: string | undefined;
   readonly pods: number;
 }

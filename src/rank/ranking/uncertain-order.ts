@@ -1,15 +1,18 @@
-import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import type { RankedNode } from './ranked-node.ts';
-import type { Snapshot } from './snapshot.ts';
+/** What unknown priorities leave open in the order of a node. */
 
-/** Returns the PriorityClasses whose unknown values could change the order of this node. */
-export function unknownClassesOn(
-  { pods }: RankedNode,
-  { problems }: Pick<Snapshot, 'problems'>,
-): readonly string[] {
-  const unknown = problems.filter(({ kind }) => kind === 'priority_class_unmapped');
-  if (unknown.length === 0) return [];
-  const classes = new Set(pods.filter(({ pod }) => !isCriticalPod(pod)).map(({ pod }) => pod.priorityClass));
-  // Pods of one class keep their order at any value.
-  return classes.size > 1 ? unknown.map(({ subject }) => subject).filter((name) => classes.has(name)) : [];
+import { mayOvertake, type Place } from '../../base/kubelet/unknown-priority.ts';
+
+/** The pods of unknown priority that may be evicted before this one. If there are any, its rank is only the earliest it can have. */
+export function rivalsOf<T extends { readonly now: Place }>(order: readonly T[], { now }: T): readonly T[] {
+  return order.filter((other) => mayOvertake(other.now, now));
+}
+
+/** The pod of rank 1, unless a pod of unknown priority may be evicted before it. */
+export function certainlyFirst<T extends { readonly now: Place; readonly peak?: Place }>(
+  order: readonly T[],
+  basis: 'now' | 'peak' = 'now',
+): T | undefined {
+  const first = order.find((one) => one[basis]?.rank === 1);
+  const place = first?.[basis];
+  return place && order.some((other) => mayOvertake(other[basis] ?? {}, place)) ? undefined : first;
 }

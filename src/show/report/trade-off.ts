@@ -10,6 +10,7 @@ import { noRoomText } from '../../explain/advice/planner/trial.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { tryNewRequests } from '../../plan/review/new-requests.ts';
 import { planPatchSet } from '../../plan/review/patch-set.ts';
+import { importantFirst } from '../../rank/cluster/pods/pod.ts';
 import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersIn, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -59,7 +60,7 @@ export function* tradeOffInSteps(review: ScopedReview, snapshot: Snapshot): Step
   const plan = tryNewRequests(accepted, review.rankedNodes);
   const tried = (all: readonly RankedPod[]): readonly TriedPod[] =>
     all
-      .toSorted((a, b) => b.pod.priority - a.pod.priority)
+      .toSorted((a, b) => importantFirst(a.pod, b.pod))
       .map((ranked) => ({ ...placeOf(ranked), isChosen: isChosen(ranked.pod) }));
   return {
     protection: { summary, pods, evictedBefore, evictedAfter, changes, unprotected },

@@ -113,7 +113,7 @@ function Freshness({ address }: { readonly address: Address }) {
       {lostSinceMs === undefined ? ageText(status) : 'No response'}
       {problems > 0 && (
         <span class="chip tone-warning">
-          {lacksPriorities ? 'Ranks are uncertain' : count(problems, 'data gap')}
+          {lacksPriorities ? 'Priorities are unknown' : count(problems, 'data gap')}
         </span>
       )}
     </a>

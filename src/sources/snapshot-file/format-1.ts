@@ -2,6 +2,7 @@
  * Migrates a snapshot of format 1. Its measurements are kept; what follows from them is computed by today's rules,
  * because its distances ignored the memory limit of all pods. What the format never held is unknown.
  */
+
 import { z } from 'zod';
 import { quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
@@ -15,6 +16,7 @@ import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
+import { withoutAssumedPriorities } from './assumed-priorities.ts';
 import { readHourlyPeaks } from './from-stored.ts';
 
 function known<Value>(schema: z.ZodType<Value>): z.ZodType<Value | undefined> {
@@ -128,11 +130,13 @@ type StoredWorkload = z.output<typeof storedWorkload>;
 type StoredSnapshot = z.output<typeof storedSnapshot>;
 
 /** Checks every field, because files of this format have no digest. */
-export const snapshotOfFormat1: z.ZodType<Snapshot> = storedSnapshot.transform((stored) => ({
-  ...stored,
-  nodes: stored.nodes.map((node) => migrateNode(node, isHistoryKnown(stored))),
-  workloads: stored.workloads.map((workload) => migrateWorkload(workload, stored)),
-}));
+export const snapshotOfFormat1: z.ZodType<Snapshot> = storedSnapshot.transform((stored) =>
+  withoutAssumedPriorities({
+    ...stored,
+    nodes: stored.nodes.map((node) => migrateNode(node, isHistoryKnown(stored))),
+    workloads: stored.workloads.map((workload) => migrateWorkload(workload, stored)),
+  }),
+);
 
 /**
  * Migrates one node.

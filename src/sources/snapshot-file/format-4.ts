@@ -266,7 +266,7 @@ export interface StoredPod {
   readonly isRunning: boolean;
   readonly phase?: 'Running' | 'Pending' | undefined;
   readonly qosClass: 'Guaranteed' | 'Burstable' | 'BestEffort' | undefined;
-  readonly priority: number;
+  readonly priority: number | undefined;
   readonly priorityClass: string | undefined;
   readonly isStatic: boolean;
   readonly workload: { readonly kind: string; readonly name: string };
@@ -422,7 +422,7 @@ export interface StoredHourlyPeaks {
 }
 
 interface StoredPriority {
-  readonly priority: number;
+  readonly priority: number | undefined;
   readonly priorityClass: string | undefined;
   readonly pods: number;
 }

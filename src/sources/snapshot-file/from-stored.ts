@@ -7,6 +7,7 @@ import type { PodOnBasis, RankedNode, RankedPod } from '../../rank/ranking/ranke
 import { withSignalRows } from '../../rank/ranking/signal-rows.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
+import { withoutAssumedPriorities } from './assumed-priorities.ts';
 import { pick, sameFields } from './fields.ts';
 import type {
   StoredHourlyPeaks,
@@ -20,15 +21,17 @@ import type {
 } from './format-4.ts';
 
 export function fromStored(stored: StoredSnapshot): Snapshot {
-  return Object.freeze({
-    ...pick(stored, sameFields.snapshot),
-    requestMargin: stored.hasAutoMargin ? 'auto' : stored.requestMargin,
-    nodes: stored.nodes.map(readRankedNode),
-    workloads: stored.workloads.map(readWorkload),
-    priorities: stored.priorities.map((priority) => pick(priority, sameFields.priority)),
-    inputs: stored.inputs.map((input) => pick(input, sameFields.input)),
-    problems: stored.problems.map((problem) => pick(problem, sameFields.problem)),
-  });
+  return Object.freeze(
+    withoutAssumedPriorities({
+      ...pick(stored, sameFields.snapshot),
+      requestMargin: stored.hasAutoMargin ? 'auto' : stored.requestMargin,
+      nodes: stored.nodes.map(readRankedNode),
+      workloads: stored.workloads.map(readWorkload),
+      priorities: stored.priorities.map((priority) => pick(priority, sameFields.priority)),
+      inputs: stored.inputs.map((input) => pick(input, sameFields.input)),
+      problems: stored.problems.map((problem) => pick(problem, sameFields.problem)),
+    }),
+  );
 }
 
 function readRankedNode(ranked: StoredRankedNode): RankedNode {

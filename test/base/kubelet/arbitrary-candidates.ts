@@ -18,7 +18,7 @@ export const arbitraryCandidate: fc.Arbitrary<EvictionCandidate> = fc.record({
 });
 
 /** The same with the memory that an eviction frees. */
-const arbitraryMemoryCandidate: fc.Arbitrary<MemoryCandidate> = fc
+const arbitraryMemoryCandidate: fc.Arbitrary<MemoryCandidate & EvictionCandidate> = fc
   .tuple(arbitraryCandidate, fc.option(fc.integer({ min: 0, max: 6 }), { nil: undefined }), fc.boolean())
   .map(([candidate, rss, isRunning]) => ({ ...candidate, rss, isRunning }));
 
@@ -28,10 +28,8 @@ const podsOfOneNode = {
   maxLength: 12,
 };
 
-export const arbitraryMemoryCandidates: fc.Arbitrary<MemoryCandidate[]> = fc.uniqueArray(
-  arbitraryMemoryCandidate,
-  podsOfOneNode,
-);
+export const arbitraryMemoryCandidates: fc.Arbitrary<(MemoryCandidate & EvictionCandidate)[]> =
+  fc.uniqueArray(arbitraryMemoryCandidate, podsOfOneNode);
 
 /** Pods of one node with unique names. */
 export const arbitraryCandidates: fc.Arbitrary<EvictionCandidate[]> = fc.uniqueArray(

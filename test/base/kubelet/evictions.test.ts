@@ -2,7 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evictionDistances, evictUntilRelieved } from '../../../src/base/kubelet/evictions.ts';
 import { leastFreed, type MemoryCandidate, nearestThreshold } from '../../../src/base/kubelet/headroom.ts';
-import { memoryPolicy, rankCandidates } from '../../../src/base/kubelet/rank.ts';
+import { memoryPolicy } from '../../../src/base/kubelet/rank.ts';
+import { rankPods } from '../../../src/base/kubelet/unknown-priority.ts';
 import { assertProperty } from '../../support/property.ts';
 import { arbitraryMemoryCandidates } from './arbitrary-candidates.ts';
 
@@ -11,7 +12,7 @@ function pod(name: string, facts: Partial<MemoryCandidate> = {}): MemoryCandidat
   return { namespace: 'ns', name, ...defaults, ...facts };
 }
 
-const rank = (pods: readonly MemoryCandidate[]) => rankCandidates(pods, memoryPolicy);
+const rank = (pods: readonly MemoryCandidate[]) => rankPods(pods, memoryPolicy);
 
 type Bounds = readonly (number | undefined)[];
 

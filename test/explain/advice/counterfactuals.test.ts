@@ -100,7 +100,8 @@ describe('a counterfactual', () => {
         everyPod(snapshot, (ranked, node) => {
           const found = findCounterfactuals(ranked, node, snapshot).filter(({ kind }) => kind === 'priority');
           const others = snapshot.priorities.filter(
-            ({ priority }) => priority !== ranked.pod.priority && priority < 2_000_000_000,
+            ({ priority }) =>
+              priority !== undefined && priority !== ranked.pod.priority && priority < 2_000_000_000,
           );
           expect(found).toHaveLength(node.complete && !ranked.pod.isStatic ? others.length : 0);
         });

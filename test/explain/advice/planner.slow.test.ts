@@ -295,7 +295,7 @@ describe('no change is offered', () => {
   test('if it saves no pod', () => {
     const plan = planProtection(
       clusterOf([api, { ...api, name: 'api-2' }, batch]),
-      ({ priority }) => priority >= 1,
+      ({ priority = 0 }) => priority >= 1,
     );
     expect(plan).toMatchObject({ evictedBefore: 2, evictedAfter: 2, changes: [] });
     expect(plan.notes.join()).toMatch(/No change is advised.*Choose fewer pods, or add nodes/);

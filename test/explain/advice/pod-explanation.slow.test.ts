@@ -188,7 +188,7 @@ describe('every explanation', () => {
         everyPod(snapshot, ({ summary }, ranked, node) => {
           if (!summary.includes('no other pod')) return;
           const rivals = node.pods.filter(({ now }) => now.group === ranked.now.group);
-          expect(ranked.pod.priority).toBe(Math.min(...rivals.map(({ pod }) => pod.priority)));
+          expect(ranked.pod.priority).toBe(Math.min(...rivals.map(({ pod }) => Number(pod.priority))));
           if (ranked.now.group === 'exceeds_request') return;
           expect(node.pods.filter(({ now }) => now.group === 'exceeds_request')).toEqual([]);
         }),
@@ -223,7 +223,9 @@ describe('every explanation', () => {
               const differs = {
                 no_stats: first.exceedsRequest === undefined && second.exceedsRequest !== undefined,
                 exceeds_request: first.exceedsRequest === true && second.exceedsRequest === false,
-                priority: first.exceedsRequest === second.exceedsRequest && first.priority < second.priority,
+                priority:
+                  first.exceedsRequest === second.exceedsRequest &&
+                  Number(first.priority) < Number(second.priority),
                 over_request:
                   first.exceedsRequest === second.exceedsRequest &&
                   first.priority === second.priority &&

@@ -111,7 +111,7 @@ function* allCosts(pods: readonly Pod[]): Generator<Cost> {
     const peak = Math.max(...own.map(({ usageBytes = 0 }) => usageBytes));
     const covering = Math.max(mi(16), Math.ceil((peak * 1.15) / mi(1)) * mi(1));
     const requests = peak > request ? [covering] : [request];
-    const higher = [...new Set(pods.map(({ priority }) => priority))].filter(
+    const higher = [...new Set(pods.map(({ priority = 0 }) => priority))].filter(
       (one) => one > (own[0]?.priority ?? 0),
     );
     return [
@@ -224,7 +224,10 @@ describe('a protection', () => {
     expect(planProtection(snapshot, () => true)).toMatchObject({
       pods: 4,
       unprotected: [
-        { pod: 'stopped', reason: 'none of its containers runs, so it is evicted first' },
+        {
+          pod: 'stopped',
+          reason: 'it has no memory stats, so it is evicted first, whatever its request and priority',
+        },
         { pod: 'odd', reason: 'its memory request is unknown' },
         { pod: 'blind', reason: 'memory data of its node is missing' },
       ],

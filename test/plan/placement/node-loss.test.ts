@@ -47,7 +47,7 @@ function replay(pods: readonly ReturnType<typeof podOf>[]) {
     .filter(({ node, workload }) => node === 'n0' && workload.kind === 'Deployment')
     .toSorted(
       (a, b) =>
-        b.priority - a.priority ||
+        Number(b.priority) - Number(a.priority) ||
         (b.requestBytes ?? 0) - (a.requestBytes ?? 0) ||
         (a.name < b.name ? -1 : 1),
     );

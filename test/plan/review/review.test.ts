@@ -88,7 +88,10 @@ describe('PriorityClasses with unknown values', () => {
   const pod = (name: string, facts: Partial<Pod>) => podOf({ name, requestBytes: mi(100), ...facts });
   const unmapped = problem('priority_class_unmapped', { subject: 'gold', message: '', remedy: '' });
   const findings = (pods: readonly Pod[], isUnmapped: boolean) => {
-    const snapshot = snapshotOf([nodeOf({ pods })]);
+    const known = pods.map((one) =>
+      isUnmapped && one.priorityClass === 'gold' ? { ...one, priority: undefined } : one,
+    );
+    const snapshot = snapshotOf([nodeOf({ pods: known })]);
     const given = { ...snapshot, problems: isUnmapped ? [unmapped] : [] };
     const { cluster, workloads } = reviewCapacity(given, { ...noFacts, source: 'prometheus' }, settings);
     return [...cluster.findings, ...workloads.flatMap((one) => one.findings)]

@@ -185,9 +185,9 @@ describe('the priority of a pod', () => {
     expect(first(rows)?.priority).toBe(priority);
   });
 
-  it('is 0 for an unknown class, with a problem', () => {
+  it('is unknown for an unknown class, with a problem', () => {
     const cluster = join(ofClass('gold'));
-    expect(podsOf(cluster)[0]?.priority).toBe(0);
+    expect(podsOf(cluster)).toMatchObject([{ priority: undefined }]);
     expect(kindsOf(cluster)).toContain('priority_class_unmapped gold');
   });
 });

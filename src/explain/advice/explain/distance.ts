@@ -2,9 +2,11 @@ import { size } from '../../../base/foundation/words.ts';
 import { type NearestThreshold, nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
-import { evictableOf, type NodeOrder } from '../nodes/node-order.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
+import type { NodeOrder } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
 import { verbsFor } from '../words/tense.ts';
+import { whyRankIsOpen } from '../words/uncertain-rank.ts';
 import { limitNames } from '../words/wording.ts';
 import { whyIncomplete, whyProtected, whyUnplaced } from './summary.ts';
 
@@ -36,18 +38,22 @@ function sentenceOf(
   if (node.thresholdBytes === 0 && node.softThreshold !== undefined) {
     return `Unknown: the kubelet has no hard memory threshold. ${softText(node.softThreshold)}.`;
   }
-  if (rank === undefined) return `Unknown: ${whyUnplaced}.`;
+  if (rank === undefined) return `Unknown: ${group === undefined ? whyUnplaced : whyRankIsOpen(ranked.pod)}.`;
   const nearest = nearestThreshold(node.headroom);
   if (nearest === undefined) {
     return `Unknown: the size of ${node.node.name}, or how much of its memory is in use, is missing.`;
   }
-  const before = evictableOf(order).filter((one) => (one.standing.rank ?? 0) < rank).length;
   const isAssumed = node.thresholdSource === 'default' && nearest.signal === 'memory.available';
   const assumption = isAssumed
     ? ` The eviction threshold is assumed to be the default, ${size(node.thresholdBytes ?? 0)}.`
     : '';
   const soft = node.softThreshold === undefined ? '' : ` ${softText(node.softThreshold)}.`;
-  return `${howFar(ranked, before, nearest, isPast)}${assumption}${soft}`;
+  const { distanceBytes } = ranked;
+  const distance =
+    distanceBytes && rivalsOf(node.pods, ranked).length > 0
+      ? `At least another ${size(distanceBytes)}. It is more if pods of unknown priority are evicted before it.`
+      : howFar(ranked, rank - 1, nearest, isPast);
+  return `${distance}${assumption}${soft}`;
 }
 
 /** @param before number of pods that are evicted earlier. */

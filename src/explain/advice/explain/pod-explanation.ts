@@ -50,7 +50,7 @@ export function explainPod(
   return {
     summary: sentences(
       summarize(ranked, node, now, { isPast }),
-      ranked.now.rank !== undefined && uncertainRankText([node], snapshot),
+      ranked.now.rank !== undefined && uncertainRankText([{ ranked, node }]),
     ).join(' '),
     now: explainBasis(ranked, 'now', now, isPast),
     peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),

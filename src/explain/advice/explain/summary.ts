@@ -3,10 +3,12 @@
 import { count, enumerate, ordinalWord, sentences, size } from '../../../base/foundation/words.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { atLatest, mayOvertake } from '../../../base/kubelet/unknown-priority.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { evictableOf, findPod, type NodeOrder } from '../nodes/node-order.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
+import { priorityStep, whyRankIsOpen } from '../words/uncertain-rank.ts';
 
 interface Moment {
   readonly isPast?: boolean | undefined;
@@ -25,19 +27,23 @@ export function summarize(
   const entry = findPod(order, ranked);
   if (entry === undefined) return `No rank: ${whyUnplaced}.`;
   const { rank, group } = entry.standing;
-  if (rank === undefined) return `Never evicted: ${whyProtected(ranked)}.`;
+  if (group === 'protected') return `Never evicted: ${whyProtected(ranked)}.`;
+  if (rank === undefined) return `No rank: ${whyRankIsOpen(ranked.pod)}. ${priorityStep}`;
   const evictable = evictableOf(order);
   const tied = evictable.filter(({ standing }) => standing.rank === rank).length - 1;
   const place = rank === evictable.length ? 'Last' : ordinalWord(rank);
   const shared = tied === 0 ? '' : ` (tied with ${count(tied, 'other')})`;
+  const isEarliest = evictable.some((other) => mayOvertake(other.standing, entry.standing));
   const head =
     evictable.length === 1
       ? `The only pod on ${node.node.name} that the kubelet could evict`
-      : `${place} of ${evictable.length} on ${node.node.name}${shared}`;
+      : `${place} of ${evictable.length} on ${node.node.name}${isEarliest ? ' at the earliest' : ''}${shared}`;
   const verbs = verbsFor(isPast);
   const why =
     rank === 1
-      ? whyFirst(group, verbs)
+      ? isEarliest
+        ? ''
+        : whyFirst(group, verbs)
       : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(entry, evictable)}`;
   const caveat =
     isEvictionOff(node) && !isGone
@@ -92,9 +98,11 @@ function whyFirst(group: ComparatorGroup, { is, has }: Verbs): string {
 /** Describes the pods that are evicted earlier. It counts all of them, so that the numbers add up to this pod's rank. */
 function whoIsBefore({ candidate, standing }: NodeOrder[number], evictable: NodeOrder): string {
   const { group, rank = 0 } = standing;
-  const before = evictable.filter((other) => (other.standing.rank ?? 0) < rank);
+  const before = evictable.slice(0, rank - 1);
   const ofGroup = before.filter((other) => other.standing.group === group);
-  const lower = ofGroup.filter((other) => other.candidate.priority < candidate.priority).length;
+  const lower = ofGroup.filter(
+    (other) => atLatest(other.candidate).priority < atLatest(candidate).priority,
+  ).length;
   const equal = ofGroup.length - lower;
   const direction = group === 'exceeds_request' ? 'further over' : 'closer to';
   const parts = sentences(

@@ -4,12 +4,11 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import {
   type DecidedBy,
   decidingCriterion,
-  type EvictionCandidate,
   memoryPolicy,
   type RankedCandidate,
-  rankCandidates,
   type Standing,
 } from '../../../base/kubelet/rank.ts';
+import { atLatest, type PodToRank, rankPods } from '../../../base/kubelet/unknown-priority.ts';
 import {
   memoryCandidates,
   type PodCandidate,
@@ -18,7 +17,7 @@ import {
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
 
-/** The pods of a node in eviction order, without those whose rank is unknown. */
+/** The pods of a node in eviction order, without those whose request is unknown. */
 export type NodeOrder = readonly RankedCandidate<PodCandidate>[];
 
 /** Returns whether the node has an eviction order. An incomplete node has one too, if only some of its pods lack data. */
@@ -39,12 +38,12 @@ export function rankNodeAgain(
       ...(changed?.pod === node.pods[index] ? changed?.change : {}),
     }),
   );
-  return rankCandidates(placed, memoryPolicy);
+  return rankPods(placed, memoryPolicy);
 }
 
 /** Returns the order without the pods that are never evicted. */
 export function evictableOf(order: NodeOrder): NodeOrder {
-  return order.filter(({ standing }) => standing.rank !== undefined);
+  return order.filter(({ standing }) => standing.group !== 'protected');
 }
 
 /** Returns the pod's entry in the order, or undefined if its rank is unknown. */
@@ -52,7 +51,7 @@ export function findPod(order: NodeOrder, { pod }: RankedPod): NodeOrder[number]
   return order.find(({ candidate }) => candidate.name === pod.name && candidate.namespace === pod.namespace);
 }
 
-export function nameOf({ namespace, name }: Pick<EvictionCandidate, 'namespace' | 'name'>): string {
+export function nameOf({ namespace, name }: Pick<PodToRank, 'namespace' | 'name'>): string {
   return `${namespace}/${name}`;
 }
 
@@ -67,7 +66,7 @@ type ComparedValues = ReturnType<typeof comparedValues>;
  * Returns the values that the kubelet compares, in the order of comparison. A value is undefined if the pod has no stats.
  * `overRequestBytes` is also undefined if the pod is within a request whose amount is unknown.
  */
-export function comparedValues({ usage, request, priority }: EvictionCandidate) {
+export function comparedValues({ usage, request, priority }: PodToRank) {
   return {
     exceedsRequest: usage === undefined ? undefined : usage > request,
     priority,
@@ -79,7 +78,7 @@ export function comparedValues({ usage, request, priority }: EvictionCandidate) 
 export function findNeighbors(order: NodeOrder, entry: NodeOrder[number], isPast = false) {
   const { rank } = entry.standing;
   if (rank === undefined) return [];
-  const evictable = evictableOf(order);
+  const evictable = order.filter(({ standing }) => standing.rank !== undefined);
   return [
     { other: 'before' as const, found: evictable.findLast((one) => (one.standing.rank ?? 0) < rank) },
     { other: 'after' as const, found: evictable.find((one) => (one.standing.rank ?? 0) > rank) },
@@ -104,8 +103,8 @@ export function findNeighbors(order: NodeOrder, entry: NodeOrder[number], isPast
 export type Decider = Exclude<DecidedBy, 'tie'>;
 
 /** Why `first` is evicted before `second`. @throws RangeError for a tie */
-export function explainOrder(first: EvictionCandidate, second: EvictionCandidate, isPast = false) {
-  const decidedBy = decidingCriterion(first, second, memoryPolicy);
+export function explainOrder(first: PodToRank, second: PodToRank, isPast = false) {
+  const decidedBy = decidingCriterion(atLatest(first), atLatest(second), memoryPolicy);
   if (decidedBy === 'tie') throw new RangeError('two pods of different rank compare as equal');
   const [a, b] = [nameOf(first), nameOf(second)];
   const verbs = verbsFor(isPast);
@@ -135,7 +134,7 @@ const reasons: Readonly<Record<Decider, Reason>> = {
   priority: ({ a, first, second }, verbs) =>
     `${alike(first, verbs)}, so priority ${verbs.decides}: ${a} ${verbs.has} the lower one (${first.priority} against ${second.priority})`,
   over_request: ({ a, b, first, second }, verbs) =>
-    `${alike(first, verbs)} and both ${verbs.have} priority ${first.priority}, so usage minus request ${verbs.decides}: ${differences(a, first, b, second)}`,
+    `${alike(first, verbs)} and both ${verbs.have} ${first.priority === undefined ? 'the same PriorityClass' : `priority ${first.priority}`}, so usage minus request ${verbs.decides}: ${differences(a, first, b, second)}`,
 };
 
 function alike({ exceedsRequest }: ComparedValues, { has, use, uses, request, requests }: Verbs): string {

@@ -5,7 +5,9 @@ import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-ev
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeState } from '../../../rank/ranking/signal-row.ts';
 import { isHeadroomUpperBound } from '../../../rank/ranking/signal-state.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { describeWait } from '../threats/need-for-action.ts';
+import { orOthersText, priorityText } from '../words/uncertain-rank.ts';
 import { describeKernelVictim } from './kernel-victim.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
@@ -99,5 +101,5 @@ function describeNext({ pods }: RankedNode): string {
     within_request: 'within its request',
     protected: '',
   }[now.group ?? 'protected'];
-  return `Next: ${nameOf(pod)} (${standing}, priority ${pod.priority}${now.tied ? ', tied with another pod' : ''}).`;
+  return `Next: ${nameOf(pod)} (${standing}, ${priorityText(pod)}${now.tied ? ', tied with another pod' : ''})${orOthersText(rivalsOf(pods, next))}.`;
 }

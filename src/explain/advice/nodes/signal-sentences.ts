@@ -2,6 +2,7 @@
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { mountOf } from '../../../rank/cluster/pods/disk-and-pids.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import {
@@ -11,6 +12,7 @@ import {
   type SignalRow,
   unknownPods,
 } from '../../../rank/ranking/signal-row.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import {
   isDanger,
   type SignalVerdict,
@@ -20,6 +22,7 @@ import {
 import { diskCulpritOf } from '../causes/disk-culprit.ts';
 import { describeWait } from '../threats/need-for-action.ts';
 import { amountText, resourceTitles } from '../words/signal-wording.ts';
+import { orOthersText, priorityText } from '../words/uncertain-rank.ts';
 import { nameOf } from './node-order.ts';
 import { describeGrowth } from './node-outlook.ts';
 import { describeNode } from './node-state.ts';
@@ -115,11 +118,14 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow, { omitsC
   }
   const next = order.find(({ now }) => now.rank === 1);
   const culprit = !omitsCulprit && describeDiskCulprit(ranked, signal);
-  if (next === undefined) return sentences('No pod can be evicted.', culprit).join(' ');
+  if (next === undefined) {
+    const isOpen = order.some(({ now }) => isRankOpen(now));
+    return sentences(isOpen ? 'The next pod is unknown.' : 'No pod can be evicted.', culprit).join(' ');
+  }
   const tie = next.now.tied ? ', tied with another pod' : '';
   const unknown = unknownPods(order);
   return sentences(
-    `Next: ${nameOf(next.pod)} (${usageText(next, signal)}, priority ${next.pod.priority}${tie}).`,
+    `Next: ${nameOf(next.pod)} (${usageText(next, signal)}, ${priorityText(next.pod)}${tie})${orOthersText(rivalsOf(order, next))}.`,
     culprit,
     signal === 'pid.available' &&
       "The cause is the pod with the most threads, which the kubelet's stats don't show: see container_threads of cAdvisor.",

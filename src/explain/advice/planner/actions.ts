@@ -107,7 +107,7 @@ export function podActions(
     .map(({ signal }) => rowOf(node, signal))
     .filter((row) => isDisk(row) && needsAction(node, row))
     .flatMap((row) => diskPodActions(node, row, snapshot, ranked.pod));
-  if (ranked.now.rank === undefined) return forDisk;
+  if (ranked.now.group === undefined || ranked.now.group === 'protected') return forDisk;
   const memory = node.signals['memory.available'];
   const mayRemove = needsAction(node, memory) && findSystemUse(snapshot.nodes)(node) === undefined;
   const removal = mayRemove ? planRemoval(memory) : undefined;

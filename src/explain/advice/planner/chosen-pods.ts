@@ -24,6 +24,10 @@ interface Choice {
   readonly pods: number;
   readonly chosen: readonly ChosenPod[];
   readonly unprotected: readonly UnprotectedPod[];
+  /** The unprotected pods that the loss evicts whatever is changed. */
+  readonly withoutStats: readonly RankedPod[];
+  /** Number of unprotected pods whose outcome is unknown. */
+  readonly unknown: number;
 }
 
 export function placeOf({ pod: { cluster, node, namespace, name: pod } }: RankedPod): PodPlace {
@@ -55,7 +59,9 @@ export function* findChosen(
 ): Steps<Choice> {
   const chosen: ChosenPod[] = [];
   const unprotected: UnprotectedPod[] = [];
+  const withoutStats: RankedPod[] = [];
   let pods = 0;
+  let spared = 0;
   for (const found of nodes) {
     const node = withPastPeaks(found, isChosen, given.summaries);
     const chosenOnNode = node.pods.filter(({ pod }) => isChosen(pod) && !isCriticalPod(pod));
@@ -69,13 +75,26 @@ export function* findChosen(
         );
       else if (on === undefined) unprotected.push(named(ranked, whyNotSimulated(node)));
       else if (candidate === undefined) unprotected.push(named(ranked, 'its memory request is unknown'));
-      else if (candidate.usage === undefined)
-        unprotected.push(named(ranked, 'none of its containers runs, so it is evicted first'));
+      // An earlier peak doesn't count, because the kubelet ranks by the stats that it has now.
+      else if (ranked.pod.usageBytes === undefined) {
+        unprotected.push(
+          named(ranked, 'it has no memory stats, so it is evicted first, whatever its request and priority'),
+        );
+        if (on.missingBytes > 0) withoutStats.push(ranked);
+        else spared++;
+      } else if (candidate.priority === undefined)
+        unprotected.push(named(ranked, 'the value of its PriorityClass is unknown'));
       else chosen.push({ ranked, candidate, on });
     }
     yield;
   }
-  return { pods, chosen, unprotected };
+  return {
+    pods,
+    chosen,
+    unprotected,
+    withoutStats,
+    unknown: unprotected.length - withoutStats.length - spared,
+  };
 }
 
 function whyNotSimulated(node: RankedNode): string {

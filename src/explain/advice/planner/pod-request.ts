@@ -6,6 +6,7 @@
  * one. Otherwise it raises the containers and sidecars that exceed their requests, up to their limits.
  */
 
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
@@ -20,7 +21,7 @@ import { shortageThatEvicts, tryChanges } from './trial.ts';
 
 export interface HelpfulRequest {
   readonly requestBytes: number;
-  /** The pod's new rank, or undefined if the request only reserves the memory and the pod is evicted no later. */
+  /** The pod's new rank, or undefined if the request only reserves the memory and no later rank is known. */
   readonly place: RankOnNode | undefined;
   /** The pods evicted instead by the smallest shortage that evicts this pod today; empty if only the node's order is known. */
   readonly evictedInstead: readonly RankedPod[];
@@ -42,7 +43,8 @@ export const obstacleTexts = {
 type RequestPlan = HelpfulRequest | { readonly obstacle: keyof typeof obstacleTexts };
 
 export function needsRequest({ now, peak }: RankedPod): boolean {
-  return now.rank !== undefined && (now.group === 'exceeds_request' || peak.group === 'exceeds_request');
+  const isEvictable = now.rank !== undefined || isRankOpen(now);
+  return isEvictable && (now.group === 'exceeds_request' || peak.group === 'exceeds_request');
 }
 
 /**
@@ -69,6 +71,8 @@ export function planRequest(
   if (failed !== undefined || outgrowsNode(found, snapshot, requestBytes))
     return { obstacle: ranked.pod.workload.kind === 'DaemonSet' ? 'nodes' : 'node' };
   const place = placesAfter(ranked, node, { requestBytes }).now;
+  if (isRankOpen(ranked.now) || isRankOpen(place))
+    return { requestBytes, place: undefined, evictedInstead: [] };
   const shortage = shortageThatEvicts(found);
   const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));
   if (place.rank !== ranked.now.rank && (trial?.saved.includes(ranked) ?? true)) {

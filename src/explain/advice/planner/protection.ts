@@ -12,6 +12,7 @@ import { valueAt } from '../../../base/foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
 import { count, enumerate, requestText, sentences } from '../../../base/foundation/words.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
+import { importantFirst } from '../../../rank/cluster/pods/pod.ts';
 import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Basis, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -25,7 +26,7 @@ import { preemptionEffect } from '../remedies/side-effects.ts';
 import { peakName } from '../words/peak-name.ts';
 import { findChosen, type PodPlace, placeOf, type UnprotectedPod } from './chosen-pods.ts';
 import { lossText, type ShortNode, shortageOf } from './short-node.ts';
-import { insteadText, noRoomText, podNames, tryChanges } from './trial.ts';
+import { insteadText, noRoomText, type PodChanges, podNames, tryChanges } from './trial.ts';
 import {
   type ChosenPod,
   changesByPod,
@@ -88,7 +89,11 @@ export function* planInSteps(
     snapshot.workloads.map((summary) => [workloadKeyText(summary.workload), summary]),
   );
   const given = { basis, lossBytes, summaries };
-  const { pods, chosen, unprotected } = yield* findChosen(snapshot.nodes, isChosen, given);
+  const { pods, chosen, unprotected, withoutStats, unknown } = yield* findChosen(
+    snapshot.nodes,
+    isChosen,
+    given,
+  );
   if (pods === 0) throw new NotFoundError('no pod that can be evicted matches the selection');
   const changes = yield* chooseChanges(chosen, snapshot, summaries);
   const { before, after, instead, afterMoving, reservations } = yield* outcomeOf(chosen, changes);
@@ -107,7 +112,9 @@ export function* planInSteps(
       addedBytes: Math.max(0, (change.requestBytes ?? 0) - requestBytes) * replicas,
     };
   });
-  const evicted = before.toSorted((a, b) => b.pod.priority - a.pod.priority);
+  const evictedAfter = after.length + withoutStats.length;
+  const none = unknown === 0 ? 'none' : 'none of the simulated pods';
+  const evicted = [...withoutStats, ...before].toSorted((a, b) => importantFirst(a.pod, b.pod));
   const atRisk = new Set(
     [...before, ...changes.flatMap(({ chosenPods }) => chosenPods.map(({ ranked }) => ranked))].map(
       ({ pod }) => ownerKeyText(pod),
@@ -127,11 +134,11 @@ export function* planInSteps(
       ? 'chosen pods are still evicted'
       : 'no request or priority is enough, because too little else can be evicted';
   return {
-    summary: `If a node loses ${lossText(lossBytes)}, with ${use[basis]}, ${before.length} of ${count(pods, 'chosen pod')} would be evicted.`,
+    summary: `If a node loses ${lossText(lossBytes)}, with ${use[basis]}, ${evicted.length} of ${count(pods, 'chosen pod')} would be evicted${unknown === 0 ? '' : `, and ${unknown} can't be simulated`}.`,
     pods,
-    evictedBefore: before.length,
+    evictedBefore: evicted.length,
     evicted: evicted.map(placeOf),
-    evictedAfter: after.length,
+    evictedAfter,
     evictedInstead: instead.map(placeOf),
     unprotected: [
       ...unprotected,
@@ -148,9 +155,11 @@ export function* planInSteps(
       leaking.length > 0 &&
         `First find out why the memory of ${enumerate(leaking)} keeps growing. Such a workload gets no higher priority, which would evict healthy pods, and a higher request only if a limit stops its growth.`,
       ...withheldRequests(after, summaries, snapshot),
-      rows.length + reserved.length === 0 && chosen.length > 0 && 'No request or priority needs to change.',
+      rows.length + reserved.length === 0 &&
+        chosen.length > 0 &&
+        `No request or priority ${unprotected.length > 0 ? 'of the other pods ' : ''}needs to change.`,
       rows.length > 0 &&
-        `Change ${count(rows.length, 'workload')}: then ${after.length === 0 ? 'none would be evicted' : `${after.length} would be evicted instead of ${before.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
+        `Change ${count(rows.length, 'workload')}: then ${evictedAfter === 0 ? `${none} would be evicted` : `${evictedAfter} would be evicted instead of ${evicted.length}`}. Cost: ${readableBytes(addedBytes)} more requested.`,
       insteadText(instead),
       rows.some(({ newPriorityClass }) => newPriorityClass !== undefined) && preemptionEffect,
       ...differencesFromReview(changes),
@@ -184,14 +193,16 @@ function* outcomeOf(chosen: readonly ChosenPod[], planned: readonly PlannedChang
   for (const pod of chosen) valueAt(byNode, pod.on, () => []).push(pod);
   for (const [on, chosenOnNode] of byNode) {
     const bytes = memoryToMove(chosenOnNode, changes);
-    outcome.before.push(...chosenEvicted(on, new Map()));
-    outcome.after.push(...chosenEvicted(on, changes));
+    const evictedOn = (node: ShortNode, given: PodChanges): readonly RankedPod[] =>
+      chosenEvicted(node, given).filter((one) => chosenOnNode.some(({ ranked }) => ranked === one));
+    outcome.before.push(...evictedOn(on, new Map()));
+    outcome.after.push(...evictedOn(on, changes));
     if (chosenOnNode.some(({ ranked }) => changes.has(ranked))) {
       outcome.instead.push(...tryChanges(on.node, [shortageOf(on)], changes).evictedInstead);
     }
     if (bytes > 0) {
       outcome.reservations.push({ node: on.node.node.name, bytes });
-      outcome.afterMoving.push(...chosenEvicted({ ...on, missingBytes: on.missingBytes - bytes }, changes));
+      outcome.afterMoving.push(...evictedOn({ ...on, missingBytes: on.missingBytes - bytes }, changes));
     }
     yield;
   }

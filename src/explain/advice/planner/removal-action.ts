@@ -19,7 +19,8 @@ export function removalActions(removal: Removal, signal: RowSignal, target: Targ
   const bound = place.freed < (place.usage ?? 0) ? 'at least ' : '';
   const isDisk = conditionOf(signal) === 'DiskPressure';
   const loss = isDisk ? ' by deleting its local files' : `, ${interruption}`;
-  const lower = saved.filter(({ priority }) => priority < place.pod.priority);
+  const { priority: own = Number.NEGATIVE_INFINITY } = place.pod;
+  const lower = saved.filter(({ priority }) => priority !== undefined && priority < own);
   const importance =
     lower.length === 0
       ? ''

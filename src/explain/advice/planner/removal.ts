@@ -1,7 +1,9 @@
 /** Which pod to delete from a node that runs short of any signal. */
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { PodInOrder, SignalRow } from '../../../rank/ranking/signal-row.ts';
 import { tightAmount } from '../../../rank/ranking/signal-state.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { evictedAt } from '../threats/simulate-signal.ts';
 
 export interface Removal {
@@ -39,6 +41,8 @@ export function planRemoval(row: SignalRow): Removal | undefined {
       minimumReclaim,
     );
   const atRisk = evictedAt(order, untilEviction - growth, minimumReclaim);
+  // Without the priorities, it is unknown which pods a deletion saves.
+  if (atRisk.some((place) => isRankOpen(place.now) || rivalsOf(order, place).length > 0)) return undefined;
   const notable = order.filter(({ freed }) => freed > notableShare * growth);
   const [best] = removable(notable, atRisk)
     .map((place) => ({ place, evicted: evictedWithout(place, growth) }))
@@ -62,10 +66,12 @@ export function planRemoval(row: SignalRow): Removal | undefined {
 
 function removable(places: readonly PodInOrder[], atRisk: readonly PodInOrder[]): readonly PodInOrder[] {
   if (atRisk.length === 0) return [];
-  const lowest = Math.min(...atRisk.map(({ pod }) => pod.priority));
+  // An unknown priority may be the lowest of all, or the highest.
+  const lowest = Math.min(...atRisk.map(({ pod }) => pod.priority ?? Number.NEGATIVE_INFINITY));
   return places.filter((place) => {
     const { pod, now } = place;
-    const isHarmless = pod.priority < lowest || (pod.priority === lowest && atRisk.includes(place));
+    const { priority = Number.POSITIVE_INFINITY } = pod;
+    const isHarmless = priority < lowest || (priority === lowest && atRisk.includes(place));
     return isHarmless && now.rank !== undefined && !unmovableKinds.has(pod.workload.kind);
   });
 }

@@ -2,9 +2,10 @@
 
 import { enumerate } from '../../../base/foundation/words.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
+import { importantFirst } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from '../nodes/node-order.ts';
-import { canSimulate, simulateEvictions } from '../simulation/simulate.ts';
+import { canSimulate, possibleEvictions, simulateEvictions } from '../simulation/simulate.ts';
 
 /** A node with more memory in use. Amounts are relative to its snapshot. */
 export interface Shortage {
@@ -24,7 +25,7 @@ export interface Trial {
   readonly evictedInstead: readonly RankedPod[];
 }
 
-/** The pods that any of the shortages evicts. The node must pass `canSimulate`. */
+/** The pods that any of the shortages evicts, or may evict because a priority is unknown. The node must pass `canSimulate`. */
 export function evictedBy(
   node: RankedNode,
   shortages: readonly Shortage[],
@@ -40,8 +41,9 @@ export function evictedBy(
           usageBytes: usage?.get(ranked) ?? ranked.pod.usageBytes,
           ...changes.get(ranked),
         }));
-      const { evictions } = simulateEvictions(node, { ...extra, pods });
-      return evictions.flatMap(({ candidate }) => node.pods[candidate.index] ?? []);
+      return possibleEvictions(simulateEvictions(node, { ...extra, pods })).flatMap(
+        ({ candidate }) => node.pods[candidate.index] ?? [],
+      );
     }),
   );
 }
@@ -75,8 +77,8 @@ export function podNames(pods: readonly RankedPod[]): string {
 
 /** Names the pods that are evicted instead, or returns false if there are none. */
 export function insteadText(pods: readonly RankedPod[]): string | false {
-  const importantFirst = pods.toSorted((a, b) => b.pod.priority - a.pod.priority);
-  return pods.length > 0 && `Evicted instead: ${podNames(importantFirst)}.`;
+  const sorted = pods.toSorted((a, b) => importantFirst(a.pod, b.pod));
+  return pods.length > 0 && `Evicted instead: ${podNames(sorted)}.`;
 }
 
 /** The caveat of a simulation in which pods get a request that their node has no room for. */

@@ -4,7 +4,9 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Steps } from '../../../base/foundation/steps.ts';
 import { leastFreed } from '../../../base/kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../../../base/kubelet/rank.ts';
+import { atLatest } from '../../../base/kubelet/unknown-priority.ts';
 import type { PodCandidate } from '../../../rank/cluster/pods/memory-candidates.ts';
+import { importantFirst } from '../../../rank/cluster/pods/pod.ts';
 import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -48,7 +50,7 @@ export function* chooseChanges(
       ? undefined
       : coveringRequest(peakBytes, { summary, replicas: podsOf.get(key) ?? [] }, snapshot.requestMargin);
     // During a rollout, priorities may differ, and none may be lowered.
-    const { ranked } = chosenPods.reduce((a, b) => (b.candidate.priority > a.candidate.priority ? b : a));
+    const { ranked } = chosenPods.reduce((a, b) => (importantFirst(b.candidate, a.candidate) < 0 ? b : a));
     const change = mostHelpful(chosenPods, proposeChanges(ranked, { summary, requestBytes }, snapshot));
     if (change !== undefined) planned.push({ chosenPods, summary, change });
     yield;
@@ -121,9 +123,11 @@ export function memoryToMove(
 /** Memory that may still be missing when the kubelet reaches a chosen pod. */
 function missingAtTurn({ candidate, on }: ChosenPod, change: Change = {}): number {
   const { requestBytes: request = candidate.request, priority = candidate.priority } = change;
-  const changed = { ...candidate, request, priority };
+  // Unknown priorities are taken at their worst for this pod.
+  const changed = { ...candidate, request, priority: priority ?? Number.NEGATIVE_INFINITY };
   return on.others.reduce(
-    (bytes, other) => (compareByPolicy(other, changed, memoryPolicy) < 0 ? bytes - leastFreed(other) : bytes),
+    (bytes, other) =>
+      compareByPolicy(atLatest(other), changed, memoryPolicy) < 0 ? bytes - leastFreed(other) : bytes,
     on.missingBytes,
   );
 }

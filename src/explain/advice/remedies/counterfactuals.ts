@@ -1,6 +1,7 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 
 import { ordinal, requestText, size } from '../../../base/foundation/words.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -14,7 +15,7 @@ import { type ClassPriority, otherPriorities, proposeChanges } from './proposals
  * priorities that would make it evictable.
  */
 export function findCounterfactuals(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
-  if (!isRanked(node) || ranked.now.group === undefined) return [];
+  if (!isRanked(node) || ranked.now.group === undefined || isRankOpen(ranked.now)) return [];
   return [
     ...coverUsage(ranked, node, snapshot),
     ...otherPriorities(ranked, snapshot).map((priority) => withPriority(ranked, node, priority)),
@@ -33,7 +34,7 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
     priorityClass,
   }));
   const places = changes.find((one) => one[basis]?.rank !== ranked[basis].rank);
-  if (places === undefined) return [];
+  if (places === undefined || isRankOpen(places.now) || isRankOpen(places.peak ?? {})) return [];
   const { priorityClass } = places;
   const then = priorityClass === undefined ? ': it' : `. With priority class ${priorityClass} as well, it`;
   const fitsOnNode = fits(ranked, node, requestBytes);
@@ -96,7 +97,7 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
 
 /** `5th of 23`, `never evicted`, `unknown`. */
 export function placeText(place: RankOnNode | undefined): string {
-  if (place === undefined) return 'unknown';
+  if (place === undefined || isRankOpen(place)) return 'unknown';
   const { rank, rankedPods, tied } = place;
   if (rank === undefined) return 'never evicted';
   return `${ordinal(rank)} of ${rankedPods}${tied ? ' (shared)' : ''}`;

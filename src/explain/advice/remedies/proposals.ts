@@ -15,8 +15,12 @@ export interface Change {
   readonly priorityClass?: string | undefined;
 }
 
-export type ClassPriority = Pick<Snapshot['priorities'][number], 'priority' | 'priorityClass'>;
-type KnownClasses = Pick<Snapshot, 'priorities' | 'problems'>;
+export interface ClassPriority {
+  readonly priority: number;
+  readonly priorityClass: string | undefined;
+}
+
+type KnownClasses = Pick<Snapshot, 'priorities'>;
 
 interface Need {
   readonly summary: WorkloadSummary | undefined;
@@ -75,26 +79,23 @@ export function failedCheck(
   return fitsNodes(summary, requestBytes) ? undefined : 'too_large_for_nodes';
 }
 
-export function otherPriorities(
-  { pod }: RankedPod,
-  { priorities, problems }: KnownClasses,
-): readonly ClassPriority[] {
+export function otherPriorities({ pod }: RankedPod, { priorities }: KnownClasses): readonly ClassPriority[] {
   // A static pod is never evicted, whatever its priority.
   if (pod.isStatic) return [];
-  // The effect of a class with an unknown value is unknown.
-  const unmapped = problems.filter(({ kind }) => kind === 'priority_class_unmapped');
-  return priorities.filter(
-    ({ priority, priorityClass }) =>
-      priority !== pod.priority &&
-      // Higher priorities are for pods that the cluster itself needs.
-      priority < SYSTEM_CRITICAL_PRIORITY &&
-      !unmapped.some(({ subject }) => subject === priorityClass),
+  // Another class can't be compared with an unknown one.
+  if (pod.priority === undefined) return [];
+  // Higher priorities are for pods that the cluster itself needs.
+  return priorities.flatMap(({ priority = SYSTEM_CRITICAL_PRIORITY, priorityClass }) =>
+    priority !== pod.priority && priority < SYSTEM_CRITICAL_PRIORITY ? { priority, priorityClass } : [],
   );
 }
 
 /** Classes in use with a higher priority, lowest first. */
 function higherClasses(ranked: RankedPod, known: KnownClasses): readonly ClassPriority[] {
   return otherPriorities(ranked, known)
-    .filter(({ priority, priorityClass }) => priority > ranked.pod.priority && priorityClass !== undefined)
+    .filter(
+      ({ priority, priorityClass }) =>
+        priority > (ranked.pod.priority ?? priority) && priorityClass !== undefined,
+    )
     .toSorted((a, b) => a.priority - b.priority);
 }

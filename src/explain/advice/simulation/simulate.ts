@@ -1,6 +1,6 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
-import { count, sentences } from '../../../base/foundation/words.ts';
+import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { type Eviction, evictUntilRelieved } from '../../../base/kubelet/evictions.ts';
 import {
   type Headroom,
@@ -17,9 +17,9 @@ import {
   type DecidedBy,
   memoryPolicy,
   type RankedCandidate,
-  rankCandidates,
 } from '../../../base/kubelet/rank.ts';
 import { readMinimumReclaim, readThreshold, type ThresholdValue } from '../../../base/kubelet/threshold.ts';
+import { isRankOpen, mayOvertake, rankPods } from '../../../base/kubelet/unknown-priority.ts';
 import type { Platform } from '../../../rank/cluster/nodes/platform.ts';
 import {
   memoryCandidates,
@@ -28,7 +28,9 @@ import {
 } from '../../../rank/cluster/pods/memory-candidates.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import { nameOf } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
+import { priorityStep } from '../words/uncertain-rank.ts';
 import { type PodChange, type Scenario, ScenarioError } from './scenario.ts';
 
 interface SimulatedNode
@@ -115,7 +117,7 @@ export function simulateEvictions(node: SimulatedNode, scenario: Scenario): Simu
     scenario.minimumReclaim === undefined
       ? (node.minimumReclaims?.['memory.available'] ?? 0)
       : bytesOf(readMinimumReclaim(scenario.minimumReclaim));
-  const order = rankCandidates(placed, memoryPolicy);
+  const order = rankPods(placed, memoryPolicy);
   const outcome =
     thresholdBytes === 0
       ? { evictions: [], survivors: order, headroomBytes: nearest.bytes, underPressure: false }
@@ -128,6 +130,17 @@ export function simulateEvictions(node: SimulatedNode, scenario: Scenario): Simu
     availableBytes: subtract(node.node.availableBytes, nodeBytes),
     thresholdBytes,
   };
+}
+
+/** The evicted pods, and those of unknown priority that may be evicted in their place. */
+export function possibleEvictions({
+  evictions,
+  survivors,
+}: SimulatedRun): readonly RankedCandidate<PodCandidate>[] {
+  const early = survivors.filter(
+    ({ standing }) => isRankOpen(standing) && evictions.some((one) => mayOvertake(standing, one.standing)),
+  );
+  return [...evictions, ...early];
 }
 
 function changesByIndex({ node, pods }: SimulatedNode, changes: readonly PodChange[]) {
@@ -152,7 +165,7 @@ export function availableAt({ availableBytes, nearest }: SimulatedRun, headroomB
 }
 
 interface SimulatedEviction extends SimulatedPod {
-  /** False if this eviction would be unnecessary if the pods evicted earlier also freed their page cache. */
+  /** False if this eviction would be unnecessary if the pods evicted earlier also freed their page cache, or if a pod of unknown priority came first. */
   readonly isCertain: boolean;
   readonly headroomBeforeBytes: number;
   readonly headroomAfterBytes: number;
@@ -180,7 +193,7 @@ export function simulateScenario(node: SimulatedNode, scenario: Scenario): Simul
   const run = simulateEvictions(node, scenario);
   const { nearest, headroomBytes, thresholdBytes, underPressure } = run;
   const unplaced = run.unplaced.flatMap((index) => node.pods[index]?.pod ?? []);
-  const evictable = run.survivors.filter(({ standing }) => standing.rank !== undefined).length;
+  const evictable = run.survivors.filter(({ standing }) => standing.group !== 'protected').length;
   return {
     evictions: run.evictions.map((eviction) => ({
       ...simulatedPod(eviction),
@@ -256,12 +269,16 @@ function notesOn(run: SimulatedRun): string[] {
         'Only the memory of the pods is known, not that of the whole node, so memory may run out earlier.',
     );
   }
+  const open = [...evictions, ...run.survivors].filter(({ standing }) => isRankOpen(standing));
   const uncertain = evictions.filter(({ isCertain }) => !isCertain).length;
   const [are, they] = unplaced.length === 1 ? ['is', 'it'] : ['are', 'they'];
   return sentences(
     missingBytes > 0 &&
       `${whose} ${readableBytes(missingBytes)} short of memory, so the kernel's OOM killer may act before the kubelet evicts; it chooses by oom_score_adj and usage, not in this order.`,
+    open.length > 0 &&
+      `The priority of ${enumerate(open.map(({ candidate }) => nameOf(candidate)))} is unknown. Such a pod is simulated as the last of its group, but may be evicted first. ${priorityStep}`,
     uncertain > 0 &&
+      open.length === 0 &&
       `The last ${uncertain === 1 ? 'eviction' : `${uncertain} evictions`} may not happen: pods evicted earlier may also free their page cache.`,
     unplaced.length > 0 &&
       `The memory request of ${count(unplaced.length, 'pod')} ${are} unknown, so ${they} may be evicted at any time.`,

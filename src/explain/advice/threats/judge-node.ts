@@ -1,10 +1,12 @@
 /** Judges a node: which of its signals are in danger, when they would end a pod, and which pod that would be. */
 
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { firstKilled } from '../../../rank/ranking/kernel-order.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { isDanger, type SignalVerdict, verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
 import { isSteady } from './need-for-action.ts';
 import { evictedAt } from './simulate-signal.ts';
@@ -66,13 +68,20 @@ function timeOf(ranked: RankedNode, row: SignalRow): Pick<NodeThreat, 'when' | '
 }
 
 /** The pods that end first. If the kubelet has no threshold for the signal, the kernel's OOM killer chooses. */
-function firstToEnd(ranked: RankedNode, row: SignalRow): Pick<NodeThreat, 'hit' | 'otherHit'> {
+function firstToEnd(
+  ranked: RankedNode,
+  row: SignalRow,
+): Pick<NodeThreat, 'hit' | 'otherHit' | 'isOrderOpen'> {
   if (row.isOff) {
     const killed = row.signal === 'memory.available' ? firstKilled(ranked) : undefined;
     return killed === undefined ? { hit: [] } : { hit: [killed.pod], otherHit: killed.other };
   }
   const { order = [] } = row;
   const due = row.state === 'evicting' ? evictedAt(order, row.untilEviction ?? 0, row.minimumReclaim) : [];
-  const first = due.length > 0 ? due : order.filter(({ now }) => now.rank === 1).slice(0, 1);
-  return { hit: first.map(({ pod }) => pod) };
+  const first = due.length > 0 ? due : order.slice(0, 1).filter(({ now }) => now.rank || isRankOpen(now));
+  // The list ends where a pod of unknown priority may be evicted in place of another.
+  const others = first.map((place) => rivalsOf(order, place).find((other) => !first.includes(other)));
+  const [other] = others;
+  const hit = first.filter((_, i) => i === 0 || others[i] === undefined).map(({ pod }) => pod);
+  return other === undefined ? { hit } : { hit, otherHit: other.pod, isOrderOpen: true };
 }

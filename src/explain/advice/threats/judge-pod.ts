@@ -4,6 +4,7 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { urgencyOf } from '../../../rank/ranking/worst-signal.ts';
 import { judgeNode } from './judge-node.ts';
 import { nearestLimitDanger } from './near-limit.ts';
@@ -85,6 +86,9 @@ function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
   const row = rowOf(node, cause);
   const isMemory = cause === 'memory.available';
   const places = new Map(isMemory ? [] : row.order?.map((place) => [place.pod, place]));
+  const order = row.isOff ? [] : (row.order ?? []);
+  const next = order.filter(({ now, distance }, i) => i === 0 || now.rank === 1 || distance === 0);
+  const mayBeNext = new Set(next.flatMap((place) => rivalsOf(order, place).map(({ pod }) => pod)));
   function standingOf(ranked: RankedPod): Standing {
     const place = isMemory ? { now: ranked.now, distance: ranked.distanceBytes } : places.get(ranked.pod);
     if (place === undefined || row.isOff) return unranked;
@@ -94,7 +98,7 @@ function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
     const isHit = hit.includes(ranked.pod);
     if (isCriticalPod(ranked.pod) && !isHit) return undefined;
     const standing = standingOf(ranked);
-    const isNext = isHit || standing.rank === 1 || standing.distance === 0;
+    const isNext = isHit || mayBeNext.has(ranked.pod) || standing.rank === 1 || standing.distance === 0;
     const time = isNext || when === 'steady' ? { when, secondsLeft } : ({ when: 'any_time' } as const);
     return { cause, state, ...time, left, leftRatio, ofNode: threat, ...standing };
   };

@@ -7,10 +7,12 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { isDiskOrPidSignal, SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { isDanger, verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
 import { diskCulpritOf } from '../causes/disk-culprit.ts';
 import { amountText } from '../words/signal-wording.ts';
 import { type Verbs, verbsFor } from '../words/tense.ts';
+import { priorityText } from '../words/uncertain-rank.ts';
 import { judgePod } from './judge-pod.ts';
 import { nearestLimitDanger } from './near-limit.ts';
 import { nearStorageLimit } from './own-limits.ts';
@@ -69,7 +71,8 @@ function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly Pressu
       return [{ cause: signal, sentence: `${head} The pod's rank for that is unknown.` }];
     const { distance } = place;
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
-    const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${when}.`;
+    const earliest = rivalsOf(row.order ?? [], place).length > 0 ? ' at the earliest' : '';
+    const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${earliest}${when}.`;
     const due = distance === 0 && `The threshold ${is} met.`;
     const culprit = diskCulpritOf(node, row);
     const blame =
@@ -91,5 +94,5 @@ function reasonOf(
   if (usage === undefined) return `The kubelet ${has} no stats for it.`;
   const isRequested = SIGNALS[signal].resource === 'ephemeral-storage';
   const requested = isRequested ? `, ${requests} ${request ? readableBytes(request) : 'no storage'},` : '';
-  return `It ${uses} ${amountText(usage, signal)}${requested} and ${has} priority ${pod.priority}.`;
+  return `It ${uses} ${amountText(usage, signal)}${requested} and ${has} ${priorityText(pod)}.`;
 }

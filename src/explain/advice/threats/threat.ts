@@ -54,6 +54,8 @@ export interface NodeThreat extends Threat {
   readonly hit: readonly Pod[];
   /** The kernel may kill this pod instead, depending on shared memory. */
   readonly otherHit?: Pod | undefined;
+  /** True if `otherHit` is a candidate because its priority is unknown. */
+  readonly isOrderOpen?: boolean | undefined;
 }
 
 /** A threat to one pod. `when` is the pod's own: if a full node evicts other pods first, it is `any_time`. */

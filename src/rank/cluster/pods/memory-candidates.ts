@@ -4,7 +4,8 @@ import { heldMemory } from '../../../base/kubelet/memory-kinds.ts';
 import type { Pod } from './pod.ts';
 
 /** The data of a pod that matters for memory evictions. */
-export type RankablePod = Omit<Pod, 'cluster' | 'uid' | 'node' | 'workload' | 'priorityClass'>;
+export type RankablePod = Omit<Pod, 'cluster' | 'uid' | 'node' | 'workload' | 'priorityClass'> &
+  Partial<Pick<Pod, 'priorityClass'>>;
 
 /** Values to assume for a pod. A field that is left out keeps its measured value. */
 export interface PodFigures {
@@ -49,8 +50,19 @@ export function memoryCandidates(
     // Additional assumed usage is anonymous memory.
     const addedBytes = Math.max(0, (usage ?? 0) - (pod.usageBytes ?? 0));
     const rss = add(heldMemory(pod)?.leastBytes, addedBytes);
-    const { namespace, name, isRunning } = pod;
-    placed.push({ index, namespace, name, priority, usage, request, isProtected, rss, isRunning });
+    const { namespace, name, priorityClass, isRunning } = pod;
+    placed.push({
+      index,
+      namespace,
+      name,
+      priority,
+      priorityClass,
+      usage,
+      request,
+      isProtected,
+      rss,
+      isRunning,
+    });
   }
   return { placed, unplaced };
 }

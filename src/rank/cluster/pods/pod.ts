@@ -35,8 +35,8 @@ export interface Pod {
   /** The phase from kube-state-metrics. It is only for display, because a pod in a crash loop is Running too. */
   readonly phase?: 'Running' | 'Pending' | undefined;
   readonly qosClass: QosClass | undefined;
-  /** spec.priority, 0 if unset. An unknown PriorityClass counts as 0 and is reported. */
-  readonly priority: number;
+  /** spec.priority, 0 if unset. Undefined if the value of its PriorityClass is unknown. */
+  readonly priority: number | undefined;
   readonly priorityClass: string | undefined;
   /** Static or mirror pod (owned by its Node). Never evicted, like pods with priority ≥ 2000000000. */
   readonly isStatic: boolean;
@@ -78,14 +78,28 @@ interface PodChoice {
   readonly minPriority?: number | undefined;
 }
 
+interface Prioritized {
+  readonly priority: number | null | undefined;
+}
+
 /** A pod, or a table row about one. If it has no workload, it never matches a workload filter. */
-type FilteredPod = Pick<Pod, 'namespace' | 'priority'> & Partial<Pick<Pod, 'workload'>>;
+type FilteredPod = Pick<Pod, 'namespace'> & Partial<Pick<Pod, 'workload'>> & Prioritized;
+
+/** Whether the pod has this priority or a higher one. An unknown priority may be as high. */
+export function mayHavePriority({ priority }: Prioritized, least: number): boolean {
+  return (priority ?? least) >= least;
+}
+
+/** Orders the highest priority first. An unknown one may be the highest. */
+export function importantFirst(a: Pick<Pod, 'priority'>, b: Pick<Pod, 'priority'>): number {
+  return (b.priority ?? Number.MAX_SAFE_INTEGER) - (a.priority ?? Number.MAX_SAFE_INTEGER);
+}
 
 /** The pod filter that all routes and commands share. */
 export function podFilter({ namespace, workload, minPriority }: PodChoice): (pod: FilteredPod) => boolean {
   const isInWorkload = workload === undefined ? () => true : workloadMatcher(workload);
   return (pod) =>
     pod.namespace === (namespace ?? pod.namespace) &&
-    pod.priority >= (minPriority ?? pod.priority) &&
+    (minPriority === undefined || mayHavePriority(pod, minPriority)) &&
     isInWorkload(pod);
 }

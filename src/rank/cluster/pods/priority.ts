@@ -1,3 +1,4 @@
+import { count } from '../../../base/foundation/words.ts';
 import { type InputProblem, problem } from '../problems/problem.ts';
 
 /** Built-in classes (pkg/apis/scheduling/types.go). */
@@ -6,8 +7,8 @@ const builtInPriorityClasses: ReadonlyMap<string, number> = new Map([
   ['system-node-critical', 2_000_001_000],
 ]);
 
-const countAsZero = (pods: number): string =>
-  `${pods === 1 ? '1 pod counts' : `${pods} pods count`} as priority 0, and ranks are uncertain`;
+const lackRank = (pods: number): string =>
+  `${count(pods, 'pod')} may have no rank, and other pods may be evicted later than their rank says`;
 
 /** Looks up priorities by class name, and collects unknown classes. */
 export function classPriorities(classes: ReadonlyMap<string, number>) {
@@ -15,18 +16,18 @@ export function classPriorities(classes: ReadonlyMap<string, number>) {
   return {
     /** The number of pods of each class whose value is unknown. */
     unmapped,
-    /** 0 if there is no class or its value is unknown. */
-    priorityOf(priorityClass: string | undefined): number {
+    /** 0 if there is no class, and undefined if its value is unknown. */
+    priorityOf(priorityClass: string | undefined): number | undefined {
       if (priorityClass === undefined) return 0;
       const known = classes.get(priorityClass) ?? builtInPriorityClasses.get(priorityClass);
       if (known === undefined) unmapped.set(priorityClass, (unmapped.get(priorityClass) ?? 0) + 1);
-      return known ?? 0;
+      return known;
     },
     problems: (): InputProblem[] =>
       [...unmapped].map(([priorityClass, pods]) =>
         problem('priority_class_unmapped', {
           subject: priorityClass,
-          message: `the value of PriorityClass ${priorityClass} is unknown, so ${countAsZero(pods)}`,
+          message: `the value of PriorityClass ${priorityClass} is unknown, so ${lackRank(pods)}`,
           remedy:
             'set --priority-classes=NAME=VALUE,… with the values that kubectl get priorityclasses shows, or --kubernetes.priority-classes=true to read them from the cluster',
         }),
@@ -48,7 +49,7 @@ export function priorityClassProblems(
   return [
     problem('priority_classes_unread', {
       subject: 'kubernetes.priority-classes',
-      message: `${failure}, so ${pods > 0 ? `${unknown}: ${countAsZero(pods)}` : 'a new class would be unknown'}`,
+      message: `${failure}, so ${pods > 0 ? `${unknown}: ${lackRank(pods)}` : 'a new class would be unknown'}`,
       remedy: `fix that, or pass --priority-classes=${values}`,
     }),
   ];

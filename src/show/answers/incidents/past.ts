@@ -175,7 +175,7 @@ const pastShortage = z.object({
         namespace: z.string(),
         pod: z.string(),
         group: group.nullable(),
-        priority: z.int(),
+        priority: z.int().nullable(),
         usage: bytesOrNull,
         request: bytesOrNull,
       }),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { type ExplanationExtras, explainPod } from '../../../explain/advice/explain/pod-explanation.ts';
 import { limitActions } from '../../../explain/advice/planner/limit-actions.ts';
 import { nearestLimitDanger } from '../../../explain/advice/threats/near-limit.ts';
@@ -30,7 +31,11 @@ import { podHistory, shortHistory, shortHistoryOf } from './pod-history.ts';
 import { podLead } from './pod-lead.ts';
 
 const comparedValues = z
-  .object({ exceedsRequest: z.boolean().nullable(), priority: z.int(), overRequestBytes: bytesOrNull })
+  .object({
+    exceedsRequest: z.boolean().nullable(),
+    priority: z.int().nullable(),
+    overRequestBytes: bytesOrNull,
+  })
   .describe('What the kubelet compares, in this order; null = no stats.')
   .register(answerSchemas, { id: 'ComparedValues' });
 
@@ -213,7 +218,7 @@ export function explainedPod(
     node: pod.node,
     priorityClass: pod.priorityClass,
     workload: pod.workload,
-    rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined).length,
+    rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined || isRankOpen(now)).length,
     timeOverRequestRatio,
     peakRequestRatio: found.ranked.peak.usageRequestRatio,
     ...shortHistoryOf(found.ranked, snapshot),

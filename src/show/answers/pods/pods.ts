@@ -84,7 +84,7 @@ export const podListParameters = z.strictObject({
 type PodListQuery = z.output<typeof podListParameters>;
 export type PodListParameters = z.input<typeof podListParameters>;
 
-const priorityFields = { priority: z.int(), priorityClass: z.string().nullable() };
+const priorityClass = z.string().nullable();
 export const podList = z
   .object({
     pods: z.array(
@@ -92,7 +92,7 @@ export const podList = z
         cluster,
         node: z.string(),
         ...orderedPodFields,
-        ...priorityFields,
+        priorityClass,
         ...podHistory.shape,
         kernelRank,
         danger: podDangerField,
@@ -102,8 +102,8 @@ export const podList = z
     nextCursor: z.string().nullable().describe('The cursor of the next page; null on the last page.'),
     total: z.int().describe('Matching pods on all pages.'),
     priorities: z
-      .array(z.object(priorityFields))
-      .describe('Priorities of the pods that can be evicted, highest first, ignoring min_priority.'),
+      .array(z.object({ priority: z.int(), priorityClass }))
+      .describe('Known priorities of the pods that can be evicted, highest first, ignoring min_priority.'),
     namespaces: z
       .array(z.string())
       .describe('All that have pods, sorted, ignoring every filter but cluster.'),
@@ -213,7 +213,9 @@ function namespacesOf(nodes: readonly RankedNode[], inCluster: string | undefine
 
 function prioritiesOf(pods: readonly RankedPod[]): Unwritten<PodList['priorities']> {
   const classes = new Map<number, string | undefined>();
-  for (const { pod } of pods) if (!classes.has(pod.priority)) classes.set(pod.priority, pod.priorityClass);
+  for (const { pod } of pods)
+    if (pod.priority !== undefined && !classes.has(pod.priority))
+      classes.set(pod.priority, pod.priorityClass);
   const priorities = [...classes].map(([priority, priorityClass]) => ({ priority, priorityClass }));
   return sortBy(priorities, ({ priority }) => priority, { isDescending: true });
 }

@@ -1,7 +1,9 @@
 /** Disk and process IDs in detail: the order of pods, what fills the disk, and the limits of pods. */
+
 import { z } from 'zod';
 import { STORAGE_LIMIT_KINDS } from '../../../base/kubelet/storage-limits.ts';
 import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { diskUseOf } from '../../../explain/advice/causes/disk-use.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
@@ -41,7 +43,7 @@ const signalPod = z
     pod: z.string(),
     group,
     tied: z.boolean(),
-    priority: z.int(),
+    priority: z.int().nullable(),
     usage: z.number().nullable().describe('In the unit of the signal.'),
     request: bytes.describe('Bytes of ephemeral storage; 0 for pid.available.'),
     distance: z
@@ -128,6 +130,6 @@ export function evictableRows(
   isSelected: (pod: Pod) => boolean,
 ): PlaceRow[] {
   return (rowOf(ranked, signal).order ?? [])
-    .filter(({ pod, now }) => now.rank !== undefined && isSelected(pod))
+    .filter(({ pod, now }) => (now.rank !== undefined || isRankOpen(now)) && isSelected(pod))
     .map((place) => placeRow(ranked, signal, place));
 }

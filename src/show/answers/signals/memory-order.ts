@@ -32,13 +32,15 @@ export const orderedPodFields = {
   rank: z
     .int()
     .nullable()
-    .describe('1 is evicted first; null for pods that are never evicted, and on nodes that are not ranked.'),
+    .describe(
+      '1 is evicted first; null for pods that are never evicted, on nodes that are not ranked, and if it depends on the unknown priority of the pod.',
+    ),
   namespace: z.string(),
   pod: z.string(),
   group: group.nullable(),
   decidedBy: decidedBy.nullable().describe('What puts this pod before the next one.'),
   tied: z.boolean(),
-  priority: z.int(),
+  priority: z.int().nullable().describe('Null if the value of its PriorityClass is unknown.'),
   qosClass: qosClass.nullable(),
   usageBytes: bytesOrNull,
   requestBytes: bytesOrNull,

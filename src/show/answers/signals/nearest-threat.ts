@@ -2,6 +2,7 @@
  * Computes the field `danger` of pods and nodes, and the matching gauges. Each reports the
  * nearest threat, or the eviction for memory if there is no threat.
  */
+
 import { z } from 'zod';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { judgeNode } from '../../../explain/advice/threats/judge-node.ts';
@@ -23,6 +24,7 @@ import {
   type RowSignal,
   rowOf,
 } from '../../../rank/ranking/signal-row.ts';
+import { certainlyFirst } from '../../../rank/ranking/uncertain-order.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
 import { answerSchemas, type Unwritten } from '../schema.ts';
 
@@ -119,7 +121,7 @@ export function nearestDangerOf(node: RankedNode): NodeDanger {
 function nextPod(node: RankedNode, signal: RowSignal): Pod | undefined {
   const row = rowOf(node, signal);
   if (signal !== 'memory.available' || row.isOff) return nextPodOf(row);
-  return node.pods.find(({ now }) => now.rank === 1)?.pod;
+  return certainlyFirst(node.pods)?.pod;
 }
 
 export function podDangerFacts(found: FoundPod): Unwritten<PodDangerFacts> | undefined {

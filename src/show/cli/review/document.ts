@@ -9,6 +9,7 @@ import { entryOf } from '../../../plan/review/plan.ts';
 import { boundsExceededByReview } from '../../../plan/review/raises.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
+import { earliestRank } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { planFields } from '../../answers/workloads/plan.ts';
@@ -130,7 +131,7 @@ export function reviewCsv(
       ...planFields(entryOf(one, review)),
       peakRequestRatio:
         one.hourly && one.requestBytes ? Number((one.hourly.peakBytes / one.requestBytes).toFixed(3)) : null,
-      rank: one.pods.flatMap(({ now }) => now.rank ?? []).sort((a, b) => a - b)[0] ?? null,
+      rank: earliestRank(one.pods) ?? null,
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
     })),

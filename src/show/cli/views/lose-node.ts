@@ -8,7 +8,7 @@ import { type Column, mebibytes } from '../terminal/table.ts';
 
 const namesOf = (pods: readonly PodSummary[], max?: number): string =>
   enumerate(
-    pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority})`),
+    pods.map(({ namespace, pod, priority }) => `${namespace}/${pod} (${priority ?? '?'})`),
     max,
   );
 
@@ -16,7 +16,7 @@ const namesOf = (pods: readonly PodSummary[], max?: number): string =>
 export const hostColumns: readonly Column<HostOutcome>[] = [
   { title: 'NODE', isName: true, text: ({ node }) => node },
   { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
-  { title: 'FIRST RANK', dropOrder: 1, align: 'right', text: ({ rank }) => String(rank ?? 'never evicted') },
+  { title: 'FIRST RANK', dropOrder: 1, align: 'right', text: ({ rank }) => String(rank ?? '-') },
   { title: 'HEADROOM', align: 'right', text: ({ headroomBytes }) => mebibytes(headroomBytes) },
   {
     title: 'EVICTED (PRIORITY)',

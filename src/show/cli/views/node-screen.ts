@@ -2,6 +2,7 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { daysText } from '../../../explain/advice/nodes/node-outlook.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
@@ -31,6 +32,7 @@ import {
   timeColors,
 } from './dangers.ts';
 import { killOrderLines } from './kill-order.ts';
+import { rankText } from './pods.ts';
 import { queueRows, replicasName, restLines } from './queue-rows.ts';
 
 export interface NodeFacts {
@@ -191,7 +193,7 @@ function queueLines(
   { isPast = false }: Snapshot,
   layout: Layout,
 ): string[] {
-  const ranked = order.filter(({ now }) => now.rank !== undefined);
+  const ranked = order.filter(({ now }) => now.rank !== undefined || isRankOpen(now));
   const shown = queueRows(ranked, danger?.cause.pod);
   const unranked = order.filter(({ now }) => now.group === undefined).length;
   const columns = queueColumns(signal, isPast).slice(0, isOff ? -1 : undefined);
@@ -227,7 +229,7 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
   });
   const hasRequests = signal === 'memory.available' || signal.endsWith('fs.available');
   return [
-    column('#', ({ now }) => `${now.rank}${now.tied ? '=' : ''}`),
+    column('#', ({ now }) => rankText(now)),
     {
       title: 'EVICTION ORDER',
       isName: true,
@@ -235,7 +237,7 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
     },
     ...(signal === 'memory.available' ? [qosColumn] : []),
     ...(hasRequests ? [groupColumn] : []),
-    { ...column('PRIORITY', ({ pod }) => String(pod.priority)), dropOrder: 2 },
+    { ...column('PRIORITY', ({ pod }) => String(pod.priority ?? '?')), dropOrder: 2 },
     column('USES', ({ usage }) => text(usage)),
     ...(hasRequests
       ? [column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request)))]

@@ -229,9 +229,10 @@ function withWorkloads({ nodes }: Snapshot, victims: KernelVictims): (row: NodeR
     });
 }
 
-function nextPodText({ firstToGo, memoryException }: NodeRow): string {
+function nextPodText({ firstToGo, memoryException, groups }: NodeRow): string {
   if (firstToGo !== null) return `${firstToGo.namespace}/${firstToGo.pod}`;
-  return memoryException === null ? '-' : `- (${exceptionNames[memoryException]})`;
+  if (memoryException !== null) return `- (${exceptionNames[memoryException]})`;
+  return Object.keys(groups).every((group) => group === 'protected') ? '-' : '?';
 }
 
 function wide(title: string, text: (node: NodeRow) => string): Column<NodeRow> {

@@ -3,6 +3,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { kubectl } from '../../../explain/advice/remedies/commands.ts';
 import { highestUsage } from '../../../explain/advice/remedies/covering-request.ts';
 import { hoursText, requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
@@ -13,7 +14,7 @@ import { momentOf } from '../../../explain/incidents/pod-end.ts';
 import { growthText } from '../../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
-import { unknownClassesOn } from '../../../rank/ranking/uncertain-order.ts';
+import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
 import { commandField, field } from '../terminal/screen.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -75,13 +76,14 @@ function ratioText({
     : `${ofPod}.`;
 }
 
-function classText({ found: { ranked, node }, snapshot }: PodFacts): string {
+function classText({ found: { ranked, node } }: PodFacts): string {
   const { group, rank } = ranked.now;
   return sentences(
     ranked.pod.qosClass ?? 'Unknown',
     group && `group "${groupNames[group]}"`,
     rank !== undefined &&
-      `rank ${rank} for memory${unknownClassesOn(node, snapshot).length > 0 ? ' (uncertain)' : ''}`,
+      `rank ${rank} for memory${rivalsOf(node.pods, ranked).length > 0 ? ' at the earliest' : ''}`,
+    isRankOpen(ranked.now) && 'rank unknown',
   ).join(', ');
 }
 

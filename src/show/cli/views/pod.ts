@@ -6,6 +6,7 @@ import { placeText } from '../../../explain/advice/remedies/counterfactuals.ts';
 import { isHelpful } from '../../../explain/advice/remedies/helpful-change.ts';
 import { preemptionEffect, throttlingEffect } from '../../../explain/advice/remedies/side-effects.ts';
 import { type Verbs, verbsFor } from '../../../explain/advice/words/tense.ts';
+import { priorityText } from '../../../explain/advice/words/uncertain-rank.ts';
 import type { ExplainedPod } from '../../answers/pods/pod-explanation.ts';
 import { orderSentence, podSteps } from '../../answers/pods/pod-lead.ts';
 import { type Block, stepLines, titled, withDetails } from '../terminal/screen.ts';
@@ -90,7 +91,7 @@ function standing(
   if (group === undefined || rankedPods === undefined) return `not ranked, ${usage}.`;
   const place = placeText({ group, rank, rankedPods, tied: tiedWith.length > 0 });
   const details =
-    values === undefined ? [] : [...aboveOrBelow(values.overRequestBytes), `priority ${values.priority}`];
+    values === undefined ? [] : [...aboveOrBelow(values.overRequestBytes), priorityText(values)];
   return `${place}; ${[usage, ...details].join(', ')}.`;
 }
 

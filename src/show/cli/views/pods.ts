@@ -1,5 +1,7 @@
 import { formatBounds } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { isLimit } from '../../../explain/advice/threats/threat.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
@@ -40,8 +42,15 @@ export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: 
     .sort((a, b) => distanceOf(a) - distanceOf(b) || (a.rank ?? 0) - (b.rank ?? 0));
 }
 
-function rankText(rank: number | null, isTied: boolean): string {
-  return rank === null ? '-' : `${rank}${isTied ? '=' : ''}`;
+interface Place {
+  readonly group: ComparatorGroup | null | undefined;
+  readonly rank?: number | null | undefined;
+  readonly tied?: boolean | undefined;
+}
+
+export function rankText(place: Place): string {
+  if (isRankOpen(place)) return '?';
+  return place.rank ? `${place.rank}${place.tied ? '=' : ''}` : '-';
 }
 
 function percent(ratio: number | null = null): string {
@@ -53,10 +62,15 @@ export const podColumns = {
   rank: {
     title: '#',
     align: 'right',
-    text: ({ rank, tied }) => rankText(rank, tied),
+    text: rankText,
   },
   name: { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
-  priority: { title: 'PRIORITY', align: 'right', dropOrder: 5, text: ({ priority }) => String(priority) },
+  priority: {
+    title: 'PRIORITY',
+    align: 'right',
+    dropOrder: 5,
+    text: ({ priority }) => String(priority ?? '?'),
+  },
   used: {
     title: 'USED',
     align: 'right',
@@ -99,7 +113,12 @@ const memoryColumns: readonly Column<PodRow>[] = [rank, distance, limitColumn];
 
 /** The cause is never omitted, and is one word, for awk and sort. */
 const dangerColumns: readonly Column<PodRow>[] = [
-  { ...rank, text: ofDanger(rank, ({ rank, tied }) => rankText(rank, tied)) },
+  {
+    ...rank,
+    text: ofDanger(rank, (danger) =>
+      isLimit(danger.cause) ? '-' : `${danger.rank ?? '?'}${danger.tied ? '=' : ''}`,
+    ),
+  },
   {
     ...distance,
     text: ofDanger(distance, ({ cause, distance }) =>
@@ -141,7 +160,8 @@ export const historyColumns = {
     title: 'PEAK-RANK',
     dropOrder: 8,
     align: 'right',
-    text: ({ peakRank = null, peakTied = false }) => rankText(peakRank, peakTied),
+    text: ({ peakGroup, peakRank, peakTied }) =>
+      rankText({ group: peakGroup, rank: peakRank, tied: peakTied }),
   },
 } as const satisfies Record<string, Column<OrderedPod & Partial<PodHistory>>>;
 

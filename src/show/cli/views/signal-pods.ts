@@ -17,9 +17,9 @@ import { amountCell, distanceCell, nearLimitLines } from './signal-cells.ts';
 
 const columns: readonly Column<PlaceRow>[] = [
   { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
-  { title: 'PRIORITY', align: 'right', dropOrder: 2, text: ({ priority }) => String(priority) },
+  { title: 'PRIORITY', align: 'right', dropOrder: 2, text: ({ priority }) => String(priority ?? '?') },
   nodeColumn,
-  { title: '#', align: 'right', text: ({ rank, tied }) => `${rank}${tied ? '=' : ''}` },
+  { title: '#', align: 'right', text: ({ rank, tied }) => `${rank ?? '?'}${tied ? '=' : ''}` },
   {
     title: 'EVICTED AFTER',
     align: 'right',

@@ -48,7 +48,7 @@ export function simulateNodes(
       if (missingMemory(run) > 0) oomLikely.push(placeOf(node));
       return run.evictions.map(({ candidate, headroomBeforeBytes, headroomAfterBytes }, i) => ({
         ...podRow(node, node.pods[candidate.index] as RankedPod),
-        priority: candidate.priority,
+        priority: candidate.priority ?? null,
         rank: i + 1,
         availableBeforeBytes: availableAt(run, headroomBeforeBytes),
         availableAfterBytes: availableAt(run, headroomAfterBytes),

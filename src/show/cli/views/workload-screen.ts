@@ -191,13 +191,16 @@ function podsText(pods: readonly RankedPod[], { summary, snapshot }: WorkloadFac
 
 function placeText(pods: readonly RankedPod[], rank: number, snapshot: Snapshot): string {
   const first = new Set(pods.filter(({ now }) => now.group === 'exceeds_request' && now.rank === rank));
-  const nodes = snapshot.nodes.filter((node) => node.pods.some((ranked) => first.has(ranked)));
-  const place = `${firstPlaces[rank - 1]} in line`;
+  const found = snapshot.nodes.flatMap((node) =>
+    node.pods.filter((ranked) => first.has(ranked)).map((ranked) => ({ node, ranked })),
+  );
+  const doubt = uncertainRankText(found);
+  const place = `${firstPlaces[rank - 1]} in line${doubt ? ' at the earliest' : ''}`;
   const text =
     first.size === 1
       ? `${pods.length === 1 ? 'It' : 'One'} is ${place} on its node.`
       : `${first.size === pods.length ? 'All' : first.size} are ${place} on their nodes.`;
-  return sentences(text, uncertainRankText(nodes, snapshot)).join(' ');
+  return sentences(text, doubt).join(' ');
 }
 
 function dangerText({

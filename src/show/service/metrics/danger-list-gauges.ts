@@ -6,7 +6,7 @@ import { type Danger, dangerTimes, type WatchedSnapshot } from '../../../explain
 import { lastEndMs } from '../../../explain/dangers/end-dangers.ts';
 import { findDangers, maxDetailedDangers } from '../../../explain/dangers/list.ts';
 import { stepFor } from '../../../explain/dangers/steps.ts';
-import { stakeLookup, workloadName } from '../../../explain/dangers/wording.ts';
+import { eitherName, stakeLookup } from '../../../explain/dangers/wording.ts';
 import { gaugesOf } from './gauge.ts';
 
 interface ListedDanger {
@@ -50,10 +50,24 @@ export const dangerListGauges = {
     name: 'evictrank_danger_position',
     labels: ['cause_type', 'cause', 'hit', 'step', 'stake', 'caution'],
     help: `Place in the list of its cluster, from 1, for the first ${maxDetailedDangers} entries. The labels have the cause, the workload that is hit first, the safest command that helps, what is at stake for that workload, and what to do before the command. They can change while the danger lasts.`,
-    samples({ danger: { cause, hit }, position, stake, step }, add) {
+    samples(
+      {
+        danger: {
+          cause,
+          hit: [first],
+          otherHit,
+          isOrderOpen,
+        },
+        position,
+        stake,
+        step,
+      },
+      add,
+    ) {
       if (position === undefined) return;
       const { command = '', caution = '' } = step() ?? {};
-      add(position, cause.type, cause.name, hit[0] ? workloadName(hit[0]) : '', command, stake(), caution);
+      const hit = first ? eitherName(first, isOrderOpen ? otherHit : undefined) : '';
+      add(position, cause.type, cause.name, hit, command, isOrderOpen ? '' : stake(), caution);
     },
   }),
   dangerTimeLeft: entry({

@@ -34,11 +34,11 @@ export const excessGauges = {
   }),
   workloadExcessPriority: workload({
     name: 'evictrank_workload_excess_priority',
-    help: 'Highest priority among evictable pods that are over their request now. Absent if the settings ignore the workload.',
+    help: 'Highest known priority among evictable pods that are over their request now. Absent if the settings ignore the workload.',
     samples({ summary, pods }, add) {
       const priorities = pods
         .filter(({ now }) => now.group === 'exceeds_request')
-        .map(({ pod }) => pod.priority);
+        .flatMap(({ pod }) => pod.priority ?? []);
       if (priorities.length > 0 && !summary.exception?.isIgnored)
         add(priorities.reduce((a, b) => Math.max(a, b)));
     },

@@ -8,7 +8,7 @@ export const podGauges = {
   podEvictionRiskRank: pod({
     name: 'evictrank_pod_eviction_risk_rank',
     labels: ['basis'],
-    help: 'Place of the pod in the order in which its node evicts for memory; 1 is evicted first. Tied pods share a rank. Absent for pods that are never evicted.',
+    help: 'Place of the pod in the order in which its node evicts for memory; 1 is evicted first. Tied pods share a rank. Absent for pods that are never evicted, and if it depends on the unknown priority of the pod.',
     samples({ now, peak }, add) {
       add(now.rank, 'now');
       add(peak.rank, 'peak');
@@ -68,7 +68,7 @@ export const podGauges = {
   }),
   podPriority: pod({
     name: 'evictrank_pod_priority',
-    help: 'Priority of the pod. Pods with 2000000000 or more are never evicted.',
+    help: 'Priority of the pod. Pods with 2000000000 or more are never evicted. Absent if the value of its PriorityClass is unknown.',
     samples: ({ pod: { priority } }, add) => add(priority),
   }),
   podInfo: pod({
@@ -76,6 +76,6 @@ export const podGauges = {
     labels: ['qos_class', 'priority_class', 'workload_kind', 'workload', 'uid', 'priority'],
     help: 'Always 1. The labels have the QoS class, priority and workload of the pod.',
     samples: ({ pod: { qosClass = '', priorityClass = '', workload, uid = '', priority } }, add) =>
-      add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority)),
+      add(1, qosClass, priorityClass, workload.kind, workload.name, uid, String(priority ?? '')),
   }),
 } as const;

@@ -195,7 +195,8 @@ function chooseInCluster(nodes: readonly RankedNode[], holder: Holder): void {
   const { ofCluster } = chosenPods;
   const important = nodes.flatMap((node) =>
     node.pods.flatMap((ranked) => {
-      const danger = ranked.pod.priority >= importantPriority ? podDanger({ node, ranked }) : undefined;
+      const danger =
+        (ranked.pod.priority ?? -Infinity) >= importantPriority ? podDanger({ node, ranked }) : undefined;
       return danger === undefined ? [] : [{ ranked, danger }];
     }),
   );

@@ -122,10 +122,10 @@ function judgeDuration(
   return excess.quietHours > 24 ? 'ended' : 'brief';
 }
 
-/** The highest priority among the workload's evictable pods, or -Infinity if it has none. */
+/** The highest known priority among the workload's evictable pods, or -Infinity if it has none. */
 export function highestPriority({ pods }: Candidate): number {
   return pods.reduce(
-    (most, { pod }) => (isCriticalPod(pod) ? most : Math.max(most, pod.priority)),
+    (most, { pod }) => (isCriticalPod(pod) ? most : Math.max(most, pod.priority ?? most)),
     -Infinity,
   );
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { sentences } from '../../../base/foundation/words.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { Labels } from '../../../base/prometheus/client.ts';
 import { killFix } from '../../../explain/advice/remedies/kill-fix.ts';
 import { killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
@@ -253,5 +254,5 @@ export function* renderSnapshot(
 
 function isExported({ now, peak }: RankedPod, maxRank: number): boolean {
   if (maxRank === 0) return true;
-  return [now.rank, peak.rank].some((rank) => rank !== undefined && rank <= maxRank);
+  return [now, peak].some((place) => (place.rank ?? Infinity) <= maxRank || isRankOpen(place));
 }

@@ -81,9 +81,10 @@ export const nodeDangerGauges = {
   nodeDangerPod: node({
     name: 'evictrank_node_danger_pod_info',
     labels: ['namespace', 'pod'],
-    help: 'Always 1. Names the pod that is evicted or killed first on a node that is evicting or tight.',
+    help: 'Always 1. Names the pod that is evicted or killed first on a node that is evicting or tight. Absent if that depends on an unknown priority.',
     samples({ ranked, danger: { cause, state, pod: evicted } }, add) {
-      const pod = evicted ?? judgeNode(ranked).find((threat) => threat.cause === cause)?.hit[0];
+      const threat = judgeNode(ranked).find((one) => one.cause === cause);
+      const pod = evicted ?? (threat?.isOrderOpen ? undefined : threat?.hit[0]);
       if (pod !== undefined && isDanger(state)) add(1, pod.namespace, pod.name);
     },
   }),

@@ -181,12 +181,16 @@ const columns: readonly Column<NodeRow>[] = [
     kind: 'long',
     width: '21%',
     value: ({ nextPod }) => nextPod && `${nextPod.namespace}/${nextPod.pod}`,
-    cell: ({ nextPod, cluster, complete, orderWarning, memoryException, signal }) =>
+    cell: ({ nextPod, cluster, complete, groups, orderWarning, memoryException, signal }) =>
       nextPod === null ? (
         <Unknown
           text={
             (memoryException && exceptionNames[memoryException]) ??
-            (complete && signal === 'memory.available' ? 'none' : 'unknown: data is missing')
+            (complete &&
+            signal === 'memory.available' &&
+            Object.keys(groups).every((group) => group === 'protected')
+              ? 'none'
+              : 'unknown: data is missing')
           }
         />
       ) : (

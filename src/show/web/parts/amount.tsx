@@ -56,10 +56,10 @@ export function priorityText({
   priority,
   priorityClass,
 }: {
-  readonly priority: number;
+  readonly priority: number | null;
   readonly priorityClass: string | null;
 }): string {
-  return `${wholeText(priority)}${priorityClass === null ? '' : ` (${priorityClass})`}`;
+  return `${priority === null ? 'unknown' : wholeText(priority)}${priorityClass === null ? '' : ` (${priorityClass})`}`;
 }
 
 /** `4 s`, `12 min`, `3 h`. */

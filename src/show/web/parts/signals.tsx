@@ -79,8 +79,8 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
   const distance: Column<Row> = {
     label: 'Evicted after',
     kind: 'number',
-    cell: ({ rank, distance = null }) => {
-      if (rank === null) return 'never';
+    cell: ({ group, distance = null }) => {
+      if (group === 'protected') return 'never';
       if (distance === 0) return scope.at ? 'at once' : 'now';
       return distance === null ? <Unknown /> : `≥ ${signalAmountText(distance, signal)}`;
     },

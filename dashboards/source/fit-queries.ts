@@ -28,7 +28,6 @@ export function plannedRequest(matchers: string, at = (selector: string): string
     read(metrics.workloadPlanChange),
     read(metrics.workloadPlanStatus, elsewhere),
     read(metrics.workloadIdlePlanStatus, elsewhere),
-    `${read(metrics.workloadAdvisedRequest)} unless on (${workloadKey}) ${read(metrics.workloadReplicas)}`,
   ].join(' or ');
   const amounts = [
     metrics.workloadAdvisedRequest,
@@ -43,7 +42,7 @@ export function plannedRequest(matchers: string, at = (selector: string): string
 export function undecidedRequest(matchers: string): string {
   const read = ({ name }: { readonly name: string }): string => select(name, matchers);
   const raise = `${read(metrics.workloadMemoryRecommendedRequest)} > ${read(metrics.workloadMemoryRequest)}`;
-  const undecided = select(metrics.workloadPlanStatus.name, matchers, 'status="needs_decision"');
+  const undecided = statusSeries(matchers, 'status="needs_decision"');
   return maxBy(workloadKey, `${raise} and ignoring (status, note) ${undecided}`);
 }
 

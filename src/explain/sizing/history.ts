@@ -84,6 +84,8 @@ export interface WorkloadHistory {
   readonly podTemplates?: (() => ReadonlyMap<string, PodTemplate>) | undefined;
   /** The request of the workload's most recent pod. */
   readonly lastRequestBytes?: number | undefined;
+  /** The template of that pod. */
+  readonly lastSpec?: TemplateSpec | undefined;
   readonly lastNode?: string | undefined;
   /** Notes on earlier revisions, or undefined if none matters. */
   readonly revisions?: RevisionNotes | undefined;

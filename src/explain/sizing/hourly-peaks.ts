@@ -84,7 +84,31 @@ function nearestRank(sorted: Float64Array, share: number): number {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
 }
 
-/** Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. */
+/** Less than a day doesn't show how much usage swings. */
 export function coversDay(hourly: Pick<HourlyPeaks, 'observedHours'> | undefined): boolean {
   return hourly !== undefined && hourly.observedHours >= 24;
+}
+
+export const minRunDays = 5;
+
+/**
+ * Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. A job works only in
+ * its runs, so runs on several days are enough.
+ */
+export function isEnoughForCut(hourly: Pick<HourlyPeaks, 'observedHours' | 'runDays'> | undefined): boolean {
+  return coversDay(hourly) || (hourly?.runDays ?? 0) >= minRunDays;
+}
+
+/** A daily run may start an hour earlier than the one before. */
+const minHoursBetweenDays = 23;
+
+/** Counts from run to run instead of by dates, so that a run across midnight is one day, whatever the hour is now. */
+export function countRunDays(hours: readonly number[]): number {
+  let [days, lastHour] = [0, -Infinity];
+  for (const [hour, bytes] of hours.entries()) {
+    if (Number.isNaN(bytes) || hour - lastHour < minHoursBetweenDays) continue;
+    days++;
+    lastHour = hour;
+  }
+  return days;
 }

@@ -8,7 +8,7 @@ import {
   NEAR_LIMIT_RATIO,
   wasKilled,
 } from './gate.ts';
-import { coversDay, type HourlyPeaks } from './hourly-peaks.ts';
+import { coversDay, type HourlyPeaks, isEnoughForCut } from './hourly-peaks.ts';
 import { type Margin, marginShare, roundAmount, withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, roundDown, roundUp } from './memory-amount.ts';
 import { isWorthRestart } from './worth-restart.ts';
@@ -204,7 +204,7 @@ function requestFor(peakBytes: number, share: number, facts: SizingFacts): numbe
 
 function abstentionOf(facts: SizingFacts): Abstention | undefined {
   const { hourly, requestBytes = 0, limitBytes } = facts;
-  const isTooShort = (hourly?.observedHours ?? 0) < MINIMUM_OBSERVED_HOURS;
+  const isTooShort = (hourly?.observedHours ?? 0) < MINIMUM_OBSERVED_HOURS && !isEnoughForCut(hourly);
   const needsHigherLimit = killedNeedBytes(facts) !== undefined && facts.isLimitRaised !== true;
   const reasons: readonly (readonly [Abstention, boolean])[] = [
     ['static_pods', facts.isStatic],

@@ -2,7 +2,7 @@
  * Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours.
  *
  * The OOM kills of a fixed leak or a rolled-back release don't raise the recommended request, but they keep it from being
- * lowered. A workload without pods is judged by its last pod, and is left out of totals.
+ * lowered. A workload without pods is judged by its last template.
  */
 
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
@@ -213,6 +213,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     isStartSeen: isStartSeen(templates, hours, reading),
     podTemplates: () => podTemplates(templates, running),
     lastRequestBytes: current[0] && (requestOfSpec(current[0].spec) ?? undefined),
+    lastSpec: current[0]?.spec,
     lastNode: current[0]?.lastSeen?.node,
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
   };
@@ -232,7 +233,7 @@ function podTemplates(
 }
 
 /**
- * Whether a running pod started in an hour with data. A pod in the first such hour may have started long before, unless
+ * Whether a pod of today's template started in an hour with data. A pod in the first such hour may have started long before, unless
  * the store has data on other pods of the cluster for the hour before.
  */
 function isStartSeen(
@@ -241,13 +242,21 @@ function isStartSeen(
   { window, wasMeasured }: IndexedLedger,
 ): boolean {
   const firstHour = window.first + hours.findIndex((bytes) => !Number.isNaN(bytes));
-  const starts = lives.flatMap((life) => (life?.specs.length ? firstHourOf(life) : []));
+  const starts =
+    lives.length > 0
+      ? lives.flatMap((life) => (life?.specs.length ? firstHourOf(life) : []))
+      : current.flatMap((template) => startHoursOf(template, window));
   if (starts.some((hour) => hour > firstHour)) return true;
   return (
     firstHour > window.first &&
     starts.includes(firstHour) &&
     wasMeasured(current[0]?.spec.cluster, firstHour - 1)
   );
+}
+
+/** Returns the hours in which all of a template's pods were new. */
+function startHoursOf({ columns }: Template, window: HourRange): number[] {
+  return listHours(columns.get('age'), window).flatMap((age, i) => (age === 0 ? window.first + i : []));
 }
 
 /** A peak of unknown owner is ignored up to this factor above the workload's own, because any margin covers it. */

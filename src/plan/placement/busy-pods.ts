@@ -14,7 +14,7 @@ import {
   type PoolModel,
   podsOf,
 } from '../rehearsal/model.ts';
-import { withJobRaises } from './job-raises.ts';
+import { podsOfLastRun, withJobRaises } from './job-raises.ts';
 import { lastingMoments, type Moment, podsAt } from './pool-moments.ts';
 import { total } from './pool-sums.ts';
 
@@ -62,7 +62,8 @@ export function atBusiest(present: PoolModel, whole: PoolPast, purpose: Purpose)
     (amount, i) => amount + total(runs, ({ requests }) => requests[i]),
   );
   const known = jobsOf(week.scaledToZero, runs);
-  const jobs = jobPods(extra, known);
+  const firstPods = jobPods(extra, known);
+  const jobs = purpose === 'rollout' ? withWholeRuns(firstPods, extra, week) : firstPods;
   const rest = extra.map((amount, i) => Math.max(0, amount - total(jobs, ({ requests }) => requests[i])));
   const guessed = guessedPods(rest, today, { jobs: known, maxAbsentPods: maxAbsentPods(week) });
   const busyPods = sortBy([...jobs, ...guessed], ({ requests }) => -memoryIn(requests));
@@ -141,14 +142,36 @@ function jobPods(extra: Amounts, jobs: readonly Job[]): readonly ModelPod[] {
   return pods;
 }
 
-/** Only a job's memory is known. Its pod gets the same share of the other extra resources as it has of the extra memory. */
+/** Gives each job the other pods of its last run, as far as the extra requests have any left. */
+function withWholeRuns(firstPods: readonly ModelPod[], extra: Amounts, week: PoolPast): readonly ModelPod[] {
+  const [extraBytes = 0, , extraPods = 0] = extra;
+  const jobs = new Map(week.scaledToZero.map((job) => [workloadKeyText(job.workload), job]));
+  const moments = [...week.past, week.now];
+  let leftBytes = extraBytes * (1 + noiseRatio) - total(firstPods, ({ requests }) => memoryIn(requests));
+  const pods = [...firstPods];
+  for (const first of firstPods) {
+    const [job, bytes] = [jobs.get(first.workload.key), memoryIn(first.requests)];
+    if (job === undefined || pods.length >= extraPods || bytes > leftBytes) continue;
+    const runPods = Math.max(...podsOfLastRun(job, moments).values());
+    for (let i = 1; i < runPods && pods.length < extraPods && bytes <= leftBytes; i++) {
+      leftBytes -= bytes;
+      pods.push({ ...first });
+    }
+  }
+  return pods;
+}
+
+/**
+ * Only a job's memory is known. Its pod gets the same share of the other extra resources as it has of the extra memory. Other
+ * pods may have requested that memory at the busiest time, so a cut of the job frees none of it.
+ */
 function podOfJob({ key, requestBytes, peakBytes }: Job, extra: Amounts): ModelPod {
   const share = Math.min(1, requestBytes / (memoryIn(extra) || 1));
   const requests = extra
     .map((amount) => Math.floor(amount * share))
     .with(0, requestBytes)
     .with(2, 1);
-  return { workload: { key }, requests, peakBytes };
+  return { workload: { key }, requests, peakBytes, isShortLived: true, guessedFromBytes: requestBytes };
 }
 
 /** Returns how many of today's pods the pool lacked at its quietest time. */

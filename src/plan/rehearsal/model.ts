@@ -114,7 +114,8 @@ export function changesIn(pool: PoolModel, changes: Changes): Changes {
 export function raisedPods(pods: readonly ModelPod[], changes: Changes): ModelPod[] {
   return pods.flatMap((pod) => {
     const change = changes.get(pod.workload.key);
-    return change?.isRaise && pod.guessedFromBytes === undefined ? changedPod(pod, change) : [];
+    const isKnown = pod.guessedFromBytes === undefined || pod.isShortLived;
+    return change?.isRaise && isKnown ? changedPod(pod, change) : [];
   });
 }
 

@@ -33,7 +33,7 @@ export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefine
   return (
     sentences(
       total && noteSentence(total),
-      entry && raiseNote(ordinaryEntry(entry), summary),
+      entry && raiseNote(ordinaryEntry(entry)),
       nearLimitText(summary),
       question ? questionText(question, question.stepAfterChange) : causeNote(summary),
     ).join(' ') || undefined
@@ -52,13 +52,10 @@ function largeRaiseNote(
 }
 
 /** Says why the plan holds a raise back, or what must come with it. */
-function raiseNote(
-  { status, note, killFix, rolloutNotes = [] }: PlanEntry,
-  { replicas }: WorkloadSummary,
-): string | undefined {
+function raiseNote({ status, note, killFix, rolloutNotes = [] }: PlanEntry): string | undefined {
   if (killFix !== undefined) return 'Raise the limit too.';
   // In these cases the alert advises no request, so the note has the amount.
-  const isHeld = status === 'unsafe' || (status === 'set_elsewhere' && replicas > 0);
+  const isHeld = status === 'unsafe' || status === 'set_elsewhere';
   const notes = isHeld ? sentences(note) : rolloutNotes;
   return notes.map(noteSentence).join(' ') || undefined;
 }

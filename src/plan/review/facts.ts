@@ -54,6 +54,11 @@ export function buildFacts(sources: FactSources): ReviewFacts {
     createdAtMs: (pod) => templateOf(pod)?.firstHour,
     ...queried,
     specOf: (pod) => podSpecs?.byUid.get(pod.uid ?? '')?.podLevelSpec ?? specOf(pod),
+    lastSpecOf(workload) {
+      const { lastSpec, lastRequestBytes } = opened(workload).past;
+      const mayLackLimits = withoutLimits?.has(workload.cluster ?? '') && lastRequestBytes !== 0;
+      return lastSpec && !mayLackLimits ? podSpecOf(lastSpec) : undefined;
+    },
     historyOf: (workload) => opened(workload).past,
   };
 }

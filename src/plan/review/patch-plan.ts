@@ -2,8 +2,9 @@ import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
 import { applySizing, type ContainerSizing } from '../../explain/sizing/container-sizing.ts';
+import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { wasKilled } from '../../explain/sizing/gate.ts';
-import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
+import { isEnoughForCut } from '../../explain/sizing/hourly-peaks.ts';
 import {
   type ContainerChange,
   containersPatch,
@@ -19,7 +20,7 @@ import type { WorkloadReview } from './review.ts';
 /** A recommendation that changes a workload. */
 export interface ReviewPatch extends NewRequest {
   readonly review: WorkloadReview;
-  /** The change counts all replicas, and is negative if it frees memory. */
+  /** The change counts the pods of `countedPods`, and is negative if it frees memory. */
   readonly changeBytes: number;
   /** The part of `changeBytes` that the patch makes. */
   readonly patchedChangeBytes: number;
@@ -41,7 +42,7 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   // A killed container may need more, although its pod requests enough.
   if (recommendation.requestBytes === requestBytes && (after === requestBytes || !wasKilled(review)))
     return undefined;
-  if (after < requestBytes && !coversDay(review.hourly)) return undefined;
+  if (after < requestBytes && !isEnoughForCut(review.hourly)) return undefined;
   const containers = sizedParts(review).filter(
     (container) =>
       container.requestBytes !== container.recommendedRequestBytes || limitChangeOf(container) !== 0,
@@ -117,12 +118,12 @@ export function isSmall(review: WorkloadReview, fromBytes: number, toBytes: numb
 }
 
 function changeBytesOf(review: WorkloadReview, changed: readonly ContainerSizing[]): number {
-  const { effect, containers, replicas } = review;
+  const { effect, containers } = review;
   if (containers.length === 0) return effect?.changeBytes ?? 0;
   const changes = changed.map(
     (container) => (container.recommendedRequestBytes ?? 0) - (container.requestBytes ?? 0),
   );
-  return replicas * changes.reduce((sum, bytes) => sum + bytes, 0);
+  return countedPods(review) * changes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
 function changeOf(sizing: ContainerSizing): ContainerChange {

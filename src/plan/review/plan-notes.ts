@@ -3,7 +3,7 @@
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { enumerate, sentences } from '../../base/foundation/words.ts';
 import { fitsNodes, mayLowerLimits } from '../../explain/sizing/gate.ts';
-import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
+import { isEnoughForCut } from '../../explain/sizing/hourly-peaks.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../explain/sizing/start-check.ts';
@@ -22,8 +22,6 @@ const overwrites: Readonly<Record<AmountSetter['kind'], string>> = {
 
 /** One resource can own several workloads, such as the shards of a Prometheus, which may need different amounts. */
 const sharedResourceNote = ', which may also set other workloads';
-
-export const withoutPodNote = 'it has no running pod to make a patch from: set the request by hand';
 
 /** Where to set the amount. Undefined if that is the workload's own template. */
 export function placeNote(
@@ -87,7 +85,7 @@ export function heldCutFlag(
 ): string | undefined {
   const { recommendation, requestBytes = 0, hourly } = review;
   const isOpen = entry.status === 'needs_decision' || entry.status === 'set_elsewhere';
-  const isCut = (recommendation.requestBytes ?? Infinity) < requestBytes && coversDay(hourly);
+  const isCut = (recommendation.requestBytes ?? Infinity) < requestBytes && isEnoughForCut(hourly);
   if (!isOpen || !isCut || entry.isRefused || entry.requestBytes !== undefined) return undefined;
   return offer?.flag ?? uncheckedLimitFlag(review);
 }

@@ -14,7 +14,6 @@ export interface PlanTotals {
   readonly statuses: Readonly<Record<PlanStatus, number>>;
 }
 
-/** @param entries the plan entries of the workloads that have pods. */
 export function planTotalsOf(entries: readonly Omit<PlanEntry, 'note'>[]): PlanTotals {
   const sum = (sign: 1 | -1): number =>
     entries.reduce((total, { changeBytes }) => total + Math.max(0, sign * changeBytes), 0);
@@ -32,18 +31,16 @@ interface Asides {
   readonly freed?: string;
   readonly added?: string;
   readonly scope?: string;
-  /** How many workloads without pods need a change. The totals leave them out, because they get no patch. */
-  readonly idle?: number;
 }
 
-/** The first sentences of every view. @param workloads the number of workloads that have pods. */
+/** The first sentences of every view. */
 export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
   const { patched, freedBytes, addedBytes } = totals;
-  const { scope = '', idle = 0 } = asides;
-  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, idle);
-  if (open === 0) return `No change to make in ${count(workloads, 'running workload')}${scope}.`;
+  const { scope = '' } = asides;
+  const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, 0);
+  if (open === 0) return `No change to make in ${count(workloads, 'workload')}${scope}.`;
   if (patched === 0)
-    return `${open} of ${count(workloads + idle, 'workload')}${scope} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
+    return `${open} of ${count(workloads, 'workload')}${scope} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
   const all = `${count(workloads, 'workload')}${scope}`;
   const effects = sentences(
     freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,

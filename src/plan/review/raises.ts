@@ -3,7 +3,7 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { applyPodLevel, applySizing, type ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { createAdmissionGate, exceededBounds, type Raise } from '../../explain/sizing/namespace-gate.ts';
-import { noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
+import { type NamespaceBounds, noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { ScopedReview } from './choice.ts';
 import type { ReviewPatch } from './patch-plan.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
@@ -16,16 +16,28 @@ function raiseOf(
   const { workload, pods, requestBytes, spec: before, podLevel } = review;
   if (newRequestBytes === undefined || requestBytes === undefined) return [];
   const { cluster, namespace, kind, name } = workload;
-  const bounds = boundsOf?.(workload) ?? noBounds;
+  const known = boundsOf?.(workload) ?? noBounds;
+  const bounds = pods.length > 0 ? known : withNextPod(known, review);
   const raise = { cluster, namespace, subject: `${kind}/${name}`, bounds, newRequestBytes };
-  // The next pod of a workload that is scaled to zero needs its whole request, because the quota counts none of it now.
-  if (pods.length === 0) return newRequestBytes > requestBytes ? [{ ...raise, requestsBytes: [0] }] : [];
-  const requestsBytes = pods.map(({ pod }) => pod.requestBytes ?? requestBytes);
+  const requestsBytes =
+    pods.length > 0 ? pods.map(({ pod }) => pod.requestBytes ?? requestBytes) : [requestBytes];
   if (before === undefined) return [{ ...raise, requestsBytes }];
   const after = podLevel
     ? applyPodLevel(before, podLevel)
     : applySizing(before, containersFor(review, newRequestBytes));
   return [{ ...raise, requestsBytes, specs: { before, after } }];
+}
+
+/** A quota counts nothing of a workload without pods, so this adds its next pod. */
+function withNextPod(
+  bounds: NamespaceBounds,
+  { requestBytes = 0, limitBytes = 0 }: WorkloadReview,
+): NamespaceBounds {
+  const quotas = bounds.quotas.map((quota) => ({
+    ...quota,
+    usedBytes: (quota.usedBytes ?? 0) + (quota.resource === 'limits.memory' ? limitBytes : requestBytes),
+  }));
+  return { ...bounds, quotas };
 }
 
 /** If the limit of one container keeps the pod below this request, that container needs the rest. */

@@ -25,7 +25,7 @@ export interface Totals {
 export function totalsOf(workloads: readonly WorkloadAmounts[]): Totals {
   const running = workloads.filter(({ replicas }) => replicas > 0);
   const requests = running.flatMap(({ requestedBytes }) => requestedBytes ?? []);
-  const changes = running.flatMap(({ changeBytes }) => changeBytes ?? []);
+  const changes = workloads.flatMap(({ changeBytes }) => changeBytes ?? []);
   const sum = (parts: readonly number[]): number | null =>
     parts.length === 0 && running.length > 0 ? null : parts.reduce((total, part) => total + part, 0);
   return {

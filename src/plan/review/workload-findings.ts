@@ -5,7 +5,7 @@ import { count, sentences } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
 import { growthStep } from '../../explain/sizing/growth-text.ts';
-import { coversDay } from '../../explain/sizing/hourly-peaks.ts';
+import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
 import { withMargin } from '../../explain/sizing/margin.ts';
 import { otherDaysText, rareEventText } from '../../explain/sizing/owner-question.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
@@ -106,7 +106,7 @@ export const workloadFindings = {
     title: 'over-requested',
     find: ({ requestBytes = 0, recommendation: { requestBytes: recommended }, hourly, effect }) =>
       recommended !== undefined &&
-      coversDay(hourly) &&
+      isEnoughForCut(hourly) &&
       requestBytes > recommended * overRequestedRatio &&
       -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
         numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(hourly?.peakBytes)}`,
@@ -183,11 +183,14 @@ export const workloadFindings = {
   },
   short_history: {
     title: 'short history',
-    find: ({ hourly, workload }) =>
+    find: ({ hourly }) =>
       hourly !== undefined &&
-      !coversDay(hourly) && {
+      !isEnoughForCut(hourly) && {
         numbers: `${count(hourly.observedHours, 'hour')} with data`,
-        remedy: `do not lower its request until 24 hours have data${workload.kind === 'CronJob' ? '; a longer --window.duration covers more runs' : ''}`,
+        remedy:
+          hourly.runDays === undefined
+            ? 'do not lower its request until 24 hours have data'
+            : `do not lower its request until it has run on ${minRunDays} days; a longer --window.duration covers more runs`,
       },
   },
   ...classFindings,

@@ -1,14 +1,16 @@
 import { extend } from '../../base/foundation/objects.ts';
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
-import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
+import { listContainers, type PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
+import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing/gate.ts';
 import { noWorkloadHistory } from '../../explain/sizing/history.ts';
 import { type LargeRaise, largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
+import { memoryOf } from '../../explain/sizing/memory-amount.ts';
 import { type OwnerQuestion, ownerQuestion } from '../../explain/sizing/owner-question.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
 import type { RevisionNotes } from '../../explain/sizing/rollbacks.ts';
@@ -24,17 +26,20 @@ import { recommendForWorkload } from './workload-summary.ts';
 
 /** What the review knows in addition to a snapshot. Undefined = unknown. */
 export interface ReviewFacts
-  extends Omit<WorkloadFacts, 'stillExists' | 'boundsOf' | 'setterOf'>,
+  extends Omit<WorkloadFacts, 'stillExists' | 'lacksAmounts' | 'boundsOf' | 'setterOf'>,
     CorrectionFacts {
   readonly source: 'prometheus' | 'snapshot';
   readonly setterOf?: SetterLookup | undefined;
   /** CronJobs between two runs, and workloads that are scaled to zero. */
   readonly scaledToZeroWorkloads: readonly WorkloadKey[];
+  /** The memory amounts of the workload's last pod. */
+  lastSpecOf(workload: WorkloadKey): PodSpec | undefined;
 }
 
 export const noFacts: ReviewFacts = {
   source: 'snapshot',
   specOf: () => undefined,
+  lastSpecOf: () => undefined,
   createdAtMs: () => undefined,
   nodeCpuCores: () => undefined,
   defaultRequestsBytes: () => [],
@@ -60,7 +65,7 @@ export interface SizingSettings extends SizingRule {
   readonly includesMemoryAutoscaled?: boolean;
 }
 
-/** What a recommendation changes for the current pods. */
+/** What a recommendation changes for the pods that `countedPods` counts. */
 interface SizingEffect {
   /** The change is negative if it frees memory. */
   readonly changeBytes: number;
@@ -72,6 +77,8 @@ interface SizingEffect {
 export interface SizedWorkload extends SummarizedWorkload {
   readonly pods: readonly RankedPod[];
   readonly spec: PodSpec | undefined;
+  /** False if its QoS class is another one, or unknown. */
+  readonly isBurstable: boolean;
   readonly containers: readonly ContainerSizing[];
   /** The sizing of pod-level resources, which change instead of the containers. */
   readonly podLevel: ContainerSizing | undefined;
@@ -105,6 +112,7 @@ export function sizeWorkload(
   const observedHours = summary.hourly?.observedHours ?? 0;
   const { changesLimits } = settings;
   const history = facts.historyOf(workload);
+  const { spec, isBurstable, requestsBytes } = templateOf(summary, pods, facts);
   const killed =
     killedNeedBytes(summary) === undefined
       ? []
@@ -118,7 +126,7 @@ export function sizeWorkload(
           containerMargin: settings.margin,
           observedHours,
           changesLimits,
-          keepsLimits: settings.keepsLimits && areBurstable(pods),
+          keepsLimits: settings.keepsLimits && isBurstable,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
           killed: wasKilled(summary) || summary.missingEvidence || onlyRaises ? killed : undefined,
           rareEpisodes: rarePeak?.peakHours.map((hour) => hour - (history.firstHour ?? 0)),
@@ -128,7 +136,6 @@ export function sizeWorkload(
         }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
-  const spec = specOf(pods, facts);
   const { containers, podLevel, patched } = sizeSpec(
     spec,
     history.containerHours?.() ?? new Map(),
@@ -145,6 +152,7 @@ export function sizeWorkload(
   return extend(summary, {
     pods,
     spec,
+    isBurstable,
     containers,
     podLevel,
     patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
@@ -157,9 +165,8 @@ export function sizeWorkload(
       need === undefined || requestBytes === undefined
         ? undefined
         : {
-            // During a rollout, requests differ.
-            changeBytes: pods.reduce(
-              (sum, { pod }) => sum + need.requestBytes - (pod.requestBytes ?? requestBytes),
+            changeBytes: requestsBytes.reduce(
+              (sum: number, bytes = requestBytes) => sum + need.requestBytes - bytes,
               0,
             ),
             podsLeavingFirstGroup: pods.filter(
@@ -167,15 +174,11 @@ export function sizeWorkload(
                 now.group === 'exceeds_request' && (pod.usageBytes ?? Infinity) <= need.requestBytes,
             ).length,
             qosBefore,
-            qosAfter: patched === undefined ? qosBefore && classAfter[qosBefore] : computeQosClass(patched),
+            qosAfter: qosBefore && (patched === undefined ? classAfter[qosBefore] : computeQosClass(patched)),
           },
     hours: history.hours,
     revisions: history.revisions,
   });
-}
-
-function areBurstable(pods: readonly RankedPod[]): boolean {
-  return pods.every(({ pod }) => pod.qosClass === 'Burstable');
 }
 
 /** What a workload would get with a flag that lowers a request that equals its limit. */
@@ -190,7 +193,7 @@ export function alternativesOf(
   facts: ReviewFacts,
   settings: SizingSettings,
 ): readonly Alternative[] {
-  const { podLevel, containers, pods } = sized;
+  const { podLevel, containers, pods, isBurstable } = sized;
   if (![podLevel, ...containers].some((part) => part?.isLimitHeld && !part.isRaiseHeld)) return [];
   const tried = (flag: Alternative['flag']): Alternative => {
     const changesLimits = flag === '--limits';
@@ -204,10 +207,7 @@ export function alternativesOf(
       }),
     };
   };
-  return [
-    ...(areBurstable(pods) ? [tried('--keep-limits')] : []),
-    ...(facts.markOf ? [tried('--limits')] : []),
-  ];
+  return [...(isBurstable ? [tried('--keep-limits')] : []), ...(facts.markOf ? [tried('--limits')] : [])];
 }
 
 /**
@@ -228,12 +228,38 @@ export function withRaisedLimits(
 /** Overrides for a capped request. The cap may be below the peak, so no limit is lowered, and no margin may exceed the cap. */
 const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true } as const;
 
-function specOf(pods: readonly RankedPod[], facts: ReviewFacts): PodSpec | undefined {
-  return currentSpec(
+interface SizedTemplate extends Pick<SizedWorkload, 'spec' | 'isBurstable'> {
+  /** The request of each counted pod, because they differ during a rollout. */
+  readonly requestsBytes: readonly (number | undefined)[];
+}
+
+/** A workload is sized by the template of its newest pod, whether that pod runs or has ended. */
+function templateOf(
+  summary: SummarizedWorkload,
+  pods: readonly RankedPod[],
+  facts: ReviewFacts,
+): SizedTemplate {
+  const requestsBytes =
+    countedPods(summary) === pods.length ? pods.map(({ pod }) => pod.requestBytes) : [summary.requestBytes];
+  if (pods.length === 0) {
+    const spec = facts.lastSpecOf(summary.workload);
+    return { spec, requestsBytes, isBurstable: spec !== undefined && isBurstableByMemory(spec) };
+  }
+  const spec = currentSpec(
     pods.flatMap(({ pod }) => {
-      const spec = facts.specOf(pod);
-      return spec === undefined ? [] : { pod, spec, createdAtMs: facts.createdAtMs(pod) };
+      const podSpec = facts.specOf(pod);
+      return podSpec === undefined ? [] : { pod, spec: podSpec, createdAtMs: facts.createdAtMs(pod) };
     }),
+  );
+  return { spec, requestsBytes, isBurstable: pods.every(({ pod }) => pod.qosClass === 'Burstable') };
+}
+
+/** The ledger has no CPU, so a template whose memory requests all equal their limits may be Guaranteed. */
+function isBurstableByMemory(spec: PodSpec): boolean {
+  const containers = listContainers(spec).map(({ container }) => container);
+  return (
+    containers.some(({ requests }) => memoryOf(requests)) &&
+    containers.some(({ requests, limits }) => !memoryOf(limits) || memoryOf(requests) !== memoryOf(limits))
   );
 }
 

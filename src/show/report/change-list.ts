@@ -7,6 +7,7 @@ import { hoursText, shortHistoryHours } from '../../explain/advice/words/ratio-w
 import { spanText } from '../../explain/dangers/wording.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
 import { containerShareNote } from '../../explain/sizing/container-text.ts';
+import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
@@ -16,7 +17,7 @@ import {
   planStatuses,
 } from '../../explain/sizing/plan-entry.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
-import { timeOverText } from '../../explain/sizing/time-over.ts';
+import { comesInRuns, timeOverText } from '../../explain/sizing/time-over.ts';
 import { type ChangeFigures, mostUrgentFirst } from '../../plan/review/change-order.ts';
 import { isNeverEvicted } from '../../plan/review/excess.ts';
 import { type FlaggedCut, flaggedCutOf } from '../../plan/review/flagged-cut.ts';
@@ -157,7 +158,7 @@ function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
   return withoutFurtherRuns(report.workloads).flatMap((review) => {
     const entry = entryOf(review, report);
     if (entry === undefined) return [];
-    const { workload, hourly, requestBytes = 0, replicas, oomKills = 0, effect } = review;
+    const { workload, hourly, requestBytes = 0, oomKills = 0, effect } = review;
     const evictions = evicted.get(workloadKeyText(workload))?.length ?? 0;
     const cut = flaggedCutOf(review, report);
     return {
@@ -169,7 +170,7 @@ function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
       advisedBytes: cut ? -cut.freedBytes : advisedChange(entry).changeBytes || (effect?.changeBytes ?? 0),
       ends: oomKills + evictions,
       timeOverRatio: hourly?.excessTimeRatio ?? hourly?.uncoveredRatio ?? hourly?.timeOverRequestRatio ?? 0,
-      excessBytes: replicas * ((hourly?.peakBytes ?? 0) - requestBytes),
+      excessBytes: countedPods(review) * ((hourly?.peakBytes ?? 0) - requestBytes),
     };
   });
 }
@@ -212,16 +213,18 @@ function causeText(change: Change, report: Report): string {
 }
 
 function reductionReason({ review, entry: { changeBytes }, cut }: Change, report: Report): string {
-  const hours = shortHistoryHours(review.hourly?.spanHours, report.windowSeconds ?? 0);
+  const { spanHours = 0 } = review.hourly ?? {};
+  // A daily job's first and last run of the window are a day less apart than the window is long.
+  const coveredHours = spanHours + (comesInRuns(review) ? 24 : 0);
+  const isShort = shortHistoryHours(coveredHours, report.windowSeconds ?? 0) !== undefined;
   const amounts = sentences(
     changeBytes < 0 &&
-      `${readableBytes(-changeBytes)} in ${count(review.replicas, 'pod')}${savingAside(report, [review])}`,
+      `${readableBytes(-changeBytes)} in ${countedPodsText(review)}${savingAside(report, [review])}`,
     cut && `${readableBytes(cut.freedBytes)} with ${cut.flag}`,
   );
-  return sentences(
-    `frees ${amounts.join(', or ')}`,
-    hours !== undefined && `only ${hoursText(hours)} of data`,
-  ).join('; ');
+  return sentences(`frees ${amounts.join(', or ')}`, isShort && `only ${hoursText(spanHours)} of data`).join(
+    '; ',
+  );
 }
 
 export const noRequestReason = 'no request';

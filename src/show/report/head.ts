@@ -17,6 +17,7 @@ import { reviewTotals, scopeText, shownTotals } from './scope.ts';
 import { exceptionNotes, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
 import { trendLines } from './trend.ts';
+import { oversizedJobRemarks } from './unsized-jobs.ts';
 import { windowSection } from './window-events.ts';
 
 interface ReviewHead {
@@ -73,15 +74,14 @@ function limitNotes(report: Report): readonly string[] {
 
 export function reviewNotes(report: Report): readonly string[] {
   const { cluster, filters, price, workloads, matching = workloads } = report;
-  const scaledToZero = matching.length - reviewTotals(report).workloads;
   const shown = shownTotals(report, workloads);
   const [freed, added] = [totalText(shown.freedBytes ?? 0), totalText(shown.addedBytes ?? 0)];
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return sentences(
     ...limitNotes(report),
+    ...oversizedJobRemarks(report),
     workloads.length < matching.length &&
       `--top leaves out ${count(matching.length - workloads.length, 'workload')}. Those shown free ${freed} and add ${added}.`,
-    scaledToZero > 0 && `Not counted: ${count(scaledToZero, 'workload')} without pods now.`,
     low > 0 &&
       `${count(low, 'recommendation')} with low confidence, because the history is short: they may rise.`,
     filters === undefined && memoryText(cluster),

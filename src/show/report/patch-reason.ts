@@ -2,6 +2,7 @@
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
+import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
 import { type RolloutNeeds, rolloutNotes } from '../../plan/review/plan-room.ts';
@@ -9,7 +10,8 @@ import { nameOf } from '../../plan/review/review.ts';
 import { sumsOf } from './text.ts';
 
 export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined): string {
-  const { hourly, oomKills = 0, replicas } = change.review;
+  const { hourly, oomKills = 0 } = change.review;
+  const pods = countedPods(change.review);
   const isCut = change.patchedChangeBytes < 0;
   const hasRoom = needs?.isRehearsed === true && rolloutNotes(needs).length === 0;
   const fewPods = fewPodsNote(change.review, change.patchedBytes);
@@ -19,8 +21,8 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
       hourly &&
       `It peaked at ${formatMebibytes(hourly.peakBytes)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
-    isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${count(replicas, 'pod')}.`,
-    !isCut && hasRoom && `The pool has room for its ${replicas === 1 ? 'pod' : `${replicas} pods`}.`,
+    isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${countedPodsText(change.review)}.`,
+    !isCut && hasRoom && `The pool has room for its ${pods === 1 ? 'pod' : `${pods} pods`}.`,
   ).join(' ');
 }
 

@@ -10,13 +10,7 @@ import type { ScopedReview } from '../../plan/review/choice.ts';
 import { keptLimitText } from '../../plan/review/kill-findings.ts';
 import { limitChangeOf, type ReviewPatch, sizedParts } from '../../plan/review/patch-plan.ts';
 import { namesOf, type PatchSet, planPatchSet } from '../../plan/review/patch-set.ts';
-import {
-  correctionNotes,
-  needsHigherLimit,
-  placeNote,
-  reachNotes,
-  withoutPodNote,
-} from '../../plan/review/plan-notes.ts';
+import { correctionNotes, needsHigherLimit, placeNote, reachNotes } from '../../plan/review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds, withRaisesNote } from '../../plan/review/plan-room.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { nameOf } from '../../plan/review/review.ts';
@@ -216,8 +210,7 @@ function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
   const byHand = (one: ReviewPatch): number => one.changeBytes - byPatch(one);
   const patched = changed.filter(({ patch }) => patch !== undefined);
   const partly = patched.filter(({ injected }) => injected.length > 0);
-  // A workload without pods adds nothing until it runs.
-  const manual = changed.filter(({ patch, review }) => patch === undefined && review.replicas > 0);
+  const manual = changed.filter(({ patch }) => patch === undefined);
   return sentences(
     totalOf(patched.map(byPatch), ': together this'),
     totalOf(partly.map(byHand), ' with injected containers: the change by hand'),
@@ -239,7 +232,6 @@ function notesOf(change: ReviewPatch, needs: RolloutNeeds | undefined): readonly
     (!isPatchable(workload) || isGroup(workload.name) || own.length + injected.length === 0)
   )
     return [title, place];
-  if (review.replicas === 0) return [title, withoutPodNote];
   if (own.length === 0 && injected.length === 0)
     return [
       title,

@@ -11,16 +11,14 @@ import { costAside } from './price.ts';
 import type { Report, Section } from './report.ts';
 import { pricedWorkloads, priceOfRequests, savingAside } from './savings.ts';
 import { plannedTotals, reviewTotals, scopeText, shownTotals } from './scope.ts';
-import { withoutFurtherRuns } from './text.ts';
 
 /** The first line of every view. It counts only the patches that need no further flag. */
 export function headlineOf(report: Report): string {
-  const [plan, { workloads, freedBytes, addedBytes }] = [plannedTotals(report), reviewTotals(report)];
+  const [plan, { freedBytes, addedBytes }] = [plannedTotals(report), reviewTotals(report)];
+  const workloads = (report.matching ?? report.workloads).length;
   const scope = scopeText(report);
   const aside = scope === undefined ? '' : ` (${scope})`;
   const all = count(workloads, 'workload') + aside;
-  if (workloads === 0 && report.workloads.length > 0)
-    return `Found ${count(report.workloads.length, 'workload')} without running pods${aside}.`;
   if (workloads === 0) return `No running workloads found${aside}.`;
   const hasStatus = Object.values(plan?.statuses ?? {}).some((number) => number > 0);
   if (freedBytes === null && !hasStatus) return `No request can be recommended for ${all}.`;
@@ -32,12 +30,7 @@ export function headlineOf(report: Report): string {
     added: pricedBytes ? costAside(pricedBytes, price) : '',
     scope: aside,
   };
-  if (plan !== undefined) {
-    const idle = withoutFurtherRuns(report.matching ?? report.workloads).filter(
-      (workload) => workload.replicas === 0 && entryOf(workload, report),
-    );
-    return planHeadline(plan, workloads, { ...asides, idle: idle.length });
-  }
+  if (plan !== undefined) return planHeadline(plan, workloads, asides);
   const mismatches = sentences(
     freed > 0 && `${readableBytes(freed)} too much${asides.freed}`,
     added > 0 && `${readableBytes(added)} too little${asides.added}`,

@@ -2,6 +2,7 @@
 
 import { valueAt } from '../../base/foundation/maps.ts';
 import { enumerate } from '../../base/foundation/words.ts';
+import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { percent } from '../../plan/review/findings.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -19,8 +20,8 @@ const devicePools = ({ capacity = [] }: Report): readonly PoolCapacity[] =>
 const deviceNodes = new WeakMap<Report, ReadonlySet<string>>();
 
 /**
- * Leaves out the workloads that run only in pools where devices such as GPUs run out first. Their memory requests don't change
- * the number of nodes.
+ * Leaves out jobs, which hold their memory only for a part of the month. It also leaves out the workloads that run only in pools
+ * where devices such as GPUs run out first, because their memory requests don't change the number of nodes.
  */
 export function pricedWorkloads(
   report: Report,
@@ -35,7 +36,7 @@ export function pricedWorkloads(
     return new Set(keys);
   });
   return workloads.filter(
-    ({ pods }) => pods.length === 0 || pods.some(({ pod }) => !nodes.has(joinKey(pod.cluster, pod.node))),
+    (one) => !comesInRuns(one) && one.pods.some(({ pod }) => !nodes.has(joinKey(pod.cluster, pod.node))),
   );
 }
 

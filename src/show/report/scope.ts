@@ -20,13 +20,13 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
     .join(', ');
 }
 
-/** Undefined for a snapshot, which has no plan. Like all totals, it leaves out workloads without pods. */
+/** Undefined for a snapshot, which has no plan. */
 export function plannedTotals(
   review: ScopedReview,
   workloads = review.matching ?? review.workloads,
 ): PlanTotals | undefined {
   if (review.source === 'snapshot') return undefined;
-  return planTotalsOf(workloads.flatMap((one) => (one.replicas > 0 && entryOf(one, review)) || []));
+  return planTotalsOf(workloads.flatMap((one) => entryOf(one, review) ?? []));
 }
 
 /** Returns the totals that views show. If there is a plan, the freed and added memory are those of its patches. */

@@ -15,11 +15,11 @@ import {
   reachNotes,
 } from '../../plan/review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
-import { familiesBetweenRuns, getsPodsAgain } from '../../plan/review/without-pods.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
+import { idleWorkloads } from '../../rank/ranking/idle-workloads.ts';
 import { allWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -86,8 +86,7 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
   return async (question, { snapshot, runner, ledger, podSpecs }) => {
     const withoutLimits = await clustersWithoutLimits(snapshot, question);
     const queried = runner.resultOf(policies);
-    const owners = snapshot.scaledToZero?.map(({ workload }) => workload).filter(getsPodsAgain) ?? [];
-    const scaledToZeroWorkloads = [...owners, ...familiesBetweenRuns(snapshot)];
+    const scaledToZeroWorkloads = idleWorkloads(snapshot).map(({ workload }) => workload);
     const review = await ledger.read(question.timeMs, (history) => {
       // The reviewed workloads would keep their hours in memory, and the plan doesn't need them.
       const ofWorkload: History['ofWorkload'] = (key, pods) => ({
@@ -185,7 +184,7 @@ function clusterFingerprint({ nodes, poolTraits, poolWeek: week, constraints }: 
 }
 
 function workloadFingerprint(summary: WorkloadSummary): string {
-  const { requestBytes, recommendedRequestBytes, limitBytes, oomKills, leak, rarePeak, replicas } = summary;
+  const { requestBytes, recommendedRequestBytes, limitBytes, oomKills, leak, rarePeak } = summary;
   return [
     requestBytes,
     recommendedRequestBytes,
@@ -194,7 +193,6 @@ function workloadFingerprint(summary: WorkloadSummary): string {
     Boolean(leak),
     Boolean(rarePeak),
     largeRaiseOf(summary) ? (summary.otherDays?.requestBytes ?? true) : false,
-    replicas > 0,
   ].join();
 }
 

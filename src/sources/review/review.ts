@@ -158,6 +158,7 @@ export async function readReviewFacts(
   return buildFacts({
     snapshot,
     podSpecs,
+    withoutLimits: new Set(clusters.filter(joined.lacksAmounts).map((cluster) => cluster ?? '')),
     ofWorkload: (workload) => workloads.get(workloadKeyText(workload)) ?? noWorkloadHistory,
     queried: { ...joined, source: 'prometheus', scaledToZeroWorkloads },
   });

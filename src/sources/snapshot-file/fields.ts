@@ -134,6 +134,7 @@ export const sameFields = {
     'typicalPeakBytes',
     'observedHours',
     'spanHours',
+    'runDays',
     'timeOverRequestRatio',
     'uncoveredRatio',
     'excessTimeRatio',

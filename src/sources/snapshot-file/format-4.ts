@@ -414,6 +414,7 @@ export interface StoredHourlyPeaks {
   readonly typicalPeakBytes?: number;
   readonly observedHours: number;
   readonly spanHours: number;
+  readonly runDays?: Amount;
   readonly timeOverRequestRatio: Amount;
   /** This field and the next are set only if pods had other requests. */
   readonly uncoveredRatio?: Amount;

@@ -112,9 +112,7 @@ test('the API, the alerts and the pod ask about a large raise, and the metrics k
       others: 'If not, request 4608Mi, and set a limit. Only a limit keeps it from filling its node.',
     },
   });
-  expect(requestAdviceOf({ ...summary, replicas: 0 }, snapshot)?.answers?.first).toBe(
-    'If it needs its highest peak, request 11500Mi. Set it by hand, after this has checked the room:',
-  );
+  expect(requestAdviceOf({ ...summary, replicas: 0 }, snapshot)).toEqual(requestAdviceOf(summary, snapshot));
   expect(workloadListOf(snapshot, {}).workloads).toMatchObject([
     { status: 'needs_decision', plannedRequestBytes: null, recommendedRequestBytes: mi(11_500) },
   ]);

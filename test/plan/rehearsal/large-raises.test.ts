@@ -1,9 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
-import { jobRaiseBytes } from '../../../src/plan/placement/job-raises.ts';
-import { samplePlan } from '../review/sample-plan.ts';
-import { mi } from '../review/sample-review.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
 
 /** `--include-large` removes the mark that makes a large raise wait. */
@@ -44,17 +41,6 @@ test('an undecided large raise is not named if the nodes are needed without it t
     ...nodesOf(4, { size: 16, pods: [web, web, web] }),
   ]);
   expect(summary).toContain('Keep all nodes.');
-});
-
-test('a job between its runs keeps the room for its large raise', () => {
-  const { snapshot } = samplePlan({ feed: { request: 1024, peak: 10_000, facts: { isUnbounded: true } } });
-  const jobs = snapshot.workloads.map((summary) => ({
-    ...summary,
-    replicas: 0,
-    lastHour: 0,
-    lastNode: 'n0',
-  }));
-  expect(jobs.map(jobRaiseBytes)).toEqual([mi(11_500)]);
 });
 
 const amount = (min: number, max: number) => fc.integer({ min: 4 * min, max: 4 * max }).map((n) => n / 4);

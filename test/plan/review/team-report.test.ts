@@ -57,10 +57,9 @@ describe("a team's report", () => {
     const text = write(reportOf(), 0);
     expect(text).toMatch(/Capacity review of a cluster with \d+ nodes?: namespace payments/);
     expect(text).toContain(
-      '2 workloads (namespace payments) request 300 MiB too much and 65 MiB too little.',
+      '3 workloads (namespace payments) request 300 MiB too much and 65 MiB too little.',
     );
     expect(text).toContain('Requested now: 465 MiB, by 2 workloads with 2 pods.');
-    expect(text).toContain('Not counted: 1 workload without pods now.');
     expect(text).toContain('payments/huge');
     expect(text).not.toMatch(/shop|Pods use|Spare nodes|Can remove/);
   });
@@ -104,7 +103,7 @@ describe("a team's report", () => {
 });
 
 test('unknown totals are not 0', () => {
-  expect(totalsOf([{ replicas: 1 }, { replicas: 0, changeBytes: 0 }])).toMatchObject({
+  expect(totalsOf([{ replicas: 1 }, { replicas: 0 }])).toMatchObject({
     requestedBytes: null,
     unknownRequests: 1,
     freedBytes: null,

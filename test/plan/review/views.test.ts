@@ -173,13 +173,13 @@ describe('the list of changes', () => {
 
   test('gives no all-clear above the row of a killed job between its runs', () => {
     const api = { request: 115, peak: 100 };
-    expect(screenOf(reportOf({ api }))).toContain('No change to make in 1 running workload.');
+    expect(screenOf(reportOf({ api }))).toContain('No change to make in 1 workload.');
     const report = reportOf({ api, cleanup: killed });
     const workloads = report.workloads.map((review) =>
       review.workload.name === 'cleanup' ? { ...review, replicas: 0, pods: [] } : review,
     );
     expect(screenOf({ ...report, workloads, all: workloads, matching: workloads })).toMatch(
-      /^1 of 2 workloads needs more than a patch\.$.*shop\/cleanup/ms,
+      /^Change 1 of 2 workloads\..*shop\/cleanup/ms,
     );
   });
 });

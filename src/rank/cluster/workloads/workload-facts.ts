@@ -48,6 +48,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
   const missingIn = missingLookup(collected);
   return {
     specOf: specLookup(collected, missingIn),
+    lacksAmounts: (cluster: string | undefined): boolean => missingIn(cluster).length > 0,
     createdAtMs: ({ cluster, namespace, name, uid }: Pod): number | undefined =>
       created.get(joinKey(cluster, namespace, name, uid)),
     defaultRequestsBytes: ({ cluster, namespace }: WorkloadKey): readonly number[] =>

@@ -16,6 +16,8 @@ export interface HourlyPeaks {
   readonly observedHours: number;
   /** Hours from the first with data to the last. */
   readonly spanHours: number;
+  /** The number of days with a run, set only for a job with less than a day of data. */
+  readonly runDays?: number | undefined;
   /** Share of the observed hours whose peak exceeded the request of that hour. */
   readonly timeOverRequestRatio: number | undefined;
   /** `timeOverRequestRatio` without the hours that today's request would cover, set only if pods had other requests. */

@@ -117,18 +117,16 @@ const limitWouldHelp = 'A memory limit would stop it before it fills a node.';
  */
 function answersWithCommand(
   { largeRaise, answers }: OwnerQuestion,
-  { workload, replicas }: WorkloadSummary,
+  { workload }: WorkloadSummary,
   snapshot: Snapshot,
   place: string | undefined,
 ): AdviceInWords['answers'] {
   const command = largeRaise && largeRaiseCommand(workload, largeRaise, snapshot);
   if (answers === undefined || largeRaise?.requestBytes === undefined || command === undefined)
     return undefined;
-  const ownEffect =
-    replicas === 0
-      ? 'Set it by hand, after this has checked the room:'
-      : 'This checks the room, and prints the change:';
-  const effect = place ? `${place} This checks the room first:` : ownEffect;
+  const effect = place
+    ? `${place} This checks the room first:`
+    : 'This checks the room, and prints the change:';
   return {
     first: `${noteSentence(answers.raise)} ${effect}`,
     command,
@@ -178,8 +176,7 @@ function changeAdviceOf(
       why: undefined,
       note: 'Use larger nodes.',
     };
-  // The plan lacks some kinds of workloads while they have no pods.
-  const isPlanned = snapshot.plan !== undefined && summary.replicas > 0 && !snapshot.unplanned?.has(key);
+  const isPlanned = snapshot.plan !== undefined && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
   const bytes = amountOf(summary, entry);
   const note = entry && notesOf(entry, bytes, snapshot);

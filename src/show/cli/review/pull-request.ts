@@ -4,6 +4,7 @@ import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
+import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
@@ -137,7 +138,7 @@ function requestChangeOf({ wanted, change }: Proposal): number {
   if (change.review.reach.setter?.kind === 'autoscaler') return 0;
   const requests = wanted.changes.filter(({ field }) => field === 'requests');
   return (
-    change.review.replicas *
+    countedPods(change.review) *
     requests.reduce((sum, { fromBytes = 0, toBytes }) => sum + toBytes - fromBytes, 0)
   );
 }

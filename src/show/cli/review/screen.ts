@@ -3,6 +3,7 @@
 import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
+import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
 import { entryOf, planOf } from '../../../plan/review/plan.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
@@ -24,6 +25,7 @@ import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
+import { oversizedJobRemarks } from '../../report/unsized-jobs.ts';
 import { bar, fills } from '../terminal/charts.ts';
 import { type Block, commandField, field } from '../terminal/screen.ts';
 import { type Column, tableParts, textWidth, wrap } from '../terminal/table.ts';
@@ -32,7 +34,7 @@ import { poolBlocks } from './pools.ts';
 
 /** @param command the command that applies the changes, or undefined if no command can. */
 export function reviewBlocks(report: Report, command: string | undefined, layout: Layout): readonly Block[] {
-  const { patched = 0, freedBytes: freed = 0, addedBytes: added = 0 } = plannedTotals(report) ?? {};
+  const { patched = 0, freedBytes: freed = 0 } = plannedTotals(report) ?? {};
   const { requestedBytes } = reviewTotals(report);
   const isWhole = listsAllChanges(report, layout);
   const groups = changeGroups(report, { isWhole });
@@ -51,7 +53,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
       ...wrap(headlineOf(report), layout).map(layout.colors.bold),
       ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),
       ...(requestedBytes && patched > 0 && pools.length === 0 && !hasKillFix
-        ? barLines(requestedBytes, requestedBytes + added - freed, layout)
+        ? barLines(requestedBytes, requestedBytes + changeNowBytes(report), layout)
         : []),
       ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
     ],
@@ -107,6 +109,14 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
 
+/** Returns what the patches add to the requests of the pods that run now. */
+function changeNowBytes(report: Report): number {
+  return (report.matching ?? report.workloads).reduce(
+    (sum, one) => sum + ((entryOf(one, report)?.changeBytes ?? 0) * one.replicas) / countedPods(one),
+    0,
+  );
+}
+
 function barLines(nowBytes: number, afterBytes: number, layout: Layout): string[] {
   const line = (label: string, bytes: number): string[] =>
     field(
@@ -154,6 +164,7 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
+    ...oversizedJobRemarks(report),
     ...ownerlessRemarks(report),
     ...rolloutRemarks(report),
   );

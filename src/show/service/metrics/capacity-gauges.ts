@@ -10,6 +10,7 @@ import {
 } from '../../../rank/cluster/pools/pool-figures.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
+import { reviewedWorkloads } from '../../../rank/ranking/idle-workloads.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
@@ -160,7 +161,7 @@ interface NamespaceFit {
 /** Returns a sum for each team in each namespace. */
 export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
   const fits = new Map<string, NamespaceFit>();
-  for (const { workload, requestBytes, peakBytes, replicas, isStatic } of snapshot.workloads) {
+  for (const { workload, requestBytes, peakBytes, replicas, isStatic } of reviewedWorkloads(snapshot)) {
     if (isStatic || requestBytes === undefined || peakBytes === undefined) continue;
     const [{ cluster, namespace }, team = ''] = [workload, teamOf(snapshot, workload)];
     const fit: NamespaceFit = valueAt(fits, joinKey(cluster, namespace, team), () => ({

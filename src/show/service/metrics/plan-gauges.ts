@@ -10,7 +10,7 @@ import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explai
 import { startDoubt } from '../../../explain/sizing/start-check.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
-import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { gaugesOf } from './gauge.ts';
 import { minUnusedMib } from './workload-gauges.ts';
@@ -23,25 +23,14 @@ interface PlannedWorkload {
   readonly isPending: boolean;
 }
 
-export function plannedWorkloads({
-  workloads,
-  scaledToZero = [],
-  plan,
-  unplanned,
-}: Snapshot): readonly PlannedWorkload[] {
-  const running = workloads.flatMap((summary) => {
+export function plannedWorkloads(snapshot: Snapshot): readonly PlannedWorkload[] {
+  const { plan, unplanned } = snapshot;
+  return allWorkloads(snapshot).flatMap((summary) => {
     const key = workloadKeyText(summary.workload);
     const entry = plan?.get(key);
     const isPending = unplanned?.has(key) ?? false;
     return plan !== undefined && entry === undefined && !isPending ? [] : { summary, entry, isPending };
   });
-  return running.concat(
-    scaledToZero.map((summary) => ({
-      summary,
-      entry: plan?.get(workloadKeyText(summary.workload)),
-      isPending: false,
-    })),
-  );
 }
 
 /**
@@ -51,9 +40,7 @@ export function plannedWorkloads({
 function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
   if (entry?.needsOtherRaise || largeRaiseOf(summary)) return undefined;
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
-  const isBetweenRuns = summary.replicas === 0 && entry?.status !== 'unsafe';
-  if (isBetweenRuns && entry?.raiseByHandBytes !== undefined) return entry.raiseByHandBytes;
-  if (entry === undefined || isBetweenRuns || (isOpen && entry.isRefused)) {
+  if (entry === undefined || (isOpen && entry.isRefused)) {
     // Advise only a raise here. A lower request needs a plan that finds it safe, and that the API server would admit.
     return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
   }
@@ -84,6 +71,8 @@ function cutNote(planned: PlannedWorkload): string | undefined {
   ).join(' ');
 }
 
+const noteLabel = ({ status, note = '' }: PlanEntry): string => (status === 'ready' ? '' : note);
+
 const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');
 
 export const planGauges = {
@@ -92,16 +81,14 @@ export const planGauges = {
     labels: ['status', 'note'],
     help: '1 if the review recommends a change for a workload that has pods. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
     samples: ({ entry, summary }, add) =>
-      entry &&
-      summary.replicas > 0 &&
-      add(1, entry.status, entry.status === 'ready' ? '' : (entry.note ?? '')),
+      entry && summary.replicas > 0 && add(1, entry.status, noteLabel(entry)),
   }),
   workloadIdlePlanStatus: workload({
     name: 'evictrank_workload_idle_plan_status',
     labels: ['status', 'note'],
     help: 'The same as evictrank_workload_plan_status, for a workload that has no pod now, and for a family of runs.',
     samples: ({ entry, summary }, add) =>
-      entry && summary.replicas === 0 && add(1, entry.status, entry.note ?? ''),
+      entry && summary.replicas === 0 && add(1, entry.status, noteLabel(entry)),
   }),
   workloadPlanPending: workload({
     name: 'evictrank_workload_plan_pending',
@@ -118,7 +105,7 @@ export const planGauges = {
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',
-    help: "Memory that the review's patch adds to the requests of all pods of the workload; negative if it frees memory. Absent without a patch. The sums equal the totals of the review.",
+    help: "Memory that the review's patch adds to the requests of all pods of the workload, or of one pod for a CronJob and a workload without pods; negative if it frees memory. Absent without a patch. The sums equal the totals of the review.",
     samples: ({ entry }, add) => add(entry?.requestBytes === undefined ? undefined : entry.changeBytes),
   }),
   workloadCutNote: workload({

@@ -42,7 +42,7 @@ export const workloadGauges = {
   workloadMemoryRecommendedRequest: workload({
     name: 'evictrank_workload_memory_recommended_request_bytes',
     help: 'Recommended request per pod: the peak plus a margin.',
-    samples: ({ recommendedRequestBytes, replicas }, add) => replicas > 0 && add(recommendedRequestBytes),
+    samples: ({ recommendedRequestBytes }, add) => add(recommendedRequestBytes),
   }),
   workloadMemoryUnused: workload({
     name: 'evictrank_workload_memory_unused_bytes',

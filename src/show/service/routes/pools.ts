@@ -1,5 +1,6 @@
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
+import { reviewedWorkloads } from '../../../rank/ranking/idle-workloads.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { poolList } from '../../answers/pools/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
@@ -14,9 +15,10 @@ export const listPools = operation({
   answer: poolList,
   isOfSnapshotAlone: true,
   answerTo({ cluster }, deps) {
-    const { evaluatedAtMs, windowSeconds, capacity, plan, workloads } = snapshotOf(deps);
+    const snapshot = snapshotOf(deps);
+    const { evaluatedAtMs, windowSeconds, capacity, plan } = snapshot;
     const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
-    const inCluster = workloads.filter(
+    const inCluster = reviewedWorkloads(snapshot).filter(
       ({ workload }) => cluster === undefined || workload.cluster === cluster,
     );
     const entries = inCluster.flatMap(({ workload }) => plan?.get(workloadKeyText(workload)) ?? []);

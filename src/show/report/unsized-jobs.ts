@@ -1,0 +1,49 @@
+/** Names the jobs that request far more than they were seen to use, but have too few runs or samples for a cut. */
+
+import { readableBytes } from '../../base/foundation/byte-text.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { count, sentences } from '../../base/foundation/words.ts';
+import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
+import { abstentions } from '../../explain/sizing/recommendation.ts';
+import { comesInRuns } from '../../explain/sizing/time-over.ts';
+import { belowRequestThresholds } from '../../plan/review/excess.ts';
+import type { Review, WorkloadReview } from '../../plan/review/review.ts';
+import { listedNameOf, withoutFurtherRuns } from './text.ts';
+
+const maxNamedJobs = 2;
+
+export function oversizedJobRemarks({ workloads }: Pick<Review, 'workloads'>): readonly string[] {
+  const jobs = sortBy(withoutFurtherRuns(workloads.filter(isFarOversized)), unusedBytes, {
+    isDescending: true,
+  });
+  const remarks = jobs.flatMap((job) => {
+    const reason = missingRunsText(job);
+    if (reason === undefined) return [];
+    const [peak, request] = [job.hourly?.peakBytes ?? 0, job.requestBytes ?? 0].map((bytes) =>
+      readableBytes(bytes),
+    );
+    return `${listedNameOf(job)} peaked at ${peak} of its ${request}, but ${reason}.`;
+  });
+  const rest = remarks.length - maxNamedJobs;
+  return sentences(
+    ...remarks.slice(0, maxNamedJobs),
+    rest > 0 && `Too few runs or samples also keep the request of ${count(rest, 'other job')}.`,
+  );
+}
+
+function unusedBytes({ requestBytes = 0, hourly }: WorkloadReview): number {
+  return requestBytes - (hourly?.peakBytes ?? requestBytes);
+}
+
+function isFarOversized(review: WorkloadReview): boolean {
+  const { requestBytes = 0, oomKills, exception } = review;
+  const { ratio, unused } = belowRequestThresholds;
+  if (!comesInRuns(review) || oomKills || exception?.isIgnored) return false;
+  return unusedBytes(review) > Math.max(unused, requestBytes * (1 - ratio));
+}
+
+function missingRunsText({ hourly, missingEvidence }: WorkloadReview): string | undefined {
+  if (hourly?.runDays !== undefined && !isEnoughForCut(hourly))
+    return `it ran on only ${count(hourly.runDays, 'day')}, and a lower request needs ${minRunDays}`;
+  return missingEvidence === 'few_samples' ? abstentions.few_samples : undefined;
+}

@@ -110,8 +110,9 @@ export const workloadTable = table({
     ),
   ],
   columns: {
-    Workload: workload,
-    Namespace: { label: 'namespace' },
+    // The names give way if the column Cluster exists, so that Status stays in view.
+    Workload: { ...workload, minPixels: 122 },
+    Namespace: { label: 'namespace', minPixels: 122 },
     ...ratioColumns(among(highest, ratios), {
       shown: {
         [withoutRequest]: { text: 'No request', color: colors.over },

@@ -217,6 +217,14 @@ describe('the committed dashboards', () => {
     }
   });
 
+  test('keep the status of the first table in view next to the column Cluster', () => {
+    const { gridPos, fieldConfig } = panelOf('workloads.json', workloadTableTitle);
+    const widths = fieldConfig.overrides.flatMap(({ properties }) =>
+      properties.filter(({ id }) => /^custom\.(width|minWidth)$/.test(id)).map(({ value }) => Number(value)),
+    );
+    expect(widths.reduce((sum, pixels) => sum + pixels)).toBeLessThanOrEqual(pixelsOf(gridPos) - 12);
+  });
+
   test('use the colors of the page', () => {
     const css = readFileSync('src/show/web/styles/colors.css', 'utf8');
     expect(
@@ -757,6 +765,15 @@ describe('on a real Prometheus with the demo cluster', () => {
       twins = { ...store, prometheus: await startPrometheusWith(series) };
     });
     afterAll(() => twins?.prometheus.stop());
+
+    test('One workload sets the cluster apart from its step', async () => {
+      const { targets = [] } = panelOf('workload.json', 'Step to take');
+      const chosen = { ...choices, namespace: 'shop', workload: 'checkout' };
+      const answers = await Promise.all(targets.map((target) => ask(twins, target, chosen)));
+      expect(new Set(answers.flat().map(({ metric }) => metric.cluster))).toEqual(
+        new Set(['east:', 'west:']),
+      );
+    });
 
     test('One workload links to the workload of the chosen cluster', async () => {
       expect(await pageLinkOf(twins, 'west')).toBe('/#/workloads/shop/checkout?kind=Deployment&cluster=west');

@@ -72,6 +72,9 @@ const writeCommand = (...flags: readonly string[]): string =>
 /** A note that ends with a flag to add gets the whole command. */
 const withCommand = (status: string): string =>
   `label_replace(${status}, "note", "$1: ${writeCommand('$2')}", "note", "${flagNotePattern}")`;
+/** Otherwise, the cluster's name reads as the subject of the sentence that follows it. */
+const colonAfterCluster = (vector: string): string =>
+  `label_replace(${vector}, "cluster", "$1:", "cluster", "(.+)")`;
 
 const step = tileRow({
   title: 'Step to take',
@@ -109,7 +112,7 @@ const step = tileRow({
       text: 'No recommendation',
       color: colors.neutral,
     },
-  ],
+  ].map((value) => ({ ...value, expr: colonAfterCluster(value.expr) })),
 }).text(textSizes(15, 24));
 
 const largeRaise = `${undecidedRequest(chosen)} unless ${workloadValue(metrics.workloadAdvisedRequest, chosen)}`;

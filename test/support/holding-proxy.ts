@@ -15,6 +15,8 @@ export interface HoldingProxy {
   forget(): void;
   /** From now on holds back matching queries. Resolves with the first of them. */
   hold(fits: (query: PassingQuery) => boolean): Promise<PassingQuery>;
+  /** From now on answers every query with this status. */
+  refuse(status: number): void;
   /** Closes the connections of the held queries, and forwards new ones again. */
   release(): void;
   stop(): Promise<void>;
@@ -25,12 +27,18 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
   const queries: PassingQuery[] = [];
   const held: ServerResponse[] = [];
   let isHeld: (query: PassingQuery) => boolean = () => false;
+  let refusal: number | undefined;
   let onHeld: (query: PassingQuery) => void = () => undefined;
 
   async function pass(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const body = await text(incoming);
     const passing = { path: incoming.url ?? '', query: new URLSearchParams(body).get('query') ?? '' };
     queries.push(passing);
+    if (refusal !== undefined) {
+      const error = { status: 'error', errorType: 'execution', error: 'refused by the test' };
+      outgoing.writeHead(refusal, { 'content-type': 'application/json' }).end(JSON.stringify(error));
+      return;
+    }
     if (isHeld(passing)) {
       held.push(outgoing);
       onHeld(passing);
@@ -51,6 +59,7 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const release = (): void => {
     isHeld = () => false;
+    refusal = undefined;
     for (const response of held.splice(0)) response.destroy();
   };
   return {
@@ -62,6 +71,9 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
       return new Promise((resolve) => {
         onHeld = resolve;
       });
+    },
+    refuse(status) {
+      refusal = status;
     },
     release,
     stop() {

@@ -20,7 +20,7 @@ export function containerShareNote(containers: readonly ContainerRequest[]): str
   const [only, ...others] = containers.filter(isChanged);
   return only && others.length === 0
     ? `${only.name} gets ${formatMebibytes(only.toBytes)} of the pod's total`
-    : `the amount is the total of ${containers.length} containers`;
+    : `the amount is the total of ${containers.filter(({ isOverhead }) => !isOverhead).length} containers`;
 }
 
 /** Returns a sentence on the pod's total request, without its period. */
@@ -29,7 +29,8 @@ export function podTotalText(containers: readonly ContainerRequest[], totalBytes
   const total = `pod then requests ${formatMebibytes(totalBytes)}`;
   if (kept.length === 0) return `The ${total}`;
   const keptBytes = kept.reduce((sum, { toBytes }) => sum + toBytes, 0);
-  const names = kept.length === 1 ? kept[0]?.name : 'its other containers';
+  const overhead = kept.some(({ isOverhead }) => isOverhead) ? ' and its overhead' : '';
+  const names = kept.length === 1 ? kept[0]?.name : `its other containers${overhead}`;
   return `With the ${formatMebibytes(keptBytes)} of ${names}, the ${total}`;
 }
 

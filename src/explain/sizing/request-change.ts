@@ -134,5 +134,5 @@ function withRequest<Owner extends Resources>(owner: Owner, bytes: number): Owne
 }
 
 const limitOf = ({ limits }: Resources): number => roundDown(memoryOf(limits) ?? Number.POSITIVE_INFINITY);
-const overheadOf = ({ overhead }: PodSpec): number => memoryOf(overhead) ?? 0;
+export const overheadOf = ({ overhead }: PodSpec): number => memoryOf(overhead) ?? 0;
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);

@@ -2,7 +2,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { sentences } from '../../base/foundation/words.ts';
-import { kindMatcher, ownerMatcher } from '../../rank/cluster/names/workload-name.ts';
+import { kindMatcher, ownerMatcher, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import { clusterFindings, type Finding, findAll } from './findings.ts';
@@ -15,12 +15,14 @@ interface ReviewFilters {
   readonly findings: readonly string[];
   readonly workloads?: readonly string[];
   readonly teams?: readonly string[];
+  /** The text of a search field. A run is found by the name of its family. */
+  readonly search?: string | undefined;
 }
 
 /** True if the filters keep every workload of the namespaces that they allow. */
 export function isOfNamespaces(filters: ReviewFilters | undefined): boolean {
-  const { kinds = [], findings = [], workloads = [], teams = [] } = filters ?? {};
-  return kinds.length + findings.length + workloads.length + teams.length === 0;
+  const { kinds = [], findings = [], workloads = [], teams = [], search } = filters ?? {};
+  return !search && kinds.length + findings.length + workloads.length + teams.length === 0;
 }
 
 /** Undefined for a workload without the team label. */
@@ -68,7 +70,9 @@ export function chooseWorkloads(
   const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
     wanted.length === 0 || wanted.some((one) => values.includes(one));
   const kinds = choice.kinds.map(kindMatcher);
-  const { workloads: names = [], teams = [], teamOf } = choice;
+  const { workloads: names = [], teams = [], teamOf, search = '' } = choice;
+  const isSearched = searchMatcher(search);
+  const isFound = (workload: WorkloadKey): boolean => isSearched({ ...workload, workload });
   const named = names.map(ownerMatcher);
   const isNamed = (workload: WorkloadKey): boolean =>
     named.some((matches) => matches({ namespace: workload.namespace, workload }));
@@ -78,6 +82,7 @@ export function chooseWorkloads(
       isIn(teams, teamOf?.(workload) ?? '') &&
       (kinds.length === 0 || kinds.some((isKind) => isKind(workload.kind))) &&
       (named.length === 0 || isNamed(workload) || (family !== undefined && isNamed(family))) &&
+      isFound(family ?? workload) &&
       isIn(choice.findings, ...findings.map(({ id }) => id)),
   );
   const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });
@@ -100,6 +105,7 @@ export function chooseWorkloads(
     findings: choice.findings,
     ...(names.length > 0 && { workloads: names }),
     ...(teams.length > 0 && { teams }),
+    ...(search !== '' && { search }),
   };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
   const findings = isOfNamespaces(choice) ? pendingFindings(review, ownPods) : [];

@@ -5,6 +5,7 @@ import { applySizing, type ContainerSizing } from '../../explain/sizing/containe
 import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { wasKilled } from '../../explain/sizing/gate.ts';
 import { isEnoughForCut } from '../../explain/sizing/hourly-peaks.ts';
+import { overheadOf } from '../../explain/sizing/request-change.ts';
 import {
   type ContainerChange,
   containersPatch,
@@ -92,7 +93,10 @@ export function containerRequestsOf({
     return { name, fromBytes, toBytes: changed.includes(container) ? recommendedRequestBytes : fromBytes };
   });
   const hasChange = containers.some(({ fromBytes, toBytes }) => fromBytes !== toBytes);
-  return containers.length > 1 && hasChange ? containers : undefined;
+  const bytes = review.spec ? overheadOf(review.spec) : 0;
+  const overhead = { name: 'its overhead', fromBytes: bytes, toBytes: bytes, isOverhead: true } as const;
+  const parts = bytes > 0 ? [...containers, overhead] : containers;
+  return parts.length > 1 && hasChange ? parts : undefined;
 }
 
 /** The parts of a pod that have a recommended request. */

@@ -48,6 +48,7 @@ export const noFacts: ReviewFacts = {
   gaps: [
     'Snapshot review: containers, CPU, pending pods and hourly data are not available, so patches, the node estimate and some findings are omitted.',
   ],
+  failure: undefined,
   historyOf: () => noWorkloadHistory,
 };
 

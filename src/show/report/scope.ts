@@ -14,6 +14,7 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
     kind: filters.kinds,
     workload: filters.workloads ?? [],
     finding: filters.findings,
+    search: filters.search ? [`"${filters.search}"`] : [],
   })
     .filter(([, names]) => names.length > 0)
     .map(([noun, names]) => `${noun}${names.length > 1 ? 's' : ''} ${enumerate(names, names.length)}`)

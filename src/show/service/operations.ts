@@ -13,7 +13,12 @@ import { search } from './routes/search.ts';
 import { listShards } from './routes/shards.ts';
 import { simulate } from './routes/simulation.ts';
 import { getStatus } from './routes/status.ts';
-import { getWorkloadPeaks, listWorkloadRatios, listWorkloads } from './routes/workloads.ts';
+import {
+  getPeaksOfWorkload,
+  getWorkloadPeaks,
+  listWorkloadRatios,
+  listWorkloads,
+} from './routes/workloads.ts';
 
 /** Every route below `/api/v1`. */
 export const operations: readonly Operation[] = [
@@ -30,6 +35,7 @@ export const operations: readonly Operation[] = [
   getPodPeaks,
   getWorkloadPeaks,
   listWorkloads,
+  getPeaksOfWorkload,
   listWorkloadRatios,
   getProtection,
   simulate,

@@ -115,24 +115,27 @@ export function useResource<T>(path: string | undefined, body?: string, version?
   const { generation } = useService();
   const question = `${path} ${body}`;
   const [answer, setAnswer] = useState<Resource<T> & { readonly question?: string }>(nothing);
+  const turns = useRef({ asked: 0, answered: 0 }).current;
   const failedIn = useRef('');
   if (answer.error !== undefined) failedIn.current = generation;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new generation may have another answer
   useEffect(() => {
-    if (path === undefined) return undefined;
-    let isSuperseded = false;
+    if (path === undefined) return;
+    const turn = ++turns.asked;
+    // A request counts until a newer one has ended. Otherwise, one that takes longer than a refresh would load forever.
+    const settle: typeof setAnswer = (next) => {
+      if (turn < turns.answered) return;
+      turns.answered = turn;
+      setAnswer(next);
+    };
     request<T>(path, body).then(
-      (data) => isSuperseded || setAnswer({ question, data, error: undefined }),
+      (data) => settle({ question, data, error: undefined }),
       (error: Error) =>
-        isSuperseded ||
-        setAnswer((before) => {
+        settle((before) => {
           const isKept = before.question === question && !(error instanceof ProblemError);
           return { question, data: isKept ? before.data : undefined, error };
         }),
     );
-    return () => {
-      isSuperseded = true;
-    };
   }, [question, version === undefined ? generation : `${version} ${failedIn.current}`]);
   return answer.question === question ? answer : nothing;
 }

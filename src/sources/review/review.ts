@@ -99,7 +99,7 @@ export async function withMarks(
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
     const gap = `The query for high-water marks failed. ${stagedInputs.high_water_marks.cost} ${error.message}`;
-    return { ...facts, gaps: [...facts.gaps, gap] };
+    return { ...facts, gaps: [...facts.gaps, gap], failure: facts.failure ?? error };
   }
 }
 

@@ -16,7 +16,7 @@ import {
   workloadListOf,
 } from '../../../src/show/answers/workloads/workloads.ts';
 import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
-import { withStatuses } from '../../../src/show/web/pages/workload-columns.tsx';
+import { workloadColumns } from '../../../src/show/web/pages/workload-columns.tsx';
 import { servedEntries } from '../../../src/sources/extras/plan.ts';
 import { snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { type SampleWorkload, samplePlan } from './sample-plan.ts';
@@ -93,7 +93,7 @@ function viewsOf(workload: Partial<SampleWorkload>) {
   const metrics = Buffer.concat([...renderSnapshot(served)]).toString();
   const entry = served.plan.get(workloadKeyText(summary.workload));
   const rows = written<WorkloadList>(workloadListOf(served, {})).workloads;
-  const cells = withStatuses.filter(({ label }) => label === 'Status' || label === 'Recommended');
+  const cells = workloadColumns.filter(({ label }) => label === 'Status' || label === 'New request');
   return {
     listed: renderToString(
       h(
@@ -131,8 +131,8 @@ test.each([
 });
 
 test.each([
-  ['Guaranteed', /keep the request.*keep 32768Mi/i],
-  ['Burstable', /Request (\d+Mi); frees.*>\1</],
+  ['Guaranteed', /no patch.*keep the request/i],
+  ['Burstable', /no patch.*The advised request is (\d+Mi)\..*Request \1; frees/],
 ] as const)(
   'the list of workloads has the lower amount of a %s pod only if its screen has it',
   (qosClass, want) => {

@@ -357,22 +357,26 @@ describe('the plan for the demo cluster', () => {
   test('is the same on the page, which advises no cut that is unsafe', async () => {
     const page = await pageWith('#/workloads', 'freed by the patches');
     const rows = await page
-      .getByRole('row')
-      .evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent ?? '')));
+      .locator('tbody tr[aria-rowindex]')
+      .evaluateAll((all) =>
+        all.map((row) =>
+          ['a', '[data-label="New request"]', '[data-label=Status]'].map(
+            (part) => row.querySelector(part)?.textContent ?? '',
+          ),
+        ),
+      );
     expect(statusesIn(rows)).toEqual(statusesOf(review.workloads.map((row) => ({ ...row, replicas: 1 }))));
     const figures = (await page.locator('.figures').textContent())?.replaceAll(/\s/g, ' ');
     expect(figures).toContain(`${freed()} freed by the patches${added()} added by the patches`);
     expect(rows.find(([name]) => name === 'media/captions')?.join()).toMatch(
-      /UnsafeA lower request would .*,keep 1024Mi,0,/,
+      /no patch,UnsafeA lower request would /,
     );
-    expect(rows.filter((cells) => cells.some((cell) => cell.startsWith('→')))).toHaveLength(
-      review.plan?.patched ?? 0,
-    );
+    expect(rows.filter(([, amount]) => amount?.endsWith('Mi'))).toHaveLength(review.plan?.patched ?? 0);
     const widths = await page
       .getByRole('table', { name: 'Workloads' })
       .getByRole('columnheader')
       .evaluateAll((all) => all.map((one) => one.clientWidth));
-    expect(widths[1], 'the reasons have room').toBeGreaterThan(250);
+    expect(widths.at(-1), 'the reasons have room').toBeGreaterThan(250);
   });
 
   test('is the same in the pull request, which claims no peak that a leak or a limit cuts off', async () => {

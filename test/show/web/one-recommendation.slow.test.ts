@@ -171,12 +171,16 @@ describe('one recommendation for each workload', () => {
     );
   });
 
-  test.each(cases)('is the same on the page: a workload %s', async (_what, namespace, kind, name) => {
+  test.each(cases)('is on the page if it is advised: a workload %s', async (_what, namespace, kind, name) => {
     const { page } = await openPage(
       browser,
       `${service.url}/#/workloads?search=${namespace}/${name}&kind=${kind}`,
     );
-    expect(await rowOf(page, name)).toContain(expectedOf(`${namespace}/${kind}/${name}`).text);
+    const { isNone, text } = expectedOf(`${namespace}/${kind}/${name}`);
+    const { status } =
+      fromPrometheus.workloads.find((one) => one.namespace === namespace && one.workload === name) ?? {};
+    const staysAsItIs = !isNone && (status === null || status === 'fix_the_code');
+    expect(await rowOf(page, name)).toContain(staysAsItIs ? 'no patch' : text);
   });
 });
 

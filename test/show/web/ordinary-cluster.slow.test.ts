@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sortBy } from '../../../src/base/foundation/sort.ts';
+import type { PodExplanation } from '../../../src/show/answers/pods/pod-explanation.ts';
+import type { PodList } from '../../../src/show/answers/pods/pods.ts';
 import { buildOrdinaryCluster } from '../../ordinary/cluster.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startDemoPage } from './demo-page.ts';
+import { expectReadableAtEveryWidth } from './widths.ts';
 
 const cluster = buildOrdinaryCluster({ nowMs: fixedMoment() });
 let demo: Awaited<ReturnType<typeof startDemoPage>>;
@@ -45,4 +49,26 @@ test.each(['#/pods', '#/nodes'])('%s shows the whole name of each node, which op
   const { name = '' } = cluster.nodes[4] ?? {};
   await names.filter({ hasText: name }).first().click();
   await page.getByRole('heading', { level: 1, name }).waitFor();
+});
+
+test('no long name is cut off at any width', async () => {
+  const { pods } = await demo.service.json<PodList>('/api/v1/pods');
+  const [longest] = sortBy(pods, ({ namespace, pod }) => namespace.length + pod.length, {
+    isDescending: true,
+  });
+  const { namespace, pod, node } = longest as PodList['pods'][number];
+  const { workload } = await demo.service.json<PodExplanation>(`/api/v1/pods/${namespace}/${pod}`);
+  const views = {
+    '#/': 'Earliest rank',
+    '#/nodes': 'Next eviction',
+    '#/pods': 'QoS class',
+    '#/workloads': 'Status',
+    '#/capacity': 'Requests',
+    [`#/nodes/${node}`]: 'Evicted after',
+    [`#/nodes/${node}/simulate`]: 'The kubelet evicts',
+    [`#/pods/${namespace}/${pod}`]: 'Peak with cache',
+    [`#/workloads/${namespace}/${workload.name}`]: 'Peak with cache',
+  };
+  for (const [hash, text] of Object.entries(views))
+    await expectReadableAtEveryWidth(await demo.open(hash, text));
 });

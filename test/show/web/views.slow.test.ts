@@ -41,7 +41,7 @@ const views = {
   'a node without data': [`#/nodes/${caseNodes.scrapeHole}`, 'data is missing'],
   'the pods': ['#/pods', 'QoS class'],
   'a pod': ['#/pods/ingress/ingress-nginx', 'What would change it'],
-  'the workloads': ['#/workloads', 'Recommended'],
+  'the workloads': ['#/workloads', 'New request'],
   'the capacity': ['#/capacity', 'Can remove'],
   'the history': ['#/evictions', 'evictions for memory'],
   'a workload': ['#/workloads/shop/checkout', 'Peak with cache'],
@@ -374,7 +374,23 @@ describe('the pods', () => {
     expect(await titles()).toHaveLength(10);
     await page.getByRole('combobox', { name: 'Memory use' }).selectOption('peak');
     await expect.poll(async () => (await titles()).join()).toContain('Rank at peak');
-    expect((await titles()).join()).not.toContain('Used');
+    expect((await titles()).join()).not.toMatch(/Used|Nearest danger/);
+    expect(await page.locator('[aria-sort=descending]').textContent()).toBe('Peak / request');
+  });
+
+  it('shows no peak as the usage', async () => {
+    const page = await open('#/pods?sort=-usage&basis=peak', 'Rank at peak');
+    expect(await page.getByRole('columnheader').allTextContents()).not.toContain('Used');
+  });
+
+  it('that the overview counts are behind its link, which names those that it leaves out', async () => {
+    const page = await open('#/', 'more than they request');
+    const line = page.locator('.requests li').first();
+    const pods = Number.parseInt((await line.textContent()) ?? '', 10);
+    await line.getByRole('link').click();
+    await page.getByText(`${pods} pods`, { exact: true }).waitFor();
+    await page.getByRole('link', { name: 'never evicted' }).click();
+    await expect.poll(() => page.locator('td[data-label=Group]').first().textContent()).toBe('never evicted');
   });
 
   it('can be filtered by priority, and sorted by a heading', async () => {
@@ -427,34 +443,21 @@ describe('a pod', () => {
 });
 
 describe('the workloads', () => {
-  it('have a bar of peak against request, and the recommendation next to the request', async () => {
+  it('have a bar of peak against request, and the new request next to the request', async () => {
     await service.statusWhen(({ data }) => data?.windowCoverageRatio === 1);
-    const page = await open('#/workloads?namespace=ingress', 'Recommended');
+    const page = await open('#/workloads?namespace=ingress', 'New request');
     const [row] = (await service.json<WorkloadList>('/api/v1/workloads?namespace=ingress')).workloads;
     const widths = await page
       .locator('tbody .usage > span')
       .evaluateAll((all) => all.map((part) => part.getBoundingClientRect().width));
     const [request = 0, , over = 0] = widths;
     expect(request / (request + over)).toBeCloseTo(Number(row?.requestBytes) / Number(row?.peakBytes), 2);
-    expect(await page.locator('td[data-label=Request] + td').getAttribute('data-label')).toBe('Recommended');
+    expect(await page.locator('td[data-label=Request] + td').getAttribute('data-label')).toBe('New request');
   });
 
   it('of a mistyped namespace lead to the nearest one', async () => {
     const page = await open('#/workloads?namespace=Ingress', 'No pods found in namespace Ingress.');
     await page.getByRole('button', { name: 'Show ingress' }).click();
     await expect.poll(() => page.title()).toBe('Workloads in ingress · evictrank');
-  });
-
-  it('can be downloaded as the CSV of the API', async () => {
-    const page = await open('#/workloads', 'Recommended');
-    await page.getByRole('combobox', { name: 'Namespace' }).selectOption('ingress');
-    await page.getByRole('combobox', { name: 'Kind' }).selectOption('Deployment');
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByRole('link', { name: 'Download CSV' }).click(),
-    ]);
-    const { body } = await service.get('/api/v1/workloads?format=csv&namespace=ingress&kind=deployment');
-    expect(readFileSync(await download.path(), 'utf8')).toBe(body);
-    expect(body).toMatch(/^namespace,.*\ningress,Deployment,/);
   });
 });

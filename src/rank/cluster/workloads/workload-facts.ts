@@ -62,6 +62,10 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
     stillExists:
       collected.lasting instanceof PrometheusError ? () => false : existenceLookup(collected.lasting),
     gaps: gapsOf(collected, pods, missingIn),
+    /** The first error behind `gaps`. */
+    failure: [...reviewInputIds.map((id) => rows[id].error), collected.lasting].find(
+      (result) => result instanceof PrometheusError,
+    ),
   };
 }
 

@@ -203,6 +203,8 @@ export interface ContainerRequest {
   readonly name: string;
   readonly fromBytes: number;
   readonly toBytes: number;
+  /** Set on the entry for the overhead of the pod's RuntimeClass, which is part of its total too. */
+  readonly isOverhead?: true;
 }
 
 /** What `--raise-limits` does to a workload that is OOM-killed at its limit. */
@@ -230,7 +232,7 @@ export interface PlanEntry {
   readonly requestBytes: number | undefined;
   /** What the patch adds for all pods; negative = freed, 0 without a patch. */
   readonly changeBytes: number;
-  /** The containers are listed only if the pod has several, and a change is advised. */
+  /** The containers are listed only if the pod has several or an overhead, and a change is advised. */
   readonly containers?: readonly ContainerRequest[] | undefined;
   /** True if no node could hold a pod with the request that it needs. */
   readonly needsLargerNodes?: true;

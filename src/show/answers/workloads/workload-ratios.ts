@@ -20,6 +20,19 @@ import {
   type Unwritten,
 } from '../schema.ts';
 
+/** What every list of workloads has. */
+export const standingRow = z.object({
+  ratio: z
+    .number()
+    .nullable()
+    .describe(
+      "Its peak, replaced pods included, divided by today's request. It is at least the ratio of each current pod.",
+    ),
+  qosClass: qosClass.nullable(),
+  group: group.nullable().describe('exceeds_request if any of its pods is over its request now.'),
+  rank: z.int().nullable().describe('The earliest of its pods.'),
+});
+
 const ratioRow = z.object({
   cluster,
   namespace: z.string(),
@@ -28,18 +41,10 @@ const ratioRow = z.object({
   replicas: z.int(),
   requestBytes: bytesOrNull,
   peakBytes: bytesOrNull.describe('The highest working set of any of its pods, replaced pods included.'),
-  ratio: z
-    .number()
-    .nullable()
-    .describe(
-      "Its peak, replaced pods included, divided by today's request. It is at least the ratio of each current pod.",
-    ),
+  ...standingRow.shape,
   isOfRunningPods: z
     .boolean()
     .describe('The peak of replaced pods is unknown, so peak and ratio are lower bounds.'),
-  qosClass: qosClass.nullable(),
-  group: group.nullable().describe('exceeds_request if any of its pods is over its request now.'),
-  rank: z.int().nullable().describe('The earliest of its pods.'),
 });
 export type WorkloadRatioRow = z.infer<typeof ratioRow>;
 

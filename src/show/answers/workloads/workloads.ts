@@ -4,6 +4,7 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { spreadsheetText } from '../../../base/foundation/text.ts';
 import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
+import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
@@ -16,7 +17,6 @@ import { amountsOf } from '../../../plan/review/workload-amounts.ts';
 import { urgencyOf } from '../../../plan/review/workload-findings.ts';
 import { noFacts } from '../../../plan/review/workload-sizing.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
-import { kindMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -27,6 +27,8 @@ import { podPeaks } from '../pods/pods.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
+import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
+import { standingRow } from './workload-ratios.ts';
 
 const ratioCondition = z.enum(['over_request', 'far_below_request']);
 export type RatioCondition = z.infer<typeof ratioCondition>;
@@ -87,6 +89,7 @@ const workloadRow = z.object({
     .nullable()
     .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
   higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
+  ...standingRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -136,30 +139,24 @@ export const workloadPeaks = z
   .register(answerSchemas, { id: 'WorkloadPeaks' });
 export type WorkloadPeaks = z.infer<typeof workloadPeaks>;
 
-interface WorkloadChoice {
-  readonly cluster?: string | undefined;
-  readonly namespace?: string | undefined;
-  readonly kind?: string | undefined;
-  readonly team?: string | undefined;
+interface WorkloadChoice extends WorkloadFilter {
   readonly workload?: string | undefined;
   readonly include?: 'idle' | undefined;
 }
 
 export function workloadListOf(
   snapshot: Snapshot,
-  { cluster, namespace, kind, team, workload: name, include }: WorkloadChoice,
+  { workload: name, include, ...filter }: WorkloadChoice,
   conditionOf?: ConditionLookup,
 ): Unwritten<WorkloadList> {
+  const { cluster, namespace } = filter;
   const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
   // An alert can link to a workload without pods, so a request by name finds one too. Totals count only workloads with pods.
   const idle = (snapshot.scaledToZero ?? []).filter(({ workload }) => include || workload.name === name);
   const all = [...reviewed, ...idle.map((summary) => ({ summary, findings: [] }))];
-  const inScope = (include ? withFamilies(all) : all).filter(
-    ({ summary: { workload } }) =>
-      (cluster === undefined || workload.cluster === cluster) &&
-      (namespace === undefined || workload.namespace === namespace) &&
-      (team === undefined || teamOf(snapshot, workload) === team) &&
-      (kind === undefined || kindMatcher(kind)(workload.kind)),
+  const isChosen = workloadFilter(filter);
+  const inScope = (include ? withFamilies(all) : all).filter(({ summary: { workload } }) =>
+    isChosen(workload, teamOf(snapshot, workload)),
   );
   const named = inScope.filter(({ summary }) => summary.workload.name === (name ?? summary.workload.name));
   // An owner with several pod templates has a workload `owner:role` for each. The owner's name selects all of them.
@@ -167,8 +164,9 @@ export function workloadListOf(
     named.length > 0 ? named : inScope.filter(({ summary }) => ownerNameOf(summary.workload.name) === name);
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadKeyText(workload));
-  const workloads = chosen.map(({ summary, findings, amounts }: Reviewed) => ({
+  const workloads = chosen.map(({ summary, findings, amounts, pods }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
+    ...standingFields(summary, pods, snapshot),
     findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
     limitToRaiseBytes: limitToRaise(summary),
     requestedBytes: amounts?.requestedBytes ?? undefined,
@@ -179,7 +177,7 @@ export function workloadListOf(
   }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
-    .filter((node) => cluster === undefined || node.cluster === cluster)
+    .filter((node) => !cluster || node.cluster === cluster)
     .flatMap((node) =>
       node.findings.map((finding) => ({ ...clusterField(node.cluster), node: node.name, ...finding })),
     );
@@ -188,9 +186,7 @@ export function workloadListOf(
     totals: totalsOf(workloads),
     plan: snapshot.plan && planTotalsOf(chosen.flatMap(({ summary }) => entryOf(summary) ?? [])),
     nearestNamespace:
-      namespace === undefined || namespaces.has(namespace)
-        ? undefined
-        : nearestName(namespace, [...namespaces]),
+      !namespace || namespaces.has(namespace) ? undefined : nearestName(namespace, [...namespaces]),
     nodeFindings: sortBy(nodeFindings, urgencyOf),
     unusedExceptions: [...unusedExceptions],
     evaluatedAt: new Date(snapshot.evaluatedAtMs).toISOString(),
@@ -201,6 +197,19 @@ interface Reviewed {
   readonly summary: WorkloadSummary;
   readonly findings: WorkloadReview['findings'];
   readonly amounts?: WorkloadAmounts | undefined;
+  readonly pods?: WorkloadReview['pods'] | undefined;
+}
+
+/** Static pods and single runs of a family have no standing, so their pod gives class, group and rank. */
+function standingFields(
+  summary: WorkloadSummary,
+  [first]: Reviewed['pods'] = [],
+  snapshot: Snapshot,
+): Unwritten<z.infer<typeof standingRow>> {
+  const standing = standingIn(snapshot, summary.workload);
+  const { group, rank } = standing ?? first?.now ?? {};
+  const { ratio } = workloadRatio({ ...summary, higherPodRatio: standing?.higherPod && standing.ratio });
+  return { ratio: ratio ?? undefined, qosClass: (standing ?? first?.pod)?.qosClass, group, rank };
 }
 
 /**
@@ -245,6 +254,7 @@ function reviewSnapshot(snapshot: Snapshot) {
       summary,
       findings: sortBy(review?.findings ?? [], urgencyOf),
       amounts: review && amountsOf(review),
+      pods: review?.pods,
       danger: review && dangerOf(review),
     };
   });
@@ -275,6 +285,7 @@ export function workloadFigures(
   | 'exception'
   | 'alertCondition'
   | keyof typeof planRow.shape
+  | keyof typeof standingRow.shape
 > {
   const { workload, hourly, abstention } = summary;
   const entry = snapshot.plan?.get(workloadKeyText(workload));

@@ -1,6 +1,6 @@
 /** The report and the patches of `evictrank review`, from the history that the service already has. */
 
-import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
+import { describeError, NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
 import { chooseWorkloads } from '../../../plan/review/choice.ts';
 import { reviewCapacity } from '../../../plan/review/review.ts';
@@ -37,11 +37,12 @@ interface Download {
   readonly namespace?: string | undefined;
   readonly kind?: string | undefined;
   readonly team?: string | undefined;
+  readonly search?: string | undefined;
 }
 
-/** @throws HttpProblem 503 until the history is read, UsageError, NotFoundError, BusyError, PrometheusError */
+/** @throws HttpProblem 503 until the history is read and if a query fails, UsageError, NotFoundError, BusyError, PrometheusError */
 export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<File> {
-  const { format, cluster, namespace, kind } = wanted;
+  const { format, cluster, namespace, kind, team, search } = wanted;
   const snapshot = snapshotOf(deps);
   if (!isHistoryKnown(snapshot))
     throw new HttpProblem(
@@ -50,7 +51,7 @@ export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<F
       `${historyProgress(knownWindowCoverage(snapshot))}; try again in a few minutes`,
     );
   const text = await deps.past.ask(
-    JSON.stringify(['review', format, cluster, namespace, kind, wanted.team]),
+    JSON.stringify(['review', snapshot.evaluatedAtMs, format, cluster, namespace, kind, team, search]),
     ({ client, scope }) => writeReview(wanted, deps, { client, scope: inCluster(scope, cluster) }),
   );
   return new File([text], files[format].name, { type: files[format].type });
@@ -71,6 +72,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   }
   const snapshot = cluster === undefined ? whole : partOf(whole, cluster);
   const facts = await withMarks(await readReviewFacts({ ...history, snapshot }, backend), snapshot, backend);
+  if (facts.failure !== undefined) throw incomplete(describeError(facts.failure));
   const review = reviewCapacity(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false });
   if (namespace !== undefined && !review.workloads.some(({ workload }) => workload.namespace === namespace))
     throw new NotFoundError(`namespace ${namespace} has no workloads`);
@@ -80,15 +82,19 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     kinds: kind === undefined ? [] : [kind],
     findings: [],
     teams: wanted.team ? [wanted.team] : [],
+    search: wanted.search,
     teamOf: hasTeams ? (workload: WorkloadKey) => teamOf(snapshot, workload) : undefined,
     sort: 'danger',
     top: undefined,
   } as const;
   const chosen = chooseWorkloads(review, choice, facts.waitingPods);
   if (format === 'patch') return reviewPatches(chosen);
+  const week = await readReportFacts(snapshot, backend);
+  if (week.failures.length > 0 && (week.evictions === undefined || week.capacity.length === 0))
+    throw incomplete(week.failures.join(' '));
   const report = {
     ...chosen,
-    ...(await readReportFacts(snapshot, backend)),
+    ...week,
     kills: history.kills?.filter(({ owner }) => owner.cluster === (cluster ?? owner.cluster)),
     windowSeconds: snapshot.windowSeconds,
     tradeOff: await finishInTurns(tradeOffInSteps(chosen, snapshot)),
@@ -96,6 +102,11 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   // Imported on demand, because most instances never render a report.
   const { reviewHtml } = await import('../../report/html.tsx');
   return reviewHtml(report, snapshot.evaluatedAtMs);
+}
+
+/** A saved file looks complete, and patches without their data would read as "nothing to change". */
+function incomplete(cause: string): HttpProblem {
+  return new HttpProblem(503, 'Incomplete review', cause);
 }
 
 /** @throws NotFoundError */

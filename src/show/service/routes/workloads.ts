@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { UsageError } from '../../../base/foundation/errors.ts';
+import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
@@ -11,9 +11,11 @@ import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
 import { type RequestAdvice, requestAdviceOf } from '../../answers/workloads/request-advice.ts';
+import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import { workloadRatios, workloadRatiosOf } from '../../answers/workloads/workload-ratios.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import {
+  type WorkloadPeaks,
   type WorkloadRow,
   workloadList,
   workloadListOf,
@@ -22,7 +24,7 @@ import {
 } from '../../answers/workloads/workloads.ts';
 import { yamlText } from '../../report/yaml-text.ts';
 import { conditionLookup } from '../metrics/met-conditions.ts';
-import { findPod, operation, snapshotOf } from './operation.ts';
+import { type ApiDeps, findPod, operation, snapshotOf } from './operation.ts';
 import { reviewDownload } from './review-download.ts';
 
 export const listWorkloadRatios = operation({
@@ -56,6 +58,7 @@ export const listWorkloads = operation({
     namespace: name.optional(),
     kind: name.optional().describe('Kind of the owner, such as Deployment; case-insensitive.'),
     team: name.optional().describe('With --team-label.'),
+    search: name.optional().describe('Part of namespace/name, or a workload such as deploy/api.'),
     workload: name
       .optional()
       .describe('Its name. The answer then has the advice for it. Only for json and csv.'),
@@ -76,7 +79,7 @@ export const listWorkloads = operation({
     if (format === 'html' || format === 'patch') {
       if (choice.workload !== undefined)
         throw new UsageError(`format=${format} does not take the parameter workload`, {
-          remedy: 'choose a namespace',
+          remedy: 'use the parameter search',
         });
       return reviewDownload({ format, ...choice }, deps);
     }
@@ -128,18 +131,45 @@ export const getWorkloadPeaks = operation({
   query: clusterParameter,
   answer: workloadPeaks,
   problems: [404],
-  async answerTo(given, deps) {
+  answerTo(given, deps) {
     const snapshot = snapshotOf(deps);
-    const summary = summaryOfPod(findPod(snapshot, given).ranked, snapshot);
-    const hours = (summary && (await deps.workloadHours?.(snapshot, summary.workload))) ?? [];
-    const firstHour = hourAt(snapshot.evaluatedAtMs) - hours.length + 1;
-    return {
-      requestBytes: summary?.requestBytes,
-      limitBytes: summary?.limitBytes,
-      hours: hours.map((bytes, i) => ({
-        endsAt: new Date((firstHour + i) * hourMs).toISOString(),
-        peakBytes: Number.isNaN(bytes) ? undefined : bytes,
-      })),
-    };
+    return peaksOf(summaryOfPod(findPod(snapshot, given).ranked, snapshot), deps);
   },
 });
+
+export const getPeaksOfWorkload = operation({
+  id: 'getPeaksOfWorkload',
+  method: 'get',
+  path: '/api/v1/workloads/{namespace}/{kind}/{workload}/peaks',
+  summary: 'Hourly memory peaks of a workload, also if it has no pod now',
+  pathParameters: z.strictObject({ namespace: name, kind: name, workload: name }),
+  query: clusterParameter,
+  answer: workloadPeaks,
+  problems: [404],
+  answerTo({ workload: wanted, ...filter }, deps) {
+    const isChosen = workloadFilter(filter);
+    const summary = allWorkloads(snapshotOf(deps)).find(
+      ({ workload }) => workload.name === wanted && isChosen(workload, undefined),
+    );
+    if (summary === undefined)
+      throw new NotFoundError(`there is no ${filter.kind} ${filter.namespace}/${wanted} in the data`);
+    return peaksOf(summary, deps);
+  },
+});
+
+async function peaksOf(
+  summary: WorkloadSummary | undefined,
+  deps: ApiDeps,
+): Promise<Unwritten<WorkloadPeaks>> {
+  const snapshot = snapshotOf(deps);
+  const hours = (summary && (await deps.workloadHours?.(snapshot, summary.workload))) ?? [];
+  const firstHour = hourAt(snapshot.evaluatedAtMs) - hours.length + 1;
+  return {
+    requestBytes: summary?.requestBytes,
+    limitBytes: summary?.limitBytes,
+    hours: hours.map((bytes, i) => ({
+      endsAt: new Date((firstHour + i) * hourMs).toISOString(),
+      peakBytes: Number.isNaN(bytes) ? undefined : bytes,
+    })),
+  };
+}

@@ -16,15 +16,21 @@ export function DataPage() {
   );
 }
 
-function StatusView({ status: { version, data, lastRefresh } }: { readonly status: Status }) {
+function StatusView({ status: { version, data, stale, lastRefresh } }: { readonly status: Status }) {
   const { durationSeconds } = lastRefresh;
+  const hasFailed = lastRefresh.outcome === 'failed';
+  // Old data shows nothing about the present. The notice at the top has the cause.
+  const isCurrent = useService().lostSinceMs === undefined && !stale && !hasFailed;
   const gaps = data?.problems.filter(isDataGap) ?? [];
   return (
     <>
       <Facts
         facts={{
           Version: version,
-          'Last refresh': durationSeconds === null ? null : `took ${durationSeconds.toFixed(1)} s`,
+          'Last refresh':
+            durationSeconds === null
+              ? null
+              : `${hasFailed ? 'failed after' : 'took'} ${durationSeconds.toFixed(1)} s`,
           Age: data !== null && durationText(data.ageSeconds),
           'History read':
             data !== null &&
@@ -33,8 +39,8 @@ function StatusView({ status: { version, data, lastRefresh } }: { readonly statu
               : `${Math.floor(100 * data.windowCoverageRatio)}%`),
         }}
       />
-      {data !== null && (
-        <Card title={gaps.length === 0 ? 'No problems' : `Data gaps (${gaps.length})`}>
+      {data !== null && (isCurrent || gaps.length > 0) && (
+        <Card title={gaps.length === 0 ? 'No data gaps at the last refresh' : `Data gaps (${gaps.length})`}>
           <ul class="rows">
             {gaps.map(({ kind, subject, message, remedy }) => (
               <li key={`${kind} ${subject}`}>

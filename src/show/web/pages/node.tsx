@@ -188,14 +188,16 @@ function State({ node, dangers, scope, grown }: LeadProps) {
   );
 }
 
-function RecentKills({ node: { outOfMemory, cluster } }: Pick<LeadProps, 'node'>): ComponentChildren {
+function RecentKills({ node: { outOfMemory, cluster, node } }: Pick<LeadProps, 'node'>): ComponentChildren {
   if (outOfMemory === undefined) return null;
   const { kills, lastKillAt } = outOfMemory;
   return (
     <p>
       <strong>It ran out of memory:</strong>{' '}
-      <a href={formatAddress(['evictions'], { cluster })}>{count(kills, 'OOM kill')} in the last hour</a>,{' '}
-      {kills > 1 && 'the last one '}at {lastKillAt.slice(11, 16)} UTC.
+      <a href={formatAddress(['evictions'], { cluster, search: node, since: '1d' })}>
+        {count(kills, 'OOM kill')} in the last hour
+      </a>
+      , {kills > 1 && 'the last one '}at {lastKillAt.slice(11, 16)} UTC.
     </p>
   );
 }

@@ -11,13 +11,14 @@ import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import type { PoolList } from '../../answers/pools/pools.ts';
 import type { WorkloadRatioRow, WorkloadRatios } from '../../answers/workloads/workload-ratios.ts';
-import { apiPath, formatAddress } from '../address.ts';
-import { bytesText, Unknown } from '../parts/amount.tsx';
+import { apiPath, formatAddress, viewAddress } from '../address.ts';
+import { bytesText } from '../parts/amount.tsx';
 import { Absent } from '../parts/layout.tsx';
-import { GroupChip, WorkloadLink } from '../parts/names.tsx';
+import { WorkloadLink } from '../parts/names.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { type Resource, useResource } from '../service.tsx';
 import { Ratio } from './pod-columns.tsx';
+import { standingColumns } from './standing-columns.tsx';
 
 interface RequestsProps {
   readonly cluster: string | null;
@@ -25,10 +26,14 @@ interface RequestsProps {
   readonly nodes: readonly NodeRow[] | undefined;
 }
 
+function podsOverRequest(nodes: RequestsProps['nodes'] = []): number {
+  return nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0);
+}
+
 function podsLine(nodes: RequestsProps['nodes']): string {
   if (nodes === undefined) return '…';
   return overRequestSentence(
-    nodes.reduce((sum, { groups }) => sum + (groups.exceeds_request ?? 0), 0),
+    podsOverRequest(nodes),
     nodes.map(({ memoryException }) => memoryException),
   );
 }
@@ -68,12 +73,7 @@ const columns: readonly Column<WorkloadRatioRow>[] = [
       </>
     ),
   },
-  { label: 'QoS class', value: ({ qosClass, replicas }) => (replicas > 0 ? qosClass : '') },
-  {
-    label: 'Group now',
-    cell: ({ group, replicas }) => (replicas > 0 ? <GroupChip group={group} /> : 'no pod now'),
-  },
-  { label: 'Earliest rank', kind: 'number', cell: ({ rank }) => rank ?? <Unknown text="no rank" /> },
+  ...standingColumns,
 ];
 
 function HighestRatios({ cluster, nodes = [] }: RequestsProps): JSX.Element | null {
@@ -101,13 +101,18 @@ function HighestRatios({ cluster, nodes = [] }: RequestsProps): JSX.Element | nu
 
 export function OverviewRequests({ cluster, nodes }: RequestsProps): JSX.Element {
   const pools = useResource<PoolList>(apiPath(['pools'], { cluster }));
-  const lines = { Pods: podsLine(nodes), Workloads: planLine(pools), Capacity: capacityLine(pools) };
+  const group = podsOverRequest(nodes) > 0 ? 'exceeds_request' : null;
+  const lines = [
+    ['Pods', podsLine(nodes), formatAddress(['pods'], { cluster, group })],
+    ['Workloads', planLine(pools), viewAddress('workloads', { cluster })],
+    ['Capacity', capacityLine(pools), viewAddress('capacity', { cluster })],
+  ] as const;
   return (
     <section class="card requests" aria-label="Requests">
       <ul class="rows">
-        {Object.entries(lines).map(([view, text]) => (
+        {lines.map(([view, text, href]) => (
           <li key={view}>
-            <span>{text}</span> <a href={formatAddress([view.toLowerCase()], { cluster })}>{view}</a>
+            <span>{text}</span> <a href={href}>{view}</a>
           </li>
         ))}
       </ul>

@@ -65,16 +65,22 @@ export const orderColumns: readonly Column<PodRow>[] =
 
 /** The columns that only one basis shows, identified by their `order`. */
 const ownOrders: Readonly<Record<Basis, readonly string[]>> = {
-  now: ['usage', 'rank'],
+  now: ['danger', 'usage', 'rank'],
   peak: ['peak', 'time_over_request', 'peak_rank'],
 };
 
-/** Returns the columns of the list of pods. The sorted column is always shown. */
-export function listColumns(basis: Basis, sort: string): readonly Column<ListedPod>[] {
-  const hidden = ownOrders[basis === 'now' ? 'peak' : 'now'].filter(
-    (order) => order !== sort.replace('-', ''),
-  );
-  return allListColumns.filter(({ order = '' }) => !hidden.includes(order));
+const defaultOrders: Readonly<Record<Basis, string>> = { now: 'danger', peak: '-peak_request_ratio' };
+
+/** Returns the columns of the list of pods, and its order. The list is never sorted by a column that it doesn't show. */
+export function listLayout(
+  basis: Basis,
+  wanted: string,
+): { readonly columns: readonly Column<ListedPod>[]; readonly sort: string } {
+  const hidden = ownOrders[basis === 'now' ? 'peak' : 'now'];
+  return {
+    columns: allListColumns.filter(({ order = '' }) => !hidden.includes(order)),
+    sort: wanted === '' || hidden.includes(wanted.replace('-', '')) ? defaultOrders[basis] : wanted,
+  };
 }
 
 /** The widths are for a dense table. */
@@ -104,9 +110,9 @@ const allListColumns: readonly Column<ListedPod>[] = [
     order: 'time_over_request',
     cell: ({ timeOverRequestRatio }) => percentCell(timeOverRequestRatio, 0),
   },
-  { ...columns.qosClass, width: '92px' },
+  { ...columns.qosClass, width: '100px' },
   { ...columns.group, width: '122px' },
-  { ...columns.priority, width: '78px' },
+  { ...columns.priority, width: '104px' },
   { ...columns.rank, label: 'Memory rank', width: '66px' },
   {
     ...columns.rank,

@@ -174,7 +174,7 @@ function Whereabouts({ pod: { now, workload, ...pod }, scope }: PodProps) {
       facts={{
         Node: <NodeLink node={pod.node} {...scope} />,
         Workload: (
-          <a href={formatAddress(['pods'], { namespace, workload: workload.name, cluster })}>
+          <a href={formatAddress(['workloads', namespace, workload.name], { kind: workload.kind, cluster })}>
             {workload.kind} {workload.name}
           </a>
         ),

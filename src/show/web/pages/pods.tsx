@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
 import type { PodList, PodListParameters } from '../../answers/pods/pods.ts';
-import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { type Address, apiPath, formatAddress, replaceParameters } from '../address.ts';
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { EvictedMatches } from '../parts/evicted-pods.tsx';
@@ -9,7 +9,7 @@ import { SearchField, SelectField } from '../parts/fields.tsx';
 import { Absent, PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
 import { useResource } from '../service.tsx';
-import { listColumns } from './pod-columns.tsx';
+import { listLayout } from './pod-columns.tsx';
 
 type Parameter = keyof PodListParameters;
 
@@ -29,7 +29,7 @@ const filters = ['search', 'namespace', 'min_priority', ...choices.map(([name]) 
 export function PodsPage({ address }: { readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
   const set = (name: Parameter, value: string) => replaceParameters(address, { [name]: value });
-  const sort = given('sort') || 'danger';
+  const { columns, sort } = listLayout(given('basis') === 'peak' ? 'peak' : 'now', given('sort'));
   const cluster = useCluster(address);
   const query = {
     sort,
@@ -83,6 +83,12 @@ export function PodsPage({ address }: { readonly address: Address }) {
           <p role="status">{list.total === 1 ? '1 pod' : `${wholeText(list.total)} pods`}</p>
         )}
       </div>
+      {['exceeds_request', 'within_request'].includes(given('group')) && (
+        <p class="minor">
+          Pods that are <a href={formatAddress(['pods'], { ...query, group: 'protected' })}>never evicted</a>{' '}
+          have their own group, whatever they use. They are not listed here.
+        </p>
+      )}
       {list?.total === 0 && given('search') !== '' && (
         <EvictedMatches search={given('search')} namespace={given('namespace')} cluster={cluster} />
       )}
@@ -92,7 +98,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
         <div class="dense">
           <LongTable
             label="Pods"
-            columns={listColumns(given('basis') === 'peak' ? 'peak' : 'now', sort)}
+            columns={columns}
             count={list.total}
             rowAt={rowAt}
             onShow={show}

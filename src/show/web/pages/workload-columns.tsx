@@ -1,13 +1,8 @@
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
-import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import { count, sentences } from '../../../base/foundation/words.ts';
+import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
-import {
-  heldRequestText,
-  keepsRequest,
-  noteWithCommand,
-  planStatusIds,
-  statusName,
-} from '../../../explain/sizing/plan-entry.ts';
+import { noteWithCommand, planStatusIds, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { formatAddress } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
@@ -16,7 +11,7 @@ import { UsageBar } from '../parts/bars.tsx';
 import { capitalized, sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
-import { advisedChangeBytes } from '../parts/workload-order.ts';
+import { standingColumns } from './standing-columns.tsx';
 
 function Findings({ row }: { readonly row: WorkloadRow }) {
   const {
@@ -31,7 +26,7 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   } = row;
   const [first, ...others] = findings;
   const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
-  if (first === undefined) return <span class="small">{doubt}</span>;
+  if (first === undefined) return doubt === '' ? null : <span class="small">{doubt}</span>;
   const rest = others.map((other) => ` Also ${findingName(other)}.`).join('');
   return (
     <details class="finding">
@@ -52,18 +47,33 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   );
 }
 
+/** Names an advised amount that the patch doesn't set, unless the plan's note already has it. */
+function beyondPatchText({
+  advisedRequestBytes: bytes,
+  plannedRequestBytes,
+  statusNote,
+}: WorkloadRow): string | false {
+  if (bytes === null || bytes === plannedRequestBytes) return false;
+  const amount = formatMebibytes(bytes);
+  return !statusNote?.includes(amount) && `The advised request is ${amount}.`;
+}
+
 /** The status in the plan with its reason, then the findings. Growth is both a status and a finding, and is shown once. */
 function Status({ row }: { readonly row: WorkloadRow }) {
   const { status, statusNote, plannedChangeBytes, findings } = row;
   const growth = status === 'fix_the_code' ? findings.find(({ id }) => id === 'leak_trend') : undefined;
   const note = growth ? `${growth.numbers}. ${capitalized(growth.remedy)}` : statusNote;
+  const notes = sentences(
+    note !== null && sentence(noteWithCommand(note).replace(/\.$/, '')),
+    beyondPatchText(row),
+  );
   const others = findings.filter((finding) => finding !== growth);
   return (
     <>
       {status !== null && (
         <div>
           <strong>{statusName({ status, changeBytes: plannedChangeBytes ?? 0 })}</strong>
-          {note !== null && <span class="small">{sentence(noteWithCommand(note).replace(/\.$/, ''))}</span>}
+          <span class="small">{notes.join(' ')}</span>
         </div>
       )}
       {status !== 'unsafe' && !(growth && others.length === 0) && (
@@ -73,51 +83,61 @@ function Status({ row }: { readonly row: WorkloadRow }) {
   );
 }
 
-/** An arrow marks only the amounts that a patch changes. */
-function Recommended({ row, hasPlan }: { readonly row: WorkloadRow; readonly hasPlan: boolean }) {
-  const { recommendedRequestBytes: bytes, requestBytes, noRecommendation, limitToRaiseBytes, status } = row;
-  if (bytes === null) return <Unknown text={noRecommendation ?? 'unknown'} />;
-  if (row.killFixRequestBytes !== null)
-    return (
-      <>
-        <strong class="amount">→ {formatMebibytes(row.killFixRequestBytes)}</strong>
-        <div class="small">and a higher limit</div>
-      </>
-    );
-  const isHeldCut = status !== null && row.advisedRequestBytes === null && bytes < (requestBytes ?? 0);
-  if (
-    bytes === requestBytes ||
-    isHeldCut ||
-    keepsRequest({ status, requestBytes: row.plannedRequestBytes ?? undefined })
-  )
-    return <span class="minor">{heldRequestText(status, requestBytes ?? bytes, bytes)}</span>;
-  const patched = hasPlan ? row.plannedRequestBytes : bytes;
-  const aboveLimit = limitToRaiseBytes === null ? '' : `> limit ${formatMebibytes(limitToRaiseBytes)}`;
-  return (
-    <>
-      {patched === null ? (
-        <span class="minor">{formatMebibytes(row.advisedRequestBytes ?? bytes)}</span>
-      ) : (
-        <strong class="amount">→ {formatMebibytes(patched)}</strong>
-      )}
-      {aboveLimit !== '' && (
-        <div class="small">
-          {patched !== null && patched !== bytes && `${formatMebibytes(bytes)} `}
-          {aboveLimit}
-        </div>
-      )}
-    </>
-  );
-}
+const changeText = (bytes: number): string =>
+  `${bytes > 0 ? '+' : ''}${formatAmount(bytes).replace('-', '−')}`;
 
-/** The recommended amount is always in the unit of manifests. */
-const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
+/** The new request is in the unit of manifests. A workload without a patch has no amount. */
+export const workloadColumns: readonly Column<WorkloadRow>[] = [
   {
     label: 'Workload',
     kind: 'name',
-    width: '15.5%',
+    width: '18%',
     value: (row) => `${row.namespace}/${row.workload}`,
-    cell: (row) => <WorkloadLink {...row} />,
+    cell: (row) => (
+      <>
+        <WorkloadLink {...row} />
+        <span class="small">
+          {row.workloadKind}
+          {row.replicas > 0 && `, ${count(row.replicas, 'pod')}`}
+        </span>
+      </>
+    ),
+  },
+  {
+    label: 'Peak / request',
+    kind: 'number',
+    width: '100px',
+    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : row.ratio),
+    cell: (row) => (
+      <>
+        {requestRatioText(row)}
+        <UsageBar usageBytes={row.peakBytes} requestBytes={row.requestBytes} />
+        <AlertMark condition={row.alertCondition} />
+      </>
+    ),
+  },
+  ...standingColumns,
+  bytesColumn('Peak', (row) => row.peakBytes, { width: '80px', format: formatAmount }),
+  bytesColumn('Request', (row) => row.requestBytes, { width: '80px', format: formatAmount }),
+  {
+    label: 'New request',
+    kind: 'number',
+    width: '96px',
+    value: (row) => row.plannedRequestBytes,
+    cell: ({ plannedRequestBytes: bytes, isPlanPending }) =>
+      bytes === null ? (
+        <Unknown text={isPlanPending ? 'no plan yet' : 'no patch'} />
+      ) : (
+        <strong>{formatMebibytes(bytes)}</strong>
+      ),
+  },
+  {
+    label: 'Total change',
+    kind: 'number',
+    width: '88px',
+    value: (row) => row.plannedChangeBytes || null,
+    cell: ({ plannedChangeBytes: bytes }) =>
+      bytes ? <Bytes value={bytes} format={changeText} /> : <Unknown text="no change" />,
   },
   {
     label: 'Status',
@@ -125,52 +145,4 @@ const columnsFor = (hasPlan: boolean): readonly Column<WorkloadRow>[] => [
     value: ({ status }) => status && planStatusIds.indexOf(status),
     cell: (row) => <Status row={row} />,
   },
-  {
-    label: 'Peak / request',
-    kind: 'number',
-    width: '116px',
-    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : (workloadRatio(row).ratio ?? null)),
-    cell: (row) => (
-      <>
-        {requestRatioText(workloadRatio(row))}
-        {row.alertCondition && (
-          <div>
-            <AlertMark condition={row.alertCondition} />
-          </div>
-        )}
-      </>
-    ),
-  },
-  {
-    label: 'Peak',
-    kind: 'long',
-    width: '13%',
-    value: (row) => row.peakBytes,
-    cell: ({ peakBytes, requestBytes }) => (
-      <div class="peak">
-        <UsageBar usageBytes={peakBytes} requestBytes={requestBytes} />
-        <Bytes value={peakBytes} format={formatAmount} />
-      </div>
-    ),
-  },
-  bytesColumn('Request', (row) => row.requestBytes, { format: formatAmount }),
-  {
-    label: 'Recommended',
-    kind: 'long',
-    width: '130px',
-    value: (row) => row.recommendedRequestBytes,
-    cell: (row) => <Recommended row={row} hasPlan={hasPlan} />,
-  },
-  bytesColumn(
-    'Total change',
-    (row) => (hasPlan && row.changeBytes !== null ? advisedChangeBytes(row) : row.changeBytes),
-    {
-      width: '120px',
-      format: (bytes) => `${bytes > 0 ? '+' : ''}${formatAmount(bytes).replace('-', '−')}`,
-    },
-  ),
-  { label: 'Kind', width: '118px', value: (row) => row.workloadKind },
-  { label: 'Pods', kind: 'number', width: '60px', value: (row) => row.replicas },
 ];
-
-export const [withStatuses, withoutPlan] = [columnsFor(true), columnsFor(false)];

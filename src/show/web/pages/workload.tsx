@@ -121,20 +121,21 @@ function Workload({
           {details}
         </section>
       )}
-      {first && (
-        <Card title="Highest pod of each hour">
-          <Answer to={apiPath(['pods', namespace, first, 'workload-peaks'], { cluster })} what="peaks">
-            {(week: WorkloadPeaks) => (
-              <PeakChart
-                {...week}
-                limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
-                advisedBytes={advice?.requestBytes ?? undefined}
-                killTimesMs={killTimesMs}
-              />
-            )}
-          </Answer>
-        </Card>
-      )}
+      <Card title="Highest pod of each hour">
+        <Answer
+          to={apiPath(['workloads', namespace, row.workloadKind, row.workload, 'peaks'], { cluster })}
+          what="peaks"
+        >
+          {(week: WorkloadPeaks) => (
+            <PeakChart
+              {...week}
+              limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
+              advisedBytes={advice?.requestBytes ?? undefined}
+              killTimesMs={killTimesMs}
+            />
+          )}
+        </Answer>
+      </Card>
       {row.replicas > 0 && (
         <Card title={`${count(row.replicas, 'pod')}${row.team === null ? '' : ` of team ${row.team}`}`}>
           {list ? (

@@ -1,8 +1,8 @@
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
-import { aboveLimitText, totalsOf } from '../../../plan/review/totals.ts';
-import { kindMatcher, searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import { totalsOf } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
+import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
@@ -16,9 +16,9 @@ import { weekDays } from '../parts/week.ts';
 import { inReviewOrder } from '../parts/workload-order.ts';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
 import { useResource } from '../service.tsx';
-import { withoutPlan, withStatuses } from './workload-columns.tsx';
+import { workloadColumns } from './workload-columns.tsx';
 
-/** Findings and recommended requests, most urgent first. */
+/** Each workload's ratio, class, group and rank, and what the plan changes. The most urgent come first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
   const cluster = useCluster(address);
   const namespace = address.parameters.get('namespace');
@@ -34,35 +34,32 @@ export function WorkloadsPage({ address }: { readonly address: Address }) {
 
 function Workloads({ list, address }: { readonly list: WorkloadList; readonly address: Address }) {
   const given = (name: string) => address.parameters.get(name) ?? '';
-  const [search, namespace, kind] = [given('search'), given('namespace'), given('kind')];
+  const [search, namespace, kind, team] = [given('search'), given('namespace'), given('kind'), given('team')];
   const cluster = useCluster(address);
-  const team = given('team');
   const teams = valuesOf(list.workloads, 'team');
-  const isKind = kindMatcher(kind);
-  const isFound = searchMatcher(search);
   // Reading a week of evictions is costly for Prometheus, so the page does it once for each hour of data.
   const evicted = useResource<EvictionList>(
     apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
     undefined,
     list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length),
   );
-  const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? [])
-    .filter((row) => namespace === '' || row.namespace === namespace)
-    .filter((row) => team === '' || row.team === team)
-    .filter((row) => kind === '' || isKind(row.workloadKind))
-    .filter((row) =>
-      isFound({
-        namespace: row.namespace,
-        name: row.workload,
-        workload: { kind: row.workloadKind, name: row.workload },
-      }),
-    );
-  const pathOf = (format: string): string =>
-    apiPath(['workloads'], { format, cluster, namespace, kind, team });
+  const filter = { cluster, namespace, kind, team, search: search.trim() };
+  const isChosen = workloadFilter(filter);
+  const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? []).filter((row) =>
+    isChosen(
+      { cluster: row.cluster, namespace: row.namespace, kind: row.workloadKind, name: row.workload },
+      row.team,
+    ),
+  );
+  const pathOf = (format: string): string => apiPath(['workloads'], { format, include: 'idle', ...filter });
+  const hasPlan = list.plan !== null;
+  const idle = rows.filter(({ replicas }) => replicas === 0).length;
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
-      {rows.length > 0 && <Totals rows={rows} hasPlan={list.plan !== null} />}
+      {rows.length > 0 && (
+        <TotalFigures totals={hasPlan ? plannedTotalsOf(rows) : totalsOf(rows)} isPlan={hasPlan} />
+      )}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
@@ -91,23 +88,19 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
           options={[['', 'All kinds'], ...valuesOf(list.workloads, 'workloadKind')]}
           onChange={(text) => replaceParameters(address, { kind: text })}
         />
-        <a class="button" href={pathOf('csv')} download="workloads.csv">
-          Download CSV
-        </a>
+        <Download label="Download CSV" path={pathOf('csv')} file="workloads.csv" />
         <Download label="Download report" path={pathOf('html')} file="review.html" />
         <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
-        <p role="status">{count(rows.length, 'workload')}</p>
+        <p role="status">
+          {count(rows.length, 'workload')}
+          {idle > 0 && `, ${idle} of them without a pod now`}
+        </p>
       </div>
       <p class="minor">
-        Requests are the pod's total, including sidecars. Open a workload for the amount to set in its
-        manifest.
+        The new request is what the patch sets, as the total of one pod. Open a workload for the amount of
+        each container.
       </p>
-      <SortedTable
-        label="Workloads"
-        address={address}
-        columns={list.plan === null ? withoutPlan : withStatuses}
-        rows={rows}
-      />
+      <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
     </>
   );
 }
@@ -115,16 +108,6 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
 function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {
   const values = [...new Set(rows.flatMap((row) => row[field] ?? []))].sort(compareText);
   return values.map((value) => [value, value] as const);
-}
-
-function Totals({ rows, hasPlan }: { readonly rows: readonly WorkloadRow[]; readonly hasPlan: boolean }) {
-  const aboveLimit = rows.filter(({ limitToRaiseBytes }) => limitToRaiseBytes !== null).length;
-  return (
-    <>
-      <TotalFigures totals={hasPlan ? plannedTotalsOf(rows) : totalsOf(rows)} isPlan={hasPlan} />
-      {aboveLimit > 0 && <p class="minor">{aboveLimitText(aboveLimit)}</p>}
-    </>
-  );
 }
 
 /** Lists the entries of the setting `review.exception` with their reasons, and the entries that apply to no workload. */

@@ -22,8 +22,8 @@ export function BarChart({
 }: {
   /** Maps each tone, which names a color, to its bars, one per step. */
   readonly layers: Readonly<Record<string, readonly Reach[]>>;
-  /** A horizontal line. With `isFloor`, its text is below the line, because the bars end above it. */
-  readonly line: { readonly bytes: number; readonly text: string; readonly isFloor?: true } | undefined;
+  /** A horizontal line. */
+  readonly line: { readonly bytes: number; readonly text: string } | undefined;
   /** A second line, at which the kernel kills. */
   readonly limitBytes?: number | undefined;
   /** A third line shows the advised request. */
@@ -39,12 +39,17 @@ export function BarChart({
   readonly scaleText?: (amount: number) => string;
   readonly children: ComponentChildren;
 }) {
+  const lines = [
+    { style: 'main', bytes: line?.bytes, name: line?.text, format: scaleText },
+    { style: 'limit', bytes: limitBytes, name: 'limit', format: scaleText },
+    { style: 'advised', bytes: advisedBytes, name: 'advised', format: formatMebibytes },
+  ].flatMap(({ style, bytes, name, format }) =>
+    bytes === undefined ? [] : { style, bytes, text: `${name} ${format(bytes)}` },
+  );
   const amounts = Object.values(layers).flatMap((reaches) => reaches.map(([, to]) => to));
   const topBytes = roundTop(
     Math.max(
-      line?.bytes ?? 0,
-      limitBytes ?? 0,
-      advisedBytes ?? 0,
+      ...lines.map(({ bytes }) => bytes),
       ...curve.map((bytes) => bytes ?? 0),
       ...amounts.filter(Number.isFinite),
     ),
@@ -52,6 +57,17 @@ export function BarChart({
   const y = (bytes: number) => Math.round(1000 * (1 - Math.min(1, bytes / topBytes))) / 10;
   return (
     <figure class="chart">
+      {/* The lines are named above the chart, where their labels cover no bar. */}
+      {lines.length > 0 && (
+        <ul class="legend">
+          {lines.map(({ style, text }) => (
+            <li key={style}>
+              <span class={`chart__line chart__line--${style}`} />
+              {text}
+            </li>
+          ))}
+        </ul>
+      )}
       <div class="chart__scale" aria-hidden="true">
         <span>{scaleText(topBytes)}</span>
         <span>{scaleText(topBytes / 2)}</span>
@@ -81,27 +97,9 @@ export function BarChart({
             />
           )}
         </svg>
-        {line !== undefined && (
-          <span
-            class={`chart__line${line.isFloor ? ' chart__line--floor' : ''}`}
-            style={{ top: `${y(line.bytes)}%` }}
-            aria-hidden="true"
-          >
-            <span>
-              {line.text} {scaleText(line.bytes)}
-            </span>
-          </span>
-        )}
-        {limitBytes !== undefined && (
-          <span class="chart__line chart__line--limit" style={{ top: `${y(limitBytes)}%` }}>
-            <span>limit {scaleText(limitBytes)}</span>
-          </span>
-        )}
-        {advisedBytes !== undefined && (
-          <span class="chart__line chart__line--advised" style={{ top: `${y(advisedBytes)}%` }}>
-            <span>advised {formatMebibytes(advisedBytes)}</span>
-          </span>
-        )}
+        {lines.map(({ style, bytes }) => (
+          <span key={style} class={`chart__line chart__line--${style}`} style={{ top: `${y(bytes)}%` }} />
+        ))}
         {killedSteps.map((step) => (
           <span
             key={step}

@@ -62,12 +62,18 @@ export function DangerLead({ danger, children }: LeadProps) {
 }
 
 /** Says how many pods the node evicted in the last hour. It renders nothing if there were none. */
-export function RecentEvictions({ danger: { ends, lastEndAt, cluster } }: { readonly danger: DangerRow }) {
+export function RecentEvictions({
+  danger: { ends, lastEndAt, cluster, node },
+}: {
+  readonly danger: DangerRow;
+}) {
   if (lastEndAt === null) return null;
   return (
     <p>
-      <a href={formatAddress(['evictions'], { cluster })}>{count(ends, 'pod')} evicted in the last hour</a>,{' '}
-      {ends > 1 && 'the last one '}at {lastEndAt.slice(11, 16)} UTC.
+      <a href={formatAddress(['evictions'], { cluster, search: node, since: '1d' })}>
+        {count(ends, 'pod')} evicted in the last hour
+      </a>
+      , {ends > 1 && 'the last one '}at {lastEndAt.slice(11, 16)} UTC.
     </p>
   );
 }

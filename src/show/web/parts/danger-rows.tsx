@@ -130,7 +130,7 @@ function titleOf({ kind, when, problem, ends }: DangerRow): string {
 function addressOf({ cluster, node, namespace, workload, when, hit: [first] }: DangerRow): string {
   if (workload === null) return formatAddress(node === null ? ['evictions'] : ['nodes', node], { cluster });
   return when === 'past' || first === undefined
-    ? formatAddress(['workloads'], { cluster, namespace, kind: workload.kind, search: workload.name })
+    ? formatAddress(['workloads', namespace ?? '', workload.name], { cluster, kind: workload.kind })
     : formatAddress(['pods', first.namespace, first.pod], { cluster });
 }
 

@@ -25,7 +25,7 @@ export function DiskHour({ node, scope }: { readonly node: NodeDetail; readonly 
       ) : (
         <BarChart
           layers={{ within_request: data.points.map(({ available }) => [0, available]) }}
-          line={threshold ? { bytes: threshold, text: 'evictions begin below', isFloor: true } : undefined}
+          line={threshold ? { bytes: threshold, text: 'evictions begin below' } : undefined}
           marks={data.points.map(({ at }) =>
             /:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined,
           )}

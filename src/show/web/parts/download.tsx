@@ -1,28 +1,38 @@
 import { useState } from 'preact/hooks';
 import { ProblemError, problemIn } from '../service.tsx';
 
+const timeoutMs = 60_000;
+
+function causeOf(error: unknown): string {
+  if (error instanceof ProblemError) return error.message;
+  return error instanceof Error && error.name === 'TimeoutError'
+    ? 'there was no answer within a minute. Check Prometheus, or run evictrank review.'
+    : 'the service does not respond';
+}
+
 /** A button for a download that takes a while or may be refused. A link would show neither the wait nor the reason. */
 export function Download({ label, path, file }: Readonly<Record<'label' | 'path' | 'file', string>>) {
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<string>();
   async function save(): Promise<void> {
+    if (isBusy) return;
     setBusy(true);
     setFailure(undefined);
     try {
-      const response = await fetch(path);
+      const response = await fetch(path, { signal: AbortSignal.timeout(timeoutMs) });
       if (!response.ok) throw await problemIn(response);
       const href = URL.createObjectURL(await response.blob());
       Object.assign(document.createElement('a'), { href, download: file }).click();
       setTimeout(() => URL.revokeObjectURL(href), 60_000);
     } catch (error) {
-      setFailure(error instanceof ProblemError ? error.message : 'the service does not respond');
+      setFailure(causeOf(error));
     } finally {
       setBusy(false);
     }
   }
   return (
     <>
-      <button type="button" class="button" disabled={isBusy} onClick={save}>
+      <button type="button" class="button" aria-disabled={isBusy} onClick={save}>
         {isBusy ? 'Preparing…' : label}
       </button>
       {failure !== undefined && (

@@ -1,25 +1,35 @@
+import type { JSX } from 'preact';
 import { count, periodText } from '../../../base/foundation/words.ts';
 import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { Notice } from './layout.tsx';
+import { Absent, Notice } from './layout.tsx';
 
 interface Wanted {
   readonly cluster: string | null | undefined;
   readonly namespace: string;
 }
 
-/** Newest first; none while they load, or if the source has no history. */
-function useEvictions({ cluster, namespace }: Wanted): readonly EvictionRow[] {
-  const { data } = useResource<EvictionList>(apiPath(['evictions'], { since: '7d', cluster, namespace }));
-  return data?.evictions ?? [];
+/** Newest first; none while they load. `failure` says why they could not be read. */
+function useEvictions({ cluster, namespace }: Wanted): {
+  readonly evictions: readonly EvictionRow[];
+  readonly failure: JSX.Element | null;
+} {
+  const { data, error } = useResource<EvictionList>(
+    apiPath(['evictions'], { since: '7d', cluster, namespace }),
+  );
+  return {
+    evictions: data?.evictions ?? [],
+    failure: error ? <Absent error={error} what="evictions" /> : null,
+  };
 }
 
 /** Leads from a pod that is gone to its eviction. */
 export function EvictedPod({ pod, ...wanted }: Wanted & { readonly pod: string }) {
-  const eviction = useEvictions(wanted).find((one) => one.pod === pod);
-  if (eviction === undefined) return null;
+  const { evictions, failure } = useEvictions(wanted);
+  const eviction = evictions.find((one) => one.pod === pod);
+  if (eviction === undefined) return failure;
   const { namespace, node, cluster, before } = eviction;
   return (
     <Notice>
@@ -33,8 +43,9 @@ export function EvictedPod({ pod, ...wanted }: Wanted & { readonly pod: string }
 /** Leads from a search that finds no pod to the evictions that it finds. */
 export function EvictedMatches({ search, ...wanted }: Wanted & { readonly search: string }) {
   const isSearched = searchMatcher(search);
-  const found = useEvictions(wanted).filter((one) => isSearched({ ...one, name: one.pod }));
-  if (found.length === 0) return null;
+  const { evictions, failure } = useEvictions(wanted);
+  const found = evictions.filter((one) => isSearched({ ...one, name: one.pod }));
+  if (found.length === 0) return failure;
   return (
     <Notice>
       The search matches{' '}

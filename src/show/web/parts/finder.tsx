@@ -17,7 +17,7 @@ interface Choice {
 function choiceOf({ type, cluster, namespace, name }: Match): Choice {
   const addresses = {
     node: formatAddress(['nodes', name], { cluster }),
-    workload: formatAddress(['pods'], { namespace, workload: name, cluster }),
+    workload: formatAddress(['workloads', namespace ?? '', name], { cluster }),
     pod: formatAddress(['pods', namespace ?? '', name], { cluster }),
   };
   const text = fullName({ cluster, name: namespace === null ? name : `${namespace}/${name}` });

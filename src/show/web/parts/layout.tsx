@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 import type { NodeState } from '../../../rank/ranking/signal-row.ts';
 import { useAddress, viewAddress } from '../address.ts';
-import { ProblemError, useResource } from '../service.tsx';
+import { ProblemError, useResource, useService } from '../service.tsx';
 import { Unknown } from './amount.tsx';
 
 /** The heading of a view. It gets the focus when the view changes, so that screen readers announce it. */
@@ -121,6 +121,7 @@ export function Notice({
 /** Shown while data is loading, or if loading failed. */
 export function Absent({ error, what }: { readonly error: Error | undefined; readonly what: string }) {
   const { scope } = useAddress();
+  const service = useService();
   if (error === undefined) {
     return (
       <p class="minor" role="status">
@@ -132,11 +133,14 @@ export function Absent({ error, what }: { readonly error: Error | undefined; rea
     return <Notice tone="failed">Loading {what} timed out. The page retries after the next refresh.</Notice>;
   }
   // If the service does not respond or has no data yet, the notice at the top says so.
-  if (!(error instanceof ProblemError) || error.problem.status === 503) return null;
+  if (service.lostSinceMs !== undefined || service.status?.data === null) return null;
+  if (!(error instanceof ProblemError)) {
+    return <Notice tone="failed">Loading {what} failed. The page retries after the next refresh.</Notice>;
+  }
   const { status, title, detail } = error.problem;
   if (status !== 400) {
     return (
-      <Notice tone="failed" title={title}>
+      <Notice tone="failed" title={status >= 500 ? `Loading ${what} failed` : title}>
         {detail}
         {status === 409 && (
           <>

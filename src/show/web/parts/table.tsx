@@ -7,7 +7,7 @@ export interface Column<Row> {
   /** The value sorts the column, and is shown unless there is a `cell`. */
   readonly value?: (row: Row) => number | string | null | undefined;
   readonly cell?: (row: Row) => ComponentChildren;
-  /** `name`: the subject of the row. `long`: has its own line on phones. */
+  /** `name`: the subject of the row. `long`: gets more room in a card. */
   readonly kind?: 'name' | 'number' | 'long';
   /** A table that renders only the rows in view needs widths, or its columns would change while scrolling. */
   readonly width?: string;
@@ -42,7 +42,18 @@ interface Sorting {
   readonly onSort?: (sort: string) => void;
 }
 
-/** On phones, each row is a card with the headings above the values. */
+/** The room that a column without a width in pixels needs. */
+const leastPx = { name: 200, long: 180, number: 70, other: 100 } as const;
+
+function leastWidthPx<Row>(columns: readonly Column<Row>[]): number {
+  return columns.reduce(
+    (sum, { kind, width }) =>
+      sum + (width?.endsWith('px') ? Number.parseInt(width, 10) : leastPx[kind ?? 'other']),
+    0,
+  );
+}
+
+/** If its columns don't fit, each row is a card with the headings above the values. */
 export function TableFrame<Row>({
   label,
   columns,
@@ -60,7 +71,6 @@ export function TableFrame<Row>({
       readonly first: number;
       readonly end: number;
       readonly rowPx: number;
-      readonly isWrapped: boolean;
       readonly body: RefObject<HTMLTableSectionElement | null>;
     };
   }) {
@@ -73,30 +83,32 @@ export function TableFrame<Row>({
       </tr>
     );
   return (
-    <table
-      class={`table${visible === undefined ? '' : ' table--long'}${visible?.isWrapped === false ? ' table--even' : ''}`}
-      aria-label={label}
-      aria-rowcount={count + 1}
-    >
-      <thead>
-        <tr>
-          {columns.map((column) => (
-            <HeadCell key={column.label} column={column} {...sorting} />
-          ))}
-        </tr>
-      </thead>
-      <tbody ref={body}>
-        {gap(first)}
-        {indexes.map((index) => (
-          <tr key={index} aria-rowindex={index + 2}>
+    <div class="table-room" style={{ '--least-width': `${leastWidthPx(columns)}px` }}>
+      <table
+        class={`table${visible === undefined ? '' : ' table--long'}`}
+        aria-label={label}
+        aria-rowcount={count + 1}
+      >
+        <thead>
+          <tr>
             {columns.map((column) => (
-              <BodyCell key={column.label} column={column} row={rowAt(index)} />
+              <HeadCell key={column.label} column={column} {...sorting} />
             ))}
           </tr>
-        ))}
-        {gap(count - end)}
-      </tbody>
-    </table>
+        </thead>
+        <tbody ref={body}>
+          {gap(first)}
+          {indexes.map((index) => (
+            <tr key={index} aria-rowindex={index + 2}>
+              {columns.map((column) => (
+                <BodyCell key={column.label} column={column} row={rowAt(index)} />
+              ))}
+            </tr>
+          ))}
+          {gap(count - end)}
+        </tbody>
+      </table>
+    </div>
   );
 }
 
@@ -105,7 +117,11 @@ function HeadCell<Row>({
   sort = '',
   onSort,
 }: Sorting & { readonly column: Column<Row> }) {
-  const place = { scope: 'col', class: kind, ...(width === undefined ? {} : { style: { width } }) } as const;
+  const place = {
+    scope: 'col',
+    class: kind,
+    ...(width === undefined ? {} : { style: { '--width': width } }),
+  } as const;
   if (onSort === undefined || (value ?? order) === undefined) return <th {...place}>{label}</th>;
   const name = order ?? label;
   const isSorted = sort.replace(/^-/, '') === name;

@@ -8,7 +8,7 @@ import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import type { EvictionRow } from '../../answers/incidents/past.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
-export function advisedChangeBytes({
+function advisedChangeBytes({
   killFixRequestBytes,
   requestBytes,
   replicas,

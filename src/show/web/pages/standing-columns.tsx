@@ -1,0 +1,30 @@
+/** The columns that every table of workloads has next to the ratio. */
+import type { WorkloadRatioRow } from '../../answers/workloads/workload-ratios.ts';
+import { Unknown } from '../parts/amount.tsx';
+import { GroupChip } from '../parts/names.tsx';
+import type { Column } from '../parts/table.tsx';
+
+type Standing = Pick<WorkloadRatioRow, 'replicas' | 'qosClass' | 'group' | 'rank'>;
+
+export const standingColumns: readonly Column<Standing>[] = [
+  {
+    label: 'QoS class',
+    width: '112px',
+    value: ({ qosClass }) => qosClass,
+    cell: ({ qosClass, replicas }) => qosClass ?? <Unknown text={replicas > 0 ? 'unknown' : 'no pod now'} />,
+  },
+  {
+    label: 'Group now',
+    width: '128px',
+    value: ({ group }) => group,
+    cell: ({ group, replicas }) => (replicas > 0 ? <GroupChip group={group} /> : 'no pod now'),
+  },
+  {
+    label: 'Earliest rank',
+    kind: 'number',
+    width: '72px',
+    isSmallestFirst: true,
+    value: ({ rank }) => rank,
+    cell: ({ rank }) => rank ?? <Unknown text="no rank" />,
+  },
+];

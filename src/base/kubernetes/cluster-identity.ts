@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { groupBy } from '../foundation/maps.ts';
+import { sortBy } from '../foundation/sort.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import type { ClusterObjects } from './cluster-objects.ts';
 import { pagesOf, queryOf } from './live-cluster.ts';
@@ -14,7 +16,7 @@ export interface KnownPod {
 /** The facts that distinguish a cluster's series from those of other clusters. Names alone repeat across clusters. */
 export interface ClusterIdentity {
   readonly nodes: ReadonlySet<string>;
-  /** A few running pods. */
+  /** A few running pods, of as many namespaces as possible. */
   readonly pods: readonly KnownPod[];
 }
 
@@ -43,9 +45,11 @@ export async function readClusterIdentity(api: KubernetesApi): Promise<ClusterId
       if (status.startTime !== undefined)
         pods.push({ ...metadata, startedAtMs: Date.parse(status.startTime) });
     }
-    if (pods.length >= maxPods) break;
+    // Pages are sorted by namespace, and one namespace can fill many of them.
+    const first = pods[0]?.namespace;
+    if (pods.length >= maxPods && pods.at(-maxPods / 2)?.namespace !== first) break;
   }
-  return { nodes, pods: oldest(pods) };
+  return { nodes, pods: sampleOf(pods) };
 }
 
 /** Like `readClusterIdentity`, for objects that have already been read. */
@@ -55,12 +59,18 @@ export function identityOfObjects({ nodes, pods }: ClusterObjects): ClusterIdent
       ? { namespace, name, uid, startedAtMs }
       : [],
   );
-  return { nodes: new Set(nodes.map(({ name }) => name)), pods: oldest(running) };
+  return { nodes: new Set(nodes.map(({ name }) => name)), pods: sampleOf(running) };
 }
 
-/** The oldest pods are the most likely to have been scraped. */
-function oldest(pods: readonly KnownPod[]): KnownPod[] {
-  return pods.toSorted((a, b) => a.startedAtMs - b.startedAtMs).slice(0, maxPods);
+/** Namespaces take turns, so that a store with only one of them lacks much of the sample. Old pods have surely been scraped. */
+function sampleOf(pods: readonly KnownPod[]): KnownPod[] {
+  const oldestFirst = sortBy(pods, ({ startedAtMs }) => startedAtMs);
+  const turns = [...groupBy(oldestFirst, ({ namespace }) => namespace).values()].flatMap((ofNamespace) =>
+    ofNamespace.slice(0, maxPods).map((pod, turn) => ({ pod, turn })),
+  );
+  return sortBy(turns, ({ turn }) => turn)
+    .slice(0, maxPods)
+    .map(({ pod }) => pod);
 }
 
 function parsePage<Page>(schema: z.ZodType<Page>, content: unknown, kind: string): Page {

@@ -1,6 +1,6 @@
 /**
- * Finds the cluster's Prometheus among its Services. It accepts a Service that has current series of this cluster's pods,
- * and no nodes of another cluster. If a label tells this cluster apart from others, evictrank adds it to every query.
+ * Finds the cluster's Prometheus among its Services. It accepts a Service that has current series of most pods of a
+ * sample, and no nodes of another cluster. If a label tells this cluster apart from others, evictrank adds it to every query.
  */
 
 import type { NamedService } from '../../base/config/service-choice.ts';
@@ -83,7 +83,7 @@ export interface Discovered {
   readonly notes: readonly string[];
 }
 
-interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitMs' | 'isOnlyCandidate'> {
+interface SearchSettings extends Omit<ProbeSettings, 'identity' | 'limitMs' | 'isOnlyCandidate' | 'isNamed'> {
   /** If this is undefined, `discover` reads the identity from the Kubernetes API. */
   readonly identity?: ClusterIdentity | undefined;
   /** True if Prometheus is read instead of the kubelets. A note then always names the chosen Service. */
@@ -119,6 +119,7 @@ export async function discover(
     identity,
     limitMs,
     isOnlyCandidate: candidates.length === 1,
+    isNamed: wanted !== 'auto',
   });
   const rejections = sentences(
     ...rejected.map(({ candidate, reason }) => `skipped ${addressText(candidate)}: ${reason}`),
@@ -129,7 +130,7 @@ export async function discover(
     if (listed.some(isOfOpenShift)) throw needsLogin(wanted === 'auto' ? rejections : []);
     throw noneUsable(rejected, rejections);
   }
-  const { candidate, matchers, strangers, historyRatio } = best;
+  const { candidate, matchers, strangers, shortfall, historyRatio } = best;
   const selection = matchers.length === 0 ? '' : `, only series with ${matchers.join(',')}`;
   const hint = candidates.length > 1 ? ' (choose another with --prometheus.service)' : '';
   const notes = sentences(
@@ -137,6 +138,7 @@ export async function discover(
     ...(historyRatio < 1 ? rejections : []),
     (candidates.length > 1 || matchers.length > 0 || settings.isFallback === true) &&
       `using ${candidate.product} at the Service ${addressText(candidate)}${selection}${hint}`,
+    shortfall !== undefined && `${addressText(candidate)} has only a part of this cluster: ${shortfall}`,
     strangers.length > 0 &&
       `Prometheus has nodes that this cluster does not have: ${enumerate(strangers)} (unless they were just deleted, exclude them with --prometheus.selector)`,
   );

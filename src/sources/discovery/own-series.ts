@@ -3,7 +3,7 @@
 import { targetLabel, usualClusterLabels } from '../../base/config/cluster-selector.ts';
 import { EvictrankError } from '../../base/foundation/errors.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
-import { enumerate } from '../../base/foundation/words.ts';
+import { count, enumerate } from '../../base/foundation/words.ts';
 import type { ClusterIdentity, KnownPod } from '../../base/kubernetes/cluster-identity.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import { countBy, labelMatcher, oneOf } from '../../base/prometheus/promql.ts';
@@ -23,6 +23,8 @@ export interface OwnSeries {
   readonly matchers: readonly string[];
   /** Nodes that the matchers select, but the cluster doesn't have. */
   readonly strangers: readonly string[];
+  /** Says which pods the store lacks, if it lacks many, as a team's Prometheus does. */
+  readonly shortfall?: string | undefined;
 }
 
 /** The series whose pod name matches a pod of this cluster. They are `foreign` if they belong to another pod with that name. */
@@ -40,6 +42,10 @@ const overlapMs = 600_000;
  * Nodes that were just deleted still have series. Above this share of unknown nodes, `mayBeDeleted` needs evidence of a deletion.
  */
 const maxStrangersRatio = 0.2;
+/** A pod that is younger than this may not have reached the store yet. */
+const scrapedAfterMs = 600_000;
+/** A store of the whole cluster may still leave out a namespace, or miss a pod that has just ended. */
+const maxLackingRatio = 0.25;
 
 /** @throws WrongStoreError, PrometheusError */
 export async function findOwnSeries(identity: ClusterIdentity, question: Question): Promise<OwnSeries> {
@@ -73,7 +79,7 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   const strangers = valuesOf(nodes, keys.node).filter((name) => !identity.nodes.has(name));
   const selected = { ...question, scope: narrow(scope, matchers) };
   if (foreign.length === 0 && (await mayBeDeleted(strangers, nodes, selected)))
-    return { matchers, strangers };
+    return { matchers, strangers, shortfall: shortfallOf(identity.pods, clusterSamples, question) };
   const others =
     foreign.length > 0
       ? `other pods named ${enumerate([...new Set(foreign.map((sample) => podName(sample, keys)))])}`
@@ -81,6 +87,19 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   throw new WrongStoreError(`it seems to mix several clusters, because it has ${others}`, {
     remedy: 'select this cluster with --prometheus.selector',
   });
+}
+
+function shortfallOf(
+  pods: readonly KnownPod[],
+  found: readonly Sample[],
+  { scope, timeMs }: Question,
+): string | undefined {
+  const names = new Set(found.map((sample) => podName(sample, scope.labels.ksm)));
+  const expected = pods.filter(({ startedAtMs }) => startedAtMs < timeMs - scrapedAfterMs);
+  const lacking = expected.filter(({ namespace, name }) => !names.has(`${namespace}/${name}`));
+  if (lacking.length <= maxLackingRatio * expected.length) return undefined;
+  const namespaces = [...new Set(lacking.map(({ namespace }) => namespace))];
+  return `it lacks ${lacking.length} of ${count(expected.length, 'sampled pod')}, in ${enumerate(namespaces, 3)}`;
 }
 
 /**

@@ -22,6 +22,8 @@ export interface ProbeSettings {
   readonly limitMs: number;
   /** True if there is no other candidate. The length of its history is then not queried, because there is nothing to compare. */
   readonly isOnlyCandidate?: boolean;
+  /** True if the user named the Service, which may then have only some namespaces. */
+  readonly isNamed?: boolean;
   readonly patience?: Patience | undefined;
 }
 
@@ -36,7 +38,7 @@ export interface Rejected {
   readonly reason: string;
   /** True if it may answer later, without a change of rights or settings. */
   readonly isDown: boolean;
-  /** True if it has answered no query in time, as behind a firewall. */
+  /** True if no query got through to it, as behind a firewall. */
   readonly isSilent: boolean;
 }
 
@@ -67,6 +69,10 @@ export function startProbe(candidate: Candidate, settings: ProbeSettings): Probe
     const scope = queryScope(config);
     try {
       const clusterSeries = await findOwnSeries(identity, { client, scope, timeMs: presentMs });
+      if (clusterSeries.shortfall !== undefined && !settings.isNamed)
+        throw new WrongStoreError(clusterSeries.shortfall, {
+          remedy: 'to use it anyway, name it with --prometheus.service',
+        });
       if (settings.isOnlyCandidate) return { candidate, ...clusterSeries, historyRatio: 0 };
       const history = { client, scope: narrow(scope, clusterSeries.matchers), timeMs: atMs };
       return { candidate, ...clusterSeries, historyRatio: await askHistoryRatio(history, config.windowMs) };
@@ -77,7 +83,7 @@ export function startProbe(candidate: Candidate, settings: ProbeSettings): Probe
           candidate,
           reason,
           isDown: !(error.kind in remedies),
-          isSilent: !hasAnswered && hasTimedOut(error),
+          isSilent: !hasAnswered && isOutOfReach(error),
         };
       }
       // Series that are missing without a known cause may only be late.
@@ -117,8 +123,12 @@ const remedies: Readonly<Partial<Record<FailureKind, string>>> = {
   tls: 'put https: before its name in --prometheus.service',
 };
 
-/** If the API server gives up first, it answers with the error of its own connection. */
-function hasTimedOut({ kind, message }: PrometheusError): boolean {
+/**
+ * If the API server's own connection is dropped, refused or reset, it answers 503 with that error. A port-forward takes another
+ * way, through the kubelet. It can't help if the Service has no pod that is ready.
+ */
+function isOutOfReach({ kind, message }: PrometheusError): boolean {
+  if (kind === 'unavailable') return !message.includes('no endpoints available');
   return kind === 'canceled' || kind === 'timeout' || message.includes('i/o timeout');
 }
 

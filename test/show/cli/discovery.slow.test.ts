@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { requireTool } from '../../../demo/tools.ts';
 import { loadConfig } from '../../../src/base/config/options.ts';
 import { type NamedService, parseServiceChoice } from '../../../src/base/config/service-choice.ts';
+import { readClusterIdentity } from '../../../src/base/kubernetes/cluster-identity.ts';
 import { addressText, proxyPath } from '../../../src/base/kubernetes/services.ts';
 import { createPrometheusClient } from '../../../src/base/prometheus/http-client.ts';
 import { queryScope } from '../../../src/rank/inputs/queries/scope.ts';
@@ -178,6 +179,24 @@ it.each(contents)('selects this cluster, or refuses, in a store with %s', async 
   else expect(await own).toEqual({ matchers: expected, strangers: name.includes('deleted') ? ['gone'] : [] });
 });
 
+/** A pod of the API that no store has. */
+const unscraped = (namespace: string, name: string, ageMs = 48 * hourMs) => ({
+  metadata: { namespace, name, uid: name },
+  spec: { nodeName: 'n1', containers: [] },
+  status: { phase: 'Running', startTime: new Date(nowMs - ageMs).toISOString() },
+});
+
+it('samples other namespaces too if the first has the oldest pods, and fills the first page', async () => {
+  const pods = (namespace: string, ageMs: number) =>
+    Array.from({ length: 30 }, (_, i) => unscraped(namespace, `p${i}`, ageMs));
+  const identity = await readClusterIdentity(async (path) => {
+    if (path.includes('nodes')) return { items: [] };
+    if (path.includes('continue=')) return { items: pods('shop', hourMs) };
+    return { items: pods('bank', 2 * hourMs), metadata: { continue: 'next' } };
+  });
+  expect(identity.pods.filter(({ namespace }) => namespace === 'shop')).toHaveLength(10);
+});
+
 /** An API server that proxies every Service to the Prometheus. `blind` requests get no series, `silent` ones no answer. */
 async function startCluster(
   services: readonly object[],
@@ -289,6 +308,25 @@ describe('with nothing but a kubeconfig', () => {
     expect(status).toBe(0);
     expect(JSON.stringify(requests)).not.toContain('secret');
     expect(requests.find(({ path }) => path?.includes('mimir'))?.headers['x-scope-orgid']).toBe('anonymous');
+  });
+
+  it("skips a team's Prometheus, unless it is named", async () => {
+    const ended = [unscraped('bank', 'ledger-0'), unscraped('bank', 'ledger-1')];
+    const { run } = await startCluster([stores.stack], { ended });
+    expect(await run('review')).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('stack-prometheus:9090: it lacks 2 of 3 sampled pods, in bank'),
+    });
+    expect(await run('nodes', '--prometheus.service=monitoring/stack-prometheus:9090')).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('has only a part of this cluster'),
+    });
+  });
+
+  it('uses a Prometheus that lacks only pods that have just started', async () => {
+    const ended = [unscraped('bank', 'ledger-0', 20_000), unscraped('bank', 'ledger-1', 20_000)];
+    const { run } = await startCluster([stores.stack], { ended });
+    expect((await run('nodes', '--prometheus.service=auto')).status).toBe(0);
   });
 
   it('shows why the kubelets are denied, and uses the Prometheus', async () => {

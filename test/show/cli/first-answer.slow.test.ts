@@ -258,6 +258,21 @@ describe('behind a firewall', () => {
   });
 
   it.each([
+    ['error trying to reach service: dial tcp 10.0.0.7:9090: connect: connection refused', true],
+    ['upstream connect error or disconnect/reset before headers', true],
+    ['no endpoints available for service "stack-prometheus"', false],
+  ])('if the proxy answers 503 "%s", a port-forward is printed: %s', async (message, helps) => {
+    vi.useRealTimers();
+    const refuse = (response: ServerResponse) => {
+      response.writeHead(503, { 'content-type': 'application/json' });
+      return Boolean(response.end(JSON.stringify({ kind: 'Status', message, code: 503 })));
+    };
+    const { stderr } = await (await startCluster({ onQuery: refuse })).run('review');
+    expect(stderr).toContain('503');
+    expect(stderr.includes('kubectl port-forward -n monitoring service/stack-prometheus')).toBe(helps);
+  });
+
+  it.each([
     ['its variables', []],
     ['the option that overrides an option of kubectl', ['--as=tester']],
     ['the option that replaces a named Service', ['--prometheus.service=auto']],

@@ -176,7 +176,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: (labels = allowListOf()) => `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${constraintMetrics.join('|')}"
+  kubestate = "kube_pod_status_qos_class|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_statefulset_replicas|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${constraintMetrics.join('|')}"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
   cadvisor = "${cadvisorMetrics.join('|')}"
 # For pools and teams, also add this option to az aks update --enable-azure-monitor-metrics:
@@ -189,11 +189,11 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     sign: 'instance=~".+:(metrics/)?cadvisor"',
     leavesOut: /^kube_(pod_info|node_info|job_owner)$/,
     place:
-      'The kube state metrics of GKE do not show the nodes of pods. Deploy kube-state-metrics (https://cloud.google.com/stackdriver/docs/managed-prometheus/exporters/kube_state_metrics) and add to its ClusterPodMonitoring',
+      'The kube state metrics of GKE do not show the nodes of pods. Deploy kube-state-metrics (https://cloud.google.com/stackdriver/docs/managed-prometheus/exporters/kube_state_metrics) and replace the metricRelabeling of its ClusterPodMonitoring with this one, which keeps the same series and more',
     settings: (labels = allowListOf()) => `metricRelabeling:
   - action: keep
     sourceLabels: [__name__]
-    regex: kube_(limitrange|resourcequota|namespace_labels|(pod|node|replicaset|job|cronjob|horizontalpodautoscaler|persistentvolume|persistentvolumeclaim|storageclass|poddisruptionbudget)_.+)
+    regex: kube_(daemonset|deployment|replicaset|pod|namespace|node|statefulset|persistentvolume|horizontalpodautoscaler|job|cronjob|limitrange|resourcequota|persistentvolumeclaim|storageclass|poddisruptionbudget|customresource_verticalpodautoscaler)(_.+)?
 # For pools and teams, also add this argument to the container of kube-state-metrics:
 # ${allowListFlag(labels)}
 `,

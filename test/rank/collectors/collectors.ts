@@ -136,7 +136,7 @@ export const byDefault = {
       },
       rules: [
         keep(
-          'kube_(node|replicaset|job|cronjob).*',
+          'kube_(node|replicaset|statefulset|job|cronjob).*',
           'kube_pod_(info|owner|start_time|init_.*)',
           'kube_pod_container_(info|resource_limits|resource_requests)',
           'kube_pod_container_status_(last_terminated_reason|restarts_total|waiting_reason)',
@@ -201,7 +201,11 @@ export const byDefault = {
     {
       page: 'kube-state-metrics',
       labels: { job: 'kube-state-metrics', instance: 'kube-state-metrics-0:metrics', cluster: 'gke' },
-      rules: [keep('kube_(replicaset|pod|namespace|node)(_.+)?')],
+      rules: [
+        keep(
+          'kube_(daemonset|deployment|replicaset|pod|namespace|node|statefulset|persistentvolume|horizontalpodautoscaler|job_created)(_.+)?',
+        ),
+      ],
     },
   ],
   // The default scraper configuration in the user guide of Amazon Managed Service for Prometheus; its job pod_exporter finds a

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { allInputs } from '../../../src/rank/inputs/catalogue/catalogue.ts';
 import { stagedInputs } from '../../../src/rank/inputs/catalogue/detail-inputs.ts';
-import { type Page, type ScrapeJob, withSettings } from './collectors.ts';
+import { byDefault, type Page, type ScrapeJob, withSettings } from './collectors.ts';
 
 /** The first source of each input. The others stand in for it. */
 const wanted = [
@@ -9,8 +9,6 @@ const wanted = [
   ...Object.values(stagedInputs).map(({ metric }) => metric),
 ].flatMap((text) => text.match(/\b(kube|container)_[a-z_]+/g) ?? []);
 
-/** Both collectors keep these by default. The jobs of these tests list only what their pages have. */
-const keptByDefault = /^kube_statefulset_replicas$/;
 /** kube-scheduler's, and one that only adds a column to the page of a pod. */
 const notNeeded = /^kube_pod_(resource_request|restart_policy)$/;
 
@@ -32,7 +30,7 @@ function isStored(metric: string, jobs: readonly ScrapeJob[]): boolean {
 
 describe.each(['grafana-with-settings', 'azure-with-settings'] as const)('%s', (id) => {
   it('stores every series that an input reads', () => {
-    const needed = [...new Set(wanted)].filter((name) => !keptByDefault.test(name) && !notNeeded.test(name));
+    const needed = [...new Set(wanted)].filter((name) => !notNeeded.test(name));
     expect(needed).toContain('container_memory_max_usage_bytes');
     expect(needed.filter((metric) => !isStored(metric, withSettings[id]))).toEqual([]);
   });
@@ -45,3 +43,12 @@ it.each(['grafana-with-settings', 'azure-with-settings', 'google-with-settings']
     expect(metrics.filter((metric) => !isStored(metric, withSettings[id]))).toEqual([]);
   },
 );
+
+it("Google's rule stores what the rule in Google's manifest does, and all that an input reads of kube-state-metrics", () => {
+  const kinds = ['daemonset', 'deployment', 'statefulset', 'namespace', 'persistentvolume', 'job'];
+  const theirs = kinds.map((kind) => `kube_${kind}_created`);
+  const manifest = byDefault['google-managed-with-kube-state-metrics'];
+  expect(theirs.filter((metric) => !isStored(metric, manifest))).toEqual([]);
+  const needed = [...theirs, ...wanted.filter((name) => name.startsWith('kube_'))];
+  expect(needed.filter((metric) => !isStored(metric, withSettings['google-with-settings']))).toEqual([]);
+});

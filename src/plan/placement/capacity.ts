@@ -30,6 +30,7 @@ import { countSpares, type Spares, uncounted } from './pool-spares.ts';
 import { allocatableOf, firstToFill, requestsOf, total } from './pool-sums.ts';
 import { fullNodes, hasHeldRaises, unscheduledPods } from './shortage.ts';
 import { areRestrictionsRead } from './spare-nodes.ts';
+import { hasUnknownPods } from './unknown-pods.ts';
 
 export interface NodeEvictions {
   readonly cluster: string | undefined;
@@ -86,7 +87,9 @@ function* clusterCapacity(
     const nodes = row.pools.flatMap((pool) => pool.nodes);
     const now = sumMoments(row.pools.map((pool) => [pool.now]))[0] as Moment;
     const sinceMs = past[0]?.atMs ?? now.atMs;
-    const counts = row.spares ?? uncounted('unknown');
+    const isPartial = nodes.some(hasUnknownPods);
+    const counts = ifProven(row.spares, isPartial) ?? uncounted('unknown');
+    const plannedCounts = ifProven(row.plannedSpares, isPartial);
     const figures = {
       ...amountsOf(nodes, now),
       plannedBytes: planned && requestsOf(nodes.map((node) => planned.get(node) ?? node)),
@@ -96,10 +99,10 @@ function* clusterCapacity(
       week: week && past.length > 0 ? hourlyWeek(row.measured ?? past, ofCluster, week) : undefined,
       sinceMs: week && sinceMs > week.startMs + hourMs ? sinceMs : undefined,
       spareNodes: counts.always.count,
-      plannedSpareNodes: row.plannedSpares?.always.count,
+      plannedSpareNodes: plannedCounts?.always.count,
       spareLimit: counts.always.limit,
       spareNodesNow: counts.now.count,
-      plannedSpareNodesNow: row.plannedSpares?.now.count,
+      plannedSpareNodesNow: plannedCounts?.now.count,
       evictions: row.evictions && total(row.evictions, ({ count }) => count),
       fillsFirst: firstToFill(nodes, now),
       isAutoscaled: row.pools.every(({ isAutoscaled }) => isAutoscaled),
@@ -107,12 +110,13 @@ function* clusterCapacity(
     // There is no verdict if taints and cordons were not read, because the pool could be reserved or full.
     const verdict =
       row.spares &&
-      (row.pools.every(({ isReserved }) => isReserved) ? 'reserved' : verdictOn(figures, counts));
+      (row.pools.every(({ isReserved }) => isReserved) ? 'reserved' : verdictOn(figures, counts, isPartial));
     const over = verdict === 'under_requested' ? figures.mostOverRequests : undefined;
     const capacity = { ...figures, mostOverRequests: over, verdict };
     return week?.lacksChanges ? withoutPastRequests(capacity, counts) : capacity;
   }
 
+  const mayShrink = ({ nodes }: Pool): boolean => !week?.lacksRaises && !nodes.some(hasUnknownPods);
   const rows = yield* mapInSteps(
     pools,
     1,
@@ -126,8 +130,8 @@ function* clusterCapacity(
       ),
       failureRemedy: week?.lacksChanges ? undefined : remedies?.get(pool),
       hasHeldRaises: hasHeldRaises(pool, plan),
-      idleMinimum: idleMinimumOf(pool),
-      isOversized: !waiting?.length && isOversized(pool),
+      idleMinimum: mayShrink(pool) ? idleMinimumOf(pool) : undefined,
+      isOversized: mayShrink(pool) && !waiting?.length && isOversized(pool),
       ...largestChanges(pool.nodes, plan),
       ...measure({
         pools: [pool],
@@ -157,11 +161,20 @@ function* clusterCapacity(
       ({ spareNodes }) => spareNodes !== undefined && spareNodes === spares?.always.count,
     )?.pool,
     fullNodes: fullNodes(all),
+    nodesWithUnknownPods: all.filter(hasUnknownPods).length || undefined,
     waitingPods: waiting,
     pools: sortBy(rows, ({ allocatableBytes = 0, verdict }) =>
       verdict === 'reserved' ? 1 : -allocatableBytes,
     ),
   };
+}
+
+/** If the known pods leave no spare node, all pods leave none. Any other count needs all pods. */
+function ifProven(spares: Spares | undefined, isPartial: boolean): Spares | undefined {
+  if (spares === undefined || !isPartial) return spares;
+  const { now: unknown } = uncounted('unknown');
+  const { now, always } = spares;
+  return { ...spares, now: now.count ? unknown : now, always: always.count ? unknown : always };
 }
 
 /** Removes the figures that depend on the requests of the past. A pool without a spare node now has none in the window either. */
@@ -245,9 +258,14 @@ function isOversized({ nodes: [only, ...others], withRaises, now }: Pool): boole
 /** Recommended requests have a margin, and pods don't peak together, so a well-sized pool uses less than it requests. */
 const minUsedShare = 0.6;
 
-function verdictOn(figures: Omit<Capacity, 'verdict'>, { isFull }: Spares): PoolVerdict | undefined {
+function verdictOn(
+  figures: Omit<Capacity, 'verdict'>,
+  { isFull }: Spares,
+  isPartial: boolean,
+): PoolVerdict | undefined {
   const { unknownRequests, peakRatio, peakAccuracy, peakRequestedRatio: requested } = figures;
   const full = isFull ? 'full' : undefined;
+  if (isPartial) return full;
   if (figures.mostOverRequests !== undefined) return unknownRequests > 0 ? full : 'under_requested';
   if (peakRatio === undefined || requested === undefined || peakAccuracy === 'at_least') return full;
   if (peakRatio < Math.min(minUsedShare * requested, requested - toleratedRatio)) return 'over_requested';

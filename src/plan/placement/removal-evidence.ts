@@ -2,6 +2,7 @@
 
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
+import { hasInputDoubt } from '../../rank/cluster/problems/order-doubts.ts';
 import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
@@ -9,6 +10,7 @@ import type { Pool } from './cluster-pools.ts';
 import type { PoolSnapshot } from './pool-model.ts';
 import { isUnbroken, type Moment, requestedOf, toleratedRatio } from './pool-moments.ts';
 import { areRestrictionsRead } from './spare-nodes.ts';
+import { hasUnknownPods } from './unknown-pods.ts';
 
 /** A longer gap could hide the busiest hours. */
 const longGapMs = 3 * hourMs;
@@ -23,6 +25,8 @@ export function missingEvidence(
   const hasCpu = past.some(({ requests }) => requests?.cpu);
   const isKnown = nodes.every(
     (ranked) =>
+      !hasInputDoubt(ranked.node) &&
+      !hasUnknownPods(ranked) &&
       (ranked.node.notReady !== undefined ||
         (ranked.node.hasUsageData && ranked.node.allocatableBytes !== undefined)) &&
       (!hasCpu || ranked.scheduling?.allocatable?.cpu !== undefined),

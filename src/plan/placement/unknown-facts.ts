@@ -5,6 +5,7 @@ import type { NodeScheduling, PodScheduling, SchedulingFacts } from '../../rank/
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { selectsNodes } from './node-filters.ts';
 import { canHost } from './place-pods.ts';
+import { hasUnknownPods } from './unknown-pods.ts';
 import { isReachUnknown } from './volumes.ts';
 
 export interface PlacementLimits {
@@ -30,6 +31,7 @@ export function placementLimits(
     ...[...requested]
       .filter((resource) => hosts.some((host) => !host.listsAllResources && !host.allocatable?.has(resource)))
       .map((resource) => `allocatable ${resource}`),
+    nodes.some(hasUnknownPods) && 'the pods that Prometheus lacks',
     lacks('isCordoned') && 'cordons',
     lacks('taints') && 'taints',
     lacks('labels') &&

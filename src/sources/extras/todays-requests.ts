@@ -9,6 +9,7 @@ import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { AddedRequests, PoolWeek } from '../../rank/ledger/pool-week.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { type KnownPods, readEarlierPods } from '../nodes/earlier-pods.ts';
+import { findLostRaises } from '../nodes/lost-raises.ts';
 import { commonBytes, sumByPool } from '../nodes/restated-sums.ts';
 import { poolWeek } from './pool-facts.ts';
 import type { SnapshotExtra } from './snapshot-extra.ts';
@@ -17,6 +18,8 @@ interface Restatement {
   readonly addedBytes: AddedRequests;
   /** The request that was counted for each `ChangedRequest`, by its key. */
   readonly countedBytes: ReadonlyMap<string, number>;
+  /** The keys of the raises that are not counted, because Prometheus has lost their earlier pods. */
+  readonly lost: ReadonlySet<string>;
   readonly endMs: number;
 }
 
@@ -29,8 +32,8 @@ export const todaysRequests: SnapshotExtra<Restatement, object, KnownPods> = {
   interval: every(15, 'Pods whose request has changed', 'a request changes'),
   createMemory: () => new Map(),
   isReady: ({ snapshot }) => snapshot.poolWeek !== undefined,
-  isTriggered({ snapshot }, { countedBytes, endMs }) {
-    const changes = changesIn(snapshot);
+  isTriggered({ snapshot }, { countedBytes, lost, endMs }) {
+    const changes = changesIn(snapshot).filter(({ key }) => !lost.has(key));
     return (
       endMs !== snapshot.poolWeek?.endMs ||
       changes.length !== countedBytes.size ||
@@ -38,12 +41,17 @@ export const todaysRequests: SnapshotExtra<Restatement, object, KnownPods> = {
     );
   },
   async run(question, { snapshot }, { memory: known }) {
-    const changes = changesIn(snapshot);
+    const all = changesIn(snapshot);
     const week = snapshot.poolWeek as PoolWeek;
+    // Without its earlier pods, a cut only leaves the past as it was measured.
+    const unread = all.filter(({ key, isRaise }) => isRaise && !known.has(key));
+    const lost = await findLostRaises(question, unread, week);
+    const changes = all.filter(({ key }) => !lost.has(key));
     await readEarlierPods(question, changes, week.sampling, known);
     return {
       addedBytes: await finishInBackground(sumByPool(changes, known, week)),
       countedBytes: new Map(changes.map((change) => [change.key, commonBytes(change)])),
+      lost,
       endMs: week.endMs,
     };
   },
@@ -60,7 +68,7 @@ function changesIn({ workloads, scaledToZero = [] }: Snapshot): readonly Changed
   return [...changes.values()];
 }
 
-/** The restatement may be missing, or older than a raise. */
+/** The restatement may be missing, older than a raise, or without one whose hours are lost. */
 function withRestatement(snapshot: Snapshot, restatement?: Restatement): Snapshot {
   if (snapshot.poolWeek === undefined) return snapshot;
   const changes = changesIn(snapshot);

@@ -59,5 +59,5 @@ export function loopAt(url: string, flags = {}, fullHeap?: FullHeap) {
     });
     return { snapshot, gauges: parseGauges(Buffer.concat([...renderSnapshot(snapshot)]).toString()) };
   }
-  return { wire, at };
+  return { wire, at, save: () => loop.ledger.save() };
 }

@@ -296,6 +296,8 @@ export interface ClusterCapacity extends Capacity {
   /** The error of the query that left the busiest time unknown. */
   readonly historyFailure?: string | undefined;
   readonly fullNodes?: readonly FullNode[];
+  /** How many nodes seem to run pods that are not listed, if any does. */
+  readonly nodesWithUnknownPods?: number | undefined;
   /** The pods that have waited ten minutes for a node. Undefined = unknown. */
   readonly waitingPods?: readonly UnscheduledPod[] | undefined;
   /** The largest pool comes first. */

@@ -94,7 +94,7 @@ function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): 
 }
 
 function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], signs: string): string {
-  const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure } = cluster;
+  const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure, nodesWithUnknownPods } = cluster;
   const figures = figuresText(cluster);
   const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
   if (signs)
@@ -104,6 +104,8 @@ function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], s
   if (figures === undefined)
     return 'Whether there is enough memory is unknown, because the history of the nodes is missing.';
   if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
+  if (nodesWithUnknownPods)
+    return `Whether there is enough memory is unknown, because Prometheus seems to lack pods of ${count(nodesWithUnknownPods, 'node')}. As far as is known, ${figures}`;
   const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
   const scope = waitingPods?.some(({ lacks }) => lacks === 'unknown') ? ' for the pods that run' : '';
   return `Enough memory${scope}${isPartial ? ' as far as is known' : ''}: ${figures}`;

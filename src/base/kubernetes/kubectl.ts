@@ -18,7 +18,8 @@ const uses: Readonly<Record<string, string>> = {
   'list events': 'without it, evictions of deleted pods are missing',
   'list limitranges': 'without it, their defaults and bounds are not checked',
   'list resourcequotas': 'without it, quotas are not checked',
-  'list horizontalpodautoscalers': 'without it, their minimum is not checked',
+  'list horizontalpodautoscalers':
+    'without it, their minimum is not checked, and their metrics may be unknown',
   'list priorityclasses': 'without it, only the priority classes of existing pods are known',
 };
 

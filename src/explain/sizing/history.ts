@@ -4,6 +4,7 @@
 
 import type { KillProof } from '../../base/kubelet/kill-cause.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import type { KilledContainer, LimitPeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
@@ -27,7 +28,7 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   /** The changes of the workload's request in the window, if any. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales the workload by memory. */
-  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
   /** The worst leak among the workload's pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }

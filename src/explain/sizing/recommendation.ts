@@ -40,6 +40,8 @@ export const abstentions = {
   short_history: 'less than six hours of data',
   memory_autoscaler:
     'scaled on memory by a HorizontalPodAutoscaler: another request changes the number of pods',
+  unknown_autoscaler:
+    'a HorizontalPodAutoscaler may scale it on memory; evictrank check names the series that would show it',
   leak: 'it keeps growing, so what it needs is unknown',
   impossible_peak:
     'its peak is above its limit of that time or the memory of any node, so its series are wrong',
@@ -217,6 +219,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['leak', facts.isLeaking === true && limitBytes === undefined],
     ['pod_limit', facts.killedByHand === 'pod_limit'],
     ['memory_autoscaler', facts.hasMemoryAutoscaler === true],
+    ['unknown_autoscaler', facts.hasMemoryAutoscaler === 'maybe'],
   ];
   return reasons.find(([, holds]) => holds)?.[0];
 }

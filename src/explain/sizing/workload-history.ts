@@ -9,6 +9,7 @@ import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import { lastingKinds } from '../../rank/cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
+import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { changedRequests } from '../../rank/ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
@@ -51,7 +52,7 @@ interface Circumstances {
   readonly leaks: ReadonlyMap<string, LeakTrend>;
   /** Returns whether a workload still exists. It is undefined if that was not read. */
   readonly stillExists?: ExistenceLookup | undefined;
-  hasMemoryAutoscaler(workload: WorkloadKey): boolean | undefined;
+  hasMemoryAutoscaler(workload: WorkloadKey): MemoryScaling | undefined;
 }
 
 interface IndexedLedger extends Circumstances {

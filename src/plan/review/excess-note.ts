@@ -63,6 +63,8 @@ function raiseNote({ status, note, killFix, rolloutNotes = [] }: PlanEntry): str
 function causeNote(summary: WorkloadSummary): string | undefined {
   const { requestBytes, hasMemoryAutoscaler, excess, hourly } = summary;
   if (requestBytes === 0) return 'It requests no memory at all.';
+  if (hasMemoryAutoscaler === 'maybe')
+    return 'An autoscaler may scale it by memory. If it does, a higher request may only give it fewer pods.';
   if (hasMemoryAutoscaler)
     return 'An autoscaler scales it by memory, so a higher request may only give it fewer pods. Check that the target of the autoscaler is below the request.';
   // If it was over its request for less than half of the window, that share may not be why the alert fired, so the note says why.

@@ -107,7 +107,7 @@ export function sizeWorkload(
   settings: SizingSettings,
 ): SizedWorkload {
   const { workload, requestBytes, rarePeak } = summary;
-  const hasMemoryAutoscaler = summary.hasMemoryAutoscaler && !settings.includesMemoryAutoscaled;
+  const hasMemoryAutoscaler = !settings.includesMemoryAutoscaled && summary.hasMemoryAutoscaler;
   const isHistoryRead = summary.abstention !== 'history_unread';
   const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
   const observedHours = summary.hourly?.observedHours ?? 0;

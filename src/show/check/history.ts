@@ -27,7 +27,7 @@ const reviewMetrics = [
     subject: 'autoscalers',
     metric: `kube_horizontalpodautoscaler_${name}`,
     expectedWith: 'kube_horizontalpodautoscaler_spec_max_replicas',
-    cost: 'Recommendations do not warn about workloads that scale on memory.',
+    cost: 'Workloads with an autoscaler get no patch, because it may scale on memory. With --kubernetes.pod-specs, commands ask the Kubernetes API instead.',
   })),
 ];
 

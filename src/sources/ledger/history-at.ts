@@ -7,7 +7,6 @@ import type { History } from '../../explain/sizing/history.ts';
 import { readLedger } from '../../explain/sizing/workload-history.ts';
 import { type InputProblem, problem } from '../../rank/cluster/problems/problem.ts';
 import { isLagging, type StoreLag } from '../../rank/cluster/problems/store-lag.ts';
-import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { type ExtraInfo, type ExtraState, noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
 import type { TaskName } from '../../rank/inputs/refresh/schedule.ts';
 import { gapHours, hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
@@ -93,7 +92,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
     isBehind(kills, 0) ||
     ledger.partialHours.size > 0 ||
     hours.some((hour) => backlog.doubted.has(hour)) ||
-    !facts.autoscaled ||
+    !facts.scalingOf ||
     !facts.leaks;
   const { coverageRatio, gapRatio } = coverageBy([usage], ledger, due);
   const share = extras.caughtUpAtMs === undefined ? shareOfHours : 1;
@@ -107,7 +106,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
       hasUsageOfNow: usage.untilMs === timeMs,
       stillExists: facts.stillExists,
       leaks: facts.leaks ?? new Map(),
-      hasMemoryAutoscaler: (workload) => facts.autoscaled?.has(workloadKeyText(workload)),
+      hasMemoryAutoscaler: (workload) => facts.scalingOf?.(workload),
     }),
     killsSince: (afterMs) => describeKills(ledger, afterMs),
     coverageRatio: coverageRatio * share,

@@ -1,7 +1,8 @@
 /** Reads what sizing needs in addition to the hours of the window. */
 
-import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
+import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import { existenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
+import { isFullyKnown, scalingLookup } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import { askAreKillsExported, askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { forget } from '../../rank/ledger/forget.ts';
@@ -23,12 +24,10 @@ export async function readSettings(reading: LedgerReading, timeMs: number): Prom
     askAreKillsExported({ ...reading, timeMs }, windowMs),
   ]);
   facts.areKillsExported = areKillsExported;
-  facts.autoscaled = new Set(
-    targets.map((sample) => {
-      const { [keys.namespace]: namespace, scaletargetref_kind, scaletargetref_name } = sample.labels;
-      return joinKey(clusterOf(sample, keys), namespace, scaletargetref_kind, scaletargetref_name);
-    }),
-  );
+  // The API is that of one cluster.
+  const isOneCluster = new Set(targets.map((sample) => clusterOf(sample, keys))).size === 1;
+  const listed = isOneCluster && !targets.every(isFullyKnown) ? await reading.listAutoscalers?.() : undefined;
+  facts.scalingOf = scalingLookup(targets, keys, listed);
 }
 
 export async function readRevisions(

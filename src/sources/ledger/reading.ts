@@ -1,11 +1,13 @@
 /** What the steps of the ledger's reader share. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
+import type { ListedAutoscaler } from '../../base/kubernetes/autoscalers.ts';
 import type { LeakTrend } from '../../explain/sizing/leaks.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PastNodesLookup } from '../../rank/cluster/pools/node-supply.ts';
 import type { StoreLag } from '../../rank/cluster/problems/store-lag.ts';
 import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
+import type { ScalingLookup } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { podUsageSources, type UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { hoursIn } from '../../rank/ledger/hour-states.ts';
@@ -39,8 +41,7 @@ export interface ReadTarget extends LedgerRefresh {
 
 /** Facts that are read along with the ledger, but not saved with it. Undefined = not read yet. */
 interface SideFacts {
-  /** The workloads that are autoscaled on memory, by `workloadKeyText`. */
-  autoscaled?: ReadonlySet<string>;
+  scalingOf?: ScalingLookup;
   stillExists?: ExistenceLookup;
   areKillsExported?: boolean;
   /** The leaking pods, by `podKey`. */
@@ -121,6 +122,8 @@ export interface LedgerReading extends Backend, LedgerAccess {
   readonly isLongLived: boolean;
   /** How often the open hours of all pods are read. */
   readonly usageIntervalMs: number;
+  /** It is set if a command may ask the Kubernetes API. The list is empty if the API refuses. */
+  readonly listAutoscalers?: (() => Promise<readonly ListedAutoscaler[]>) | undefined;
   readonly facts: SideFacts;
   readonly backlog: Backlog;
   readonly extras: ExtrasProgress;

@@ -36,6 +36,7 @@ type Abstention =
   | 'no_data'
   | 'short_history'
   | 'memory_autoscaler'
+  | 'unknown_autoscaler'
   | 'impossible_peak'
   | 'too_large_for_nodes'
   | 'pod_limit'
@@ -364,7 +365,7 @@ export interface StoredWorkload {
   readonly isPeakAboveLimit?: boolean | undefined;
   readonly missingEvidence?: MissingEvidence | undefined;
   readonly killProof?: StoredKillProof | undefined;
-  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly hasMemoryAutoscaler?: boolean | 'maybe' | undefined;
   readonly initNeedBytes?: number | undefined;
   readonly leak: { readonly growthBytesPerHour: number; readonly resets: number } | undefined;
   readonly peakBytes: Amount;

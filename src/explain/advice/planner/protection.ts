@@ -272,7 +272,7 @@ function differencesFromReview(changes: readonly PlannedChange[]): readonly stri
     capped.length > 0 &&
       `The new request of ${enumerate(capped)} stops at the memory limit, without the full margin.`,
     scaled.length > 0 &&
-      `Adjust the HorizontalPodAutoscaler of ${enumerate(scaled)}: it scales on memory, so a higher request can mean fewer pods.`,
+      `Check the HorizontalPodAutoscaler of ${enumerate(scaled)}: if it scales on memory, a higher request can mean fewer pods.`,
     lower.length > 0 &&
       `The review recommends less, which is below the peak or the current request of some pod: ${enumerate(lower)}.`,
   );

@@ -1,5 +1,7 @@
 /** What a snapshot says about the size of a workload. `sizing/` computes it, and `ranking/` only carries it. */
+
 import type { KillProof } from '../../../base/kubelet/kill-cause.ts';
+import type { MemoryScaling } from './memory-autoscalers.ts';
 
 /** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
 export type Margin = number | 'auto';
@@ -176,7 +178,7 @@ export interface SizingFacts extends GateFacts {
   /** True if the audit of the inputs found a contradiction about one of the workload's pods. */
   readonly isDoubted?: boolean | undefined;
   readonly isLeaking?: boolean | undefined;
-  readonly hasMemoryAutoscaler?: boolean | undefined;
+  readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
   readonly isHistoryRead?: boolean | undefined;
 }
 
@@ -188,6 +190,7 @@ export type Abstention =
   | 'no_data'
   | 'short_history'
   | 'memory_autoscaler'
+  | 'unknown_autoscaler'
   | 'leak'
   | 'impossible_peak'
   | 'too_large_for_nodes'

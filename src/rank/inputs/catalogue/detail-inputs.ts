@@ -166,7 +166,7 @@ export const stagedInputs = {
   },
   memory_autoscalers: {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
-    cost: 'Workloads scaled on memory get a recommended request like others.',
+    cost: 'A workload with the name of an autoscaler gets no recommended request.',
   },
   node_lives: {
     metric: 'kube_node_status_allocatable',

@@ -4,7 +4,6 @@ import type { Sample } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList } from '../../../base/prometheus/promql.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { labelNames, series } from '../queries/scope.ts';
-import { highest } from '../queries/source.ts';
 
 /**
  * OOM kills that don't end a container. If the kernel kills a child process, the container keeps running, and
@@ -31,19 +30,22 @@ export async function askAreKillsExported(question: Question, windowMs: number):
 }
 
 /**
- * The targets of autoscalers on memory (kubernetes/kube-state-metrics `internal/store/horizontalpodautoscaler.go`).
+ * The autoscalers that scale on memory, with the value 1, and those whose metrics are unknown, with 0. Managed services keep only
+ * an autoscaler's replicas by default, so its target may be missing too (kubernetes/kube-state-metrics
+ * `internal/store/horizontalpodautoscaler.go`).
  * @throws PrometheusError
  */
 export function askMemoryAutoscalers(question: Question): Promise<readonly Sample[]> {
   const { scope } = question;
-  const keys = scope.labels.ksm;
-  const autoscaler = ['cluster', 'namespace', 'horizontalpodautoscaler'];
-  const info = series(scope, 'kube_horizontalpodautoscaler_info');
-  const metric = 'kube_horizontalpodautoscaler_spec_target_metric';
-  const onMemory = highest(scope, metric, autoscaler, 'metric_name="memory"');
-  const targets = groupBy(
-    [keys.cluster, keys.namespace, 'scaletargetref_kind', 'scaletargetref_name'],
-    `${info} and on (${labelList(labelNames(keys, autoscaler))}) ${onMemory}`,
+  const names = labelNames(scope.labels.ksm, ['cluster', 'namespace', 'horizontalpodautoscaler']);
+  const on = `on (${labelList(names)})`;
+  const of = (name: string, ...matchers: string[]): string =>
+    series(scope, `kube_horizontalpodautoscaler_${name}`, ...matchers);
+  const onMemory = of('spec_target_metric', 'metric_name="memory"');
+  const all = groupBy(
+    [...names, 'scaletargetref_kind', 'scaletargetref_name'],
+    `${of('info')} or ${on} ${of('spec_max_replicas')} or ${on} ${onMemory}`,
   );
-  return askSamples('memory_autoscalers', targets, question);
+  const query = `(${all} and ${on} ${onMemory}) or 0 * (${all} unless ${on} ${of('spec_target_metric')})`;
+  return askSamples('memory_autoscalers', query, question);
 }

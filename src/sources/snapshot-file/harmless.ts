@@ -51,6 +51,7 @@ const thresholdSources = ['kubelet', 'setting', 'default', 'allocatable'] as con
 /** The constants of each field. In another field, the same word could be a name. */
 const constants = {
   abstention: keysOf(abstentions),
+  hasMemoryAutoscaler: ['maybe'],
   conditions: ['MemoryPressure', 'DiskPressure', 'PIDPressure'],
   confidence: ['high', 'medium', 'low'],
   decidedBy: ['no_stats', 'exceeds_request', 'priority', 'over_request', 'tie'],

@@ -180,7 +180,7 @@ it.each(contents)('selects this cluster, or refuses, in a store with %s', async 
 });
 
 /** A pod of the API that no store has. */
-const unscraped = (namespace: string, name: string, ageMs = 48 * hourMs) => ({
+const unknownPod = (namespace: string, name: string, ageMs = 48 * hourMs) => ({
   metadata: { namespace, name, uid: name },
   spec: { nodeName: 'n1', containers: [] },
   status: { phase: 'Running', startTime: new Date(nowMs - ageMs).toISOString() },
@@ -188,7 +188,7 @@ const unscraped = (namespace: string, name: string, ageMs = 48 * hourMs) => ({
 
 it('samples other namespaces too if the first has the oldest pods, and fills the first page', async () => {
   const pods = (namespace: string, ageMs: number) =>
-    Array.from({ length: 30 }, (_, i) => unscraped(namespace, `p${i}`, ageMs));
+    Array.from({ length: 30 }, (_, i) => unknownPod(namespace, `p${i}`, ageMs));
   const identity = await readClusterIdentity(async (path) => {
     if (path.includes('nodes')) return { items: [] };
     if (path.includes('continue=')) return { items: pods('shop', hourMs) };
@@ -311,7 +311,7 @@ describe('with nothing but a kubeconfig', () => {
   });
 
   it("skips a team's Prometheus, unless it is named", async () => {
-    const ended = [unscraped('bank', 'ledger-0'), unscraped('bank', 'ledger-1')];
+    const ended = [unknownPod('bank', 'ledger-0'), unknownPod('bank', 'ledger-1')];
     const { run } = await startCluster([stores.stack], { ended });
     expect(await run('review')).toMatchObject({
       status: 1,
@@ -324,7 +324,7 @@ describe('with nothing but a kubeconfig', () => {
   });
 
   it('uses a Prometheus that lacks only pods that have just started', async () => {
-    const ended = [unscraped('bank', 'ledger-0', 20_000), unscraped('bank', 'ledger-1', 20_000)];
+    const ended = [unknownPod('bank', 'ledger-0', 20_000), unknownPod('bank', 'ledger-1', 20_000)];
     const { run } = await startCluster([stores.stack], { ended });
     expect((await run('nodes', '--prometheus.service=auto')).status).toBe(0);
   });

@@ -212,6 +212,8 @@ async function startCluster(
   const status = { phase: 'Running', startTime: new Date(pod.startedAtMs).toISOString() };
   const documents: Record<string, object> = {
     services: { items: services },
+    // The end of the name of the stack's Service.
+    prometheus: stores.stack,
     nodes: { kind: 'NodeList', items: [{ metadata: { name: 'n1' } }] },
     pods: {
       kind: 'PodList',

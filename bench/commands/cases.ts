@@ -34,7 +34,7 @@ export const commandCases: readonly CommandCase[] = [
   {
     name: 'pod',
     source: 'snapshot',
-    args: ({ pods }) => ['pod', `${pods[30]?.name}`],
+    args: ({ pods }) => ['pod', `${pods[30]?.name}`, '--verbose'],
     proof: /Evicted once/,
   },
   { name: 'simulate', source: 'snapshot', args: () => ['simulate', '8Gi'], proof: /payment-service/ },
@@ -57,7 +57,7 @@ export const commandCases: readonly CommandCase[] = [
     proof: /log-shipper/,
   },
   { name: 'check', source: 'Prometheus', args: () => ['check'], proof: /kube_pod_info/ },
-  { name: 'review', source: 'Prometheus', args: () => ['review'], proof: /payment-service/ },
+  { name: 'review', source: 'Prometheus', args: () => ['review', '--output=wide'], proof: /payment-service/ },
   {
     name: 'review --patch',
     source: 'Prometheus',

@@ -21,7 +21,7 @@ import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import { type ExplainedPod, explainedPod } from '../answers/pods/pod-explanation.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
 import { historyContext, type LoadedSource, load, readKubeletConfig } from './load-source.ts';
-import { namedDangers, requireWeek, withPresentFacts } from './named-week.ts';
+import { hasPrometheus, namedDangers, requireWeek, withPresentFacts } from './named-week.ts';
 import { detailOf } from './pod-containers.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
 import type { KnownPod, PodOptions, PodQuestion } from './pod-question.ts';
@@ -49,7 +49,9 @@ export function readKnownPod(
     const end = await findEndedPod(podName, source, loaded, historyContext(context));
     if (end !== undefined) return { state: 'ended', end };
 
-    const whole = reused ?? (await withReplicas(podName, { source, loaded }, context));
+    // A name alone was looked up in its whole namespace, and reading the kubelets again would lose what Prometheus has added.
+    const isFinal = reused !== undefined && (question.isNameAlone || hasPrometheus(reused));
+    const whole = isFinal ? reused : await withReplicas(podName, { source, loaded }, context);
     const running = withKubeletFacts(podName, { source, loaded: whole }, question);
     const facts = await readFacts(running, question, context);
     return { state: 'running', facts, workload: answeringWorkload(facts, running, question) };

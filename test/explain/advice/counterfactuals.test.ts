@@ -59,10 +59,11 @@ describe('a counterfactual', () => {
       fc.property(arbitrarySnapshot, (snapshot) => {
         everyPod(snapshot, (ranked, node) => {
           for (const found of findCounterfactuals(ranked, node, snapshot)) {
-            const { requestBytes, priority } = found.change;
+            const { requestBytes, priority, usageBytes } = found.change;
             const after = rebuild(snapshot, ranked, {
               ...(requestBytes === undefined ? {} : { requestBytes }),
               ...(priority === undefined ? {} : { priority }),
+              ...(usageBytes === undefined ? {} : { usageBytes }),
             });
             for (const basis of bases) {
               const { group, rank, tied } = after[basis];
@@ -141,6 +142,7 @@ describe('the counterfactuals of one pod', () => {
       'A memory request of 1Mi would cover its 7-day peak. With priority class high as well, it would be 3rd of 3, also with every pod at its peak. The node cannot reserve that much more, so the pod may not fit there.',
       'With priority class high (9) it would be 2nd of 3.',
       'With priority class low (-10) it would be 2nd of 3.',
+      'If only this pod rose to its peak of 700 B, it would be 2nd of 3.',
     ]);
   });
 

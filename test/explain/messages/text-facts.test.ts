@@ -110,7 +110,7 @@ test.each([
   ],
   [
     '3m Normal NodeHasInsufficientMemory node/d Node d status is now',
-    /^Node d was short of memory.*--node d/,
+    /^Node d was short of memory.*evictrank node d/,
   ],
   [
     'Node e on prod is evicting Pods due to\nnodefs.inodesFree.  Eviction occurs',

@@ -124,7 +124,7 @@ describe('what went wrong', () => {
     expect(reviewDocument(unknown, 0)).toMatchObject({
       window: { evictions: { count: null }, oomKills: { count: null }, nodesAtThreshold: { count: null } },
       groups: [{ evictions: null, oomKills: null }, {}],
-      spareNodes: null,
+      capacity: null,
     });
   });
 
@@ -295,12 +295,12 @@ test('a raise saves its pod if a cut in the same patches makes room for it', () 
 });
 
 test('the terminal lists only changes, keeps their amount at 80 columns, and ends with the notes', () => {
-  const text = reviewText(reportOf(), {}, { ...terminal, width: 80 });
-  expect(text).toMatch(/^WORKLOAD .* CHANGE +STATUS$/m);
+  const text = reviewText(reportOf(), { asked: ['workloads'] }, { ...terminal, width: 80, isVerbose: true });
+  expect(text).toMatch(/^WORKLOAD .* RECOMMENDED .*STATUS$/m);
   expect(text).not.toContain('ledger');
   expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n.*\n {2}- Not listed: 1 workload/s);
   expect(reviewText(reportOf(), {}, { ...terminal, isWide: true })).toContain('ledger');
-  expect(reviewText(reportOf({ workload: ['ledger'] }), {}, terminal)).toContain(
+  expect(reviewText(reportOf({ workload: ['ledger'] }), { asked: ['workloads'] }, terminal)).toContain(
     'payments/Deployment/ledger',
   );
 });

@@ -144,7 +144,7 @@ describe('a workload with a peak of 1000Mi', () => {
     const file = session.file('snapshot.json', serializeSnapshot(snapshot, 'test'));
     expect((await readSnapshotFile(file)).workloads[0]?.exception).toEqual(snapshot.workloads[0]?.exception);
     const review = async (...flags: string[]) =>
-      (await session.run('review', '--snapshot', file, ...flags)).stdout;
+      (await session.run('review', '--verbose', '--snapshot', file, ...flags)).stdout;
     expect(await review()).toContain('ignored: agreed');
     expect(await review('--review.exception={workload: api, floor: 3Gi, reason: new}')).toContain(
       '3072Mi (floor)',

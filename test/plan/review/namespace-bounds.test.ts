@@ -94,16 +94,19 @@ describe('with the series of kube-state-metrics', () => {
   });
   afterAll(() => prometheus.stop());
 
-  test.each(['review', 'review --patch', 'review -o json', 'protect api --loss 3Gi', 'pod api-0'])(
-    '%s names the quota and the maximum',
-    async (command) => {
-      const flags = [`--prometheus.url=${prometheus.url}`, '--window.duration=8h'];
-      const text = (await commandOutput(nowMs, [...command.split(' '), ...flags])).replaceAll(/[\s#]+/g, ' ');
-      // A patch is left out at the first bound that refuses it.
-      if (command !== 'review --patch') expect(text).toMatch(exceeded);
-      expect(text).toMatch(/New pods of \S*api\S* would be refused. LimitRange sizes: container /);
-    },
-  );
+  test.each([
+    'review --verbose',
+    'review --patch',
+    'review -o json',
+    'protect api --loss 3Gi',
+    'pod api-0 --verbose',
+  ])('%s names the quota and the maximum', async (command) => {
+    const flags = [`--prometheus.url=${prometheus.url}`, '--window.duration=8h'];
+    const text = (await commandOutput(nowMs, [...command.split(' '), ...flags])).replaceAll(/[\s#]+/g, ' ');
+    // A patch is left out at the first bound that refuses it.
+    if (command !== 'review --patch') expect(text).toMatch(exceeded);
+    expect(text).toMatch(/New pods of \S*api\S* would be refused. LimitRange sizes: container /);
+  });
 });
 
 test('the resize command names a quota in the files of kubectl', async () => {

@@ -99,13 +99,6 @@ describe('the list of changes', () => {
     );
   });
 
-  test('keeps the released status of growth in a pipe', () => {
-    const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
-    expect(reviewText(reportOf({ leaking }), { command: 'COMMAND' }, layout)).toMatch(
-      /leaking .*Fix the code$/m,
-    );
-  });
-
   test('has the note about a held raise once, also after a rare peak', () => {
     const rarePeak = { peakHours: [0], coveringRequestBytes: mi(8192), hitLimit: false, isUnlimited: true };
     const report = reportOf({

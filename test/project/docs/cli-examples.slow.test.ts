@@ -7,34 +7,31 @@ const manual = readdirSync('docs', { recursive: true, encoding: 'utf8' }).filter
 );
 const pages = ['README.md', ...manual.map((name) => `docs/${name}`)];
 
-/** Blocks marked `console` are a command and everything it prints, notes last; `…` at the end replaces the rest. With `terminal`, it is not piped. */
+/** Blocks marked `console` are a command and everything it prints, notes last; `…` at the end replaces the rest. */
 const examples = pages.flatMap((file) =>
-  [...readFileSync(file, 'utf8').matchAll(/```console( terminal)?\n\$ evictrank (.*)\n([\s\S]*?)```/g)].map(
-    ([, terminal, command = '', output = '']) => ({
+  [...readFileSync(file, 'utf8').matchAll(/```console\n\$ evictrank (.*)\n([\s\S]*?)```/g)].map(
+    ([, command = '', output = '']) => ({
       file,
       command,
       output,
-      isTerminal: terminal !== undefined,
     }),
   ),
 );
 
-const session = startSession();
-const terminal = startSession({ isTerminal: true, columns: 104, environment: { NO_COLOR: '1' } });
+const session = startSession({ isTerminal: true, columns: 104, environment: { NO_COLOR: '1' } });
 const home = process.cwd();
 beforeAll(() => process.chdir('docs/example'));
 afterAll(() => {
   process.chdir(home);
   session.end();
-  terminal.end();
 });
 
 test('the reference has examples that need no cluster', () => {
   expect(examples.map(({ command }) => command.split(' ')[0])).toEqual(['node', 'admit', 'thresholds']);
 });
 
-test.each(examples)('$file shows the output of $command', async ({ command, output, isTerminal }) => {
-  const { stdout, stderr } = await (isTerminal ? terminal : session).run(...command.split(' '));
+test.each(examples)('$file shows the output of $command', async ({ command, output }) => {
+  const { stdout, stderr } = await session.run(...command.split(' '));
   const printed = stdout + stderr;
   const shown = output.replace(/…\n$/, '');
   expect(shown === output ? printed : printed.slice(0, shown.length)).toBe(shown);

@@ -43,10 +43,12 @@ describe('35 MiB before an eviction for nodefs', () => {
     const node = await nodeOf(...files('near'));
     expect(node).toMatchObject({ state: 'tight', signal: 'nodefs.available', nextPod: { pod: 'innocent' } });
     expect(node.signals[1]).toMatchObject({ threshold, thresholdSource: 'allocatable' });
-    const shown = await text('nodes', ...files('near'));
+    const shown = await text('nodes', '--verbose', ...files('near'));
     expect(shown).toMatch(/tight +35\.5Mi +disk\/innocent +nodefs\.available/);
     expect(shown).toContain('disk/disk-emptydir holds 620Mi. Next to go: disk/innocent.');
-    expect(await text('n4', ...files('near'))).toContain('On disk: emptyDirs 620Mi, writable layers 100Mi');
+    expect(await text('n4', '--verbose', ...files('near'))).toContain(
+      'On disk: emptyDirs 620Mi, writable layers 100Mi',
+    );
   });
 
   it('keeps the meaning of the memory fields', async () => {
@@ -66,7 +68,7 @@ describe('35 MiB before an eviction for nodefs', () => {
       35, 35, 655, 755, 755, 755,
     ]);
     expect(pods[3].distance).toBe(pods[4].distance);
-    expect((await session.run('pods', ...files('near'))).stderr).toContain('add --signal nodefs.available');
+    expect((await session.run('pods', ...files('near'))).stderr).toMatch(/add\s+--signal\s+nodefs.available/);
     expect(await text('pod', 'disk/innocent', ...files('near'))).toMatch(
       /1st to be evicted, after at least\s+another\s35\.5Mi/,
     );
@@ -134,7 +136,7 @@ it('does not call a node under DiskPressure fine', async () => {
     nodes.items[0].status.conditions.find(({ type }: Json) => type === 'DiskPressure').status = 'True';
   });
   expect(await nodeOf(...given)).toMatchObject({ state: 'tight', conditions: ['DiskPressure'] });
-  expect(await text('nodes', ...given)).toMatch(
+  expect(await text('nodes', '--verbose', ...given)).toMatch(
     /^now +n4 +reports DiskPressure\n.*the shortage may be over/m,
   );
 });
@@ -179,7 +181,12 @@ describe("a pod's own limits", () => {
 
   it('are announced for the two pods that were evicted next', async () => {
     expect(await near()).toEqual(['ephlimit', 'sizelimit']);
-    for (const command of [['nodes'], ['node'], ['pods'], ['pod', 'disk/sizelimit']]) {
+    for (const command of [
+      ['nodes', '--verbose'],
+      ['node'],
+      ['pods', '-o', 'wide'],
+      ['pod', 'disk/sizelimit'],
+    ]) {
       expect(await text(...command, ...files('before'))).toMatch(
         /The emptyDir "d" uses 45(Mi| MiB) of its sizeLimit of 50\1/,
       );

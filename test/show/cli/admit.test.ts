@@ -40,7 +40,7 @@ test('fails if a manifest causes evictions, and lists them', async () => {
   expect(stdout).toMatch(
     /^default\/Deployment\/greedy: 2 pods would start on 1 node, and \d+ pods? would be evicted/,
   );
-  expect(stdout).toContain('Each new pod is assumed to use 8 GiB, its limit.');
+  expect(stdout).toContain('Each new pod is assumed to use 8Gi, its limit.');
 });
 
 test('writes a comment for a pull request', async () => {

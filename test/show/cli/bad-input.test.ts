@@ -79,7 +79,7 @@ describe('an invalid file ends the command with one line that names it', () => {
     const path = session.file('huge.json', '');
     truncateSync(path, 4097 * 2 ** 20);
     const { status, stderr } = await session.run('node', '--pods', path, '--summary', path);
-    expect(stderr).toMatch(/huge\.json: is larger than the limit of 4 GiB/);
+    expect(stderr).toMatch(/huge\.json: is larger than the limit of 4Gi/);
     expect(status).toBe(1);
   });
 
@@ -152,7 +152,7 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
   });
 
   test('an unknown node is answered with the closest name', async () => {
-    const { status, stderr } = await rank({}, 'nod-1');
+    const { status, stderr } = await rank({}, '--output=table', 'nod-1');
     expect(stderr).toBe('evictrank: node nod-1 not found (did you mean node-1?)\n');
     expect(status).toBe(1);
   });
@@ -186,7 +186,7 @@ describe('output', () => {
     const { stdout } = await narrow.run('node', ...clusterFiles(narrow, [{ ...pod, name }]));
     narrow.end();
     const [, titles = '', , row = ''] = stdout.split('\n');
-    expect(titles.trim().split(/ +/)).toEqual(['#', 'POD', 'OVER', 'DISTANCE']);
+    expect(titles.trim().split(/ {2,}/)).toEqual(['#', 'POD', 'OVER', 'EVICTED AFTER']);
     expect(row).toContain(`a/${name} `);
     expect(row.length).toBeLessThanOrEqual(80);
   });

@@ -105,7 +105,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
     );
     const { status, stdout } = await outcome(child);
     expect(status).toBe(0);
-    expect(stdout).toContain('api used 1.4 GiB with a request of 1 GiB');
+    expect(stdout).toContain('api used 1.4Gi with a request of 1Gi');
   });
 
   test('leaves no files if its terminal is closed', async () => {
@@ -128,7 +128,7 @@ describe.skipIf(needsBuild !== '')(`the built program${needsBuild}`, () => {
     ['help of a command', ['help', 'node'], 0],
     ['the version', ['--version'], 0],
     ['no command without a cluster', ['--kubeconfig', '/nowhere'], 1],
-    ['an unknown command', ['rnak', '--snapshot=none'], 2],
+    ['an unknown command', ['reveiw', '--snapshot=none'], 2],
     ['an unknown option', ['node', '--nonsense'], 2],
     ['a missing source', ['node', '--snapshot', '/nowhere'], 1],
   ])('ends %s with its exit code', async (_name, args, status) => {

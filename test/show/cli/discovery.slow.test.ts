@@ -274,8 +274,8 @@ describe('with nothing but a kubeconfig', () => {
   });
 
   it.each([
-    [['review'], /shop\/StatefulSet\/db /],
-    [['node', 'n1', '--at=-30s'], /threshold 321Mi[\s\S]*shop\/db-0 +1234 .* 300Mi/],
+    [['review', '-o', 'wide'], /shop\/StatefulSet\/db /],
+    [['node', 'n1', '--at=-30s', '--verbose'], /threshold 321Mi[\s\S]*shop\/db-0 +1234 .* 300Mi/],
     [['node', '--basis=peak'], /shop\/db-0 +1234 .* 300Mi/],
     [['pods', '--peaks'], /PEAK[\s\S]*shop\/db-0/],
     [['backtest', '--since=1h'], /^0 of 0 pods[^.]+\.[^.]+them\.\n\n/],
@@ -345,7 +345,7 @@ describe('with nothing but a kubeconfig', () => {
     'node %j takes denied classes from pods, and shows each denial once',
     async (flags) => {
       const { run } = await startCluster([stores.stack], { denied: /nodes\/n1\/proxy|priorityclasses/ });
-      const { stdout, stderr } = await run('node', 'n1', ...flags);
+      const { stdout, stderr } = await run('node', 'n1', '--verbose', ...flags);
       expect(stdout).toMatch(/shop\/db-0 +1234 /);
       expect(stderr.match(/(?<=403 to ")[^"]+/g)?.sort()).toEqual([
         'get nodes/proxy',
@@ -395,9 +395,9 @@ describe('with nothing but a kubeconfig', () => {
     [[], true],
     [['--prometheus.service=auto'], false],
     [['--prometheus.service=none'], false],
-  ])('evictions NAME %j suggests the history: %s', async (flags, expected) => {
+  ])('evictions NAME -o json %j suggests the history: %s', async (flags, expected) => {
     const { run } = await startCluster([stores.stack], { events: [evicted] });
-    const { stderr } = await run('evictions', 'shop/fresh-0', '--since=1h', ...flags);
+    const { stderr } = await run('evictions', 'shop/fresh-0', '--since=1h', '-o', 'json', ...flags);
     expect(stderr.includes('add --prometheus.service=auto')).toBe(expected);
   });
 
@@ -447,7 +447,7 @@ describe('with nothing but a kubeconfig', () => {
     const { run } = await startCluster([stores.stack], objects);
     const { stdout, stderr } = await run('evictions', 'shop/cache-0', `--since=${since}`);
     expect(stdout.split('\n')[0], stderr).toContain(expected);
-    expect(stderr.includes('only Prometheus has may be missing')).toBe('denied' in objects);
+    expect(stderr.includes('this answer has no history')).toBe('denied' in objects);
   });
 
   const evictedEvent = (name: string, minutesAgo: number, uid = `${name}-${minutesAgo}`) => ({
@@ -498,7 +498,7 @@ describe('with nothing but a kubeconfig', () => {
         stdout: expect.stringContaining(
           flags.length === 0 ? 'shop/cache-0 was evicted' : 'EVICTED: shop/cache-0',
         ),
-        stderr: expect.stringContaining('may be missing'),
+        stderr: expect.stringContaining(flags.length === 0 ? 'has no history' : 'may be missing'),
       });
     });
   });
@@ -509,10 +509,12 @@ describe('with nothing but a kubeconfig', () => {
     expect(stdout).toContain('"evidence": "event"');
   });
 
-  it('evictions NAME does not search for a Prometheus while the evicted pod exists', async () => {
+  it('evictions NAME -o json does not search for a Prometheus while the evicted pod exists', async () => {
     const status = { phase: 'Failed', reason: 'Evicted', message: evicted.message };
     const { run, requests } = await startCluster([stores.stack], { ended: [{ ...oomKilled, status }] });
-    expect((await run('evictions', 'shop/cache-0', '--since=4h')).stdout).toContain('was evicted');
+    expect((await run('evictions', 'shop/cache-0', '--since=4h', '-o', 'json')).stdout).toContain(
+      '"pod": "cache-0"',
+    );
     expect(requests.filter(({ path }) => path?.includes('services'))).toEqual([]);
   });
 
@@ -527,7 +529,7 @@ describe('with nothing but a kubeconfig', () => {
   it("the command of a ratio alert reads a workload's history from the cluster's Prometheus", async () => {
     const { run } = await startCluster([stores.stack], { owner: 'db' });
     const { stdout, stderr } = await run('shop/db');
-    expect(stdout, stderr).toContain('peaked at 300%');
+    expect(stdout, stderr).toContain('It peaked at 300Mi');
     const without = await startCluster([], { owner: 'db' });
     expect(await without.run('shop/db')).toMatchObject({
       status: 0,

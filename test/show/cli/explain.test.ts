@@ -53,10 +53,10 @@ describe('evictrank pod', () => {
     `);
   });
 
-  test('omits the OOM killer by default', async () => {
+  test('has its details, such as the OOM killer, only with --verbose', async () => {
     const { stdout } = await session.run('pod', 'ingress/ingress-nginx', ...files);
     const titles = stdout.split('\n').filter((line, i, lines) => lines[i - 1] === '' && /^[A-Z]/.test(line));
-    expect(titles).toEqual(['Eviction for memory', 'What would change it', 'Caveats']);
+    expect(titles).toEqual(['Add --verbose for other options and 1 caveat.']);
   });
 
   test('accepts a name that is unique, and prints JSON like the API', async () => {
@@ -127,7 +127,7 @@ describe('evictrank pod', () => {
     [['prod/api-7d9f', ...files, '--kubelet-config', '/nowhere'], 1, 'cannot be read (no such file)'],
   ])('%j ends with %i', async (words, status, note) => {
     const run = await session.run('pod', ...words);
-    expect(run.stderr).toContain(note);
+    expect(run.stderr.replaceAll(/\s+/g, ' ')).toContain(note);
     expect(run).toMatchObject({ status, stdout: '' });
   });
 
@@ -172,7 +172,7 @@ describe('evictrank message', () => {
     [[message.replace('1408Mi', '1.4.8Mi')], 1, 'quantities must match'],
   ])('%j ends with %i', async (words, status, note) => {
     const run = await session.run('message', ...words);
-    expect(run.stderr).toContain(note);
+    expect(run.stderr.replaceAll(/\s+/g, ' ')).toContain(note);
     expect(run).toMatchObject({ status, stdout: '' });
   });
 });

@@ -18,7 +18,7 @@ describe.skipIf(missingBuild() !== '')(`the limits on files${missingBuild()}`, (
 
   test('standard input has a limit, too', () => {
     const { stderr, bytes } = run(['message'], { input: Buffer.alloc(16 * Mi + 1, 'a') });
-    expect(stderr).toContain('standard input: is larger than the limit of 16 MiB');
+    expect(stderr).toContain('standard input: is larger than the limit of 16Mi');
     expect(bytes).toBeLessThan(512e6);
   });
 

@@ -221,18 +221,22 @@ describe('with a Prometheus that works', () => {
     }
   });
 
+  it.each([[], ['nodes'], ['nodes', '--no-headers'], ['n1'], ['shop/db-0']].map((words) => [words]))(
+    '%j reads Prometheus in a pipe too',
+    async (words) => {
+      const { run, searches } = await startCluster({ isTerminal: false });
+      expect((await run(...words)).status).toBe(0);
+      expect(searches()).not.toEqual([]);
+    },
+  );
+
   it.each([
-    [[], false],
-    [['nodes'], false],
-    [['n1'], false],
-    [['shop/db-0'], false],
-    [['-o', 'json'], true],
-    [['n1', '-o', 'json'], true],
-    [['nodes', '--no-headers'], true],
-    [['nodes', '--signal=disk'], true],
-    [['--prometheus.service=none'], true],
-  ])('%j keeps the kubelets; on a terminal: %s', async (words, isTerminal) => {
-    const { run, searches } = await startCluster({ isTerminal });
+    [['-o', 'json']],
+    [['n1', '-o', 'json']],
+    [['nodes', '--signal=disk']],
+    [['--prometheus.service=none']],
+  ])('%j keeps the kubelets', async (words) => {
+    const { run, searches } = await startCluster({ isTerminal: true });
     expect((await run(...words)).status).toBe(0);
     expect(searches()).toEqual([]);
   });

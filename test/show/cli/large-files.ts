@@ -46,12 +46,12 @@ const [snapshot, thresholds] = [['node', '--snapshot'], ['thresholds']];
 export const manyKeys = `kind: List\nitems: []\n${lines(10_000, (n) => `key${n}: 1`)}`;
 
 export const refusedFiles: [name: string, limit: string, args: string[], content: () => Content][] = [
-  ['a large text', '64 MiB', thresholds, () => 65 * Mi],
-  ['a large list', '4 GiB', pods, () => 4097 * Mi],
-  ['a large snapshot', '511 MiB', snapshot, () => 512 * Mi],
-  ['large settings', '16 MiB', ['node', '--config.file'], () => 17 * Mi],
-  ['20 MB of YAML', '16 MiB for YAML', pods, () => '- a\n'.repeat(5_000_000)],
-  ['a large item', '64 MiB for one object', pods, () => `{"items":["${'a'.repeat(65 * Mi)}"]}`],
+  ['a large text', '64Mi', thresholds, () => 65 * Mi],
+  ['a large list', '4Gi', pods, () => 4097 * Mi],
+  ['a large snapshot', '511Mi', snapshot, () => 512 * Mi],
+  ['large settings', '16Mi', ['node', '--config.file'], () => 17 * Mi],
+  ['20 MB of YAML', '16Mi for YAML', pods, () => '- a\n'.repeat(5_000_000)],
+  ['a large item', '64Mi for one object', pods, () => `{"items":["${'a'.repeat(65 * Mi)}"]}`],
   [
     'a gzip bomb',
     '250 times',

@@ -15,6 +15,8 @@ afterAll(session.end);
 const pauses = vi.hoisted((): boolean[] => []);
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => pauses.pop() ?? false }));
 
+const nodes = ['nodes', '--prometheus.service=none'];
+
 describe('a cluster with problems', () => {
   it('needs kubectl, which is reported in one line', async () => {
     const without = startSession({ environment: { PATH: '/nowhere' } });
@@ -29,7 +31,7 @@ describe('a cluster with problems', () => {
       if (request.path?.includes('/mixed/proxy/')) sendJson(response, { message: 'connection refused' }, 500);
       else answerRecorded(response, request, count);
     });
-    const { stdout, stderr, status } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout, stderr, status } = await session.run(...nodes, '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +unknown +\? /m);
     expect(stderr).toMatch(/^evictrank: mixed: .*connection refused\n$/);
     expect(status).toBe(0);
@@ -49,7 +51,7 @@ describe('a cluster with problems', () => {
       if (request.path?.includes('priorityclasses')) sendJson(response, {}, 403);
       else answerRecorded(response, request, count);
     });
-    const { stdout, stderr } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout, stderr } = await session.run(...nodes, '--kubeconfig', kubeconfig);
     expect(stdout).toContain('mixed/log-shipper');
     expect(stderr).toContain('only the priority classes of existing pods are known');
   });
@@ -60,7 +62,7 @@ describe('a cluster with problems', () => {
       else if (request.path?.includes('/pods?')) sendJson(response, { kind: 'PodList', items: [] });
       else answerRecorded(response, request, count);
     });
-    const { stdout, status } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout, status } = await session.run(...nodes, '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +fine /m);
     expect(status).toBe(0);
   });
@@ -113,7 +115,7 @@ describe('a cluster with problems', () => {
         answerRecorded(response, { ...request, path: request.path?.split(path)[1] }, count),
       { path },
     );
-    const { stdout } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout } = await session.run(...nodes, '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +fine /m);
   });
 
@@ -125,11 +127,11 @@ describe('a cluster with problems', () => {
       if (isLaterPage && failures-- > 0) sendJson(response, {}, 410);
       else answerRecorded(response, { ...request, path }, count);
     });
-    const whole = await session.run('--kubeconfig', kubeconfig);
+    const whole = await session.run(...nodes, '--kubeconfig', kubeconfig);
     failures = 1;
-    expect(await session.run('--kubeconfig', kubeconfig)).toEqual(whole);
+    expect(await session.run(...nodes, '--kubeconfig', kubeconfig)).toEqual(whole);
     failures = Number.POSITIVE_INFINITY;
-    const { stdout, stderr, status } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout, stderr, status } = await session.run(...nodes, '--kubeconfig', kubeconfig);
     expect({ stdout, status }).toEqual({ stdout: '', status: 1 });
     expect(stderr).toMatch(new RegExp(`^evictrank: ${list}: .* answered 410`));
   });
@@ -139,14 +141,14 @@ describe('a cluster with problems', () => {
       'only the node, if its pods have no limit',
       { kubeletconfig: { evictionHard: { 'memory.available': '100Mi' } } },
       200,
-      /^mixed .* {3}node$/m,
+      /^mixed: .*limited by the node/m,
       /^$/,
     ],
     [
       'only its pods, as a bound, if the threshold is unknown',
       {},
       404,
-      /^mixed +unknown +≤/m,
+      /^mixed: .*headroom ≤/m,
       /threshold of a node could not/,
     ],
   ])('measures headroom by %s', async (_name, configz, code, expected, note) => {
@@ -154,7 +156,7 @@ describe('a cluster with problems', () => {
       if (request.path?.includes('/mixed/proxy/configz')) sendJson(response, configz, code);
       else answerRecorded(response, request, count);
     });
-    const { stdout, stderr } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout, stderr } = await session.run('node', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(expected);
     expect(stderr).toMatch(note);
   });
@@ -196,7 +198,7 @@ describe('a cluster with problems', () => {
       else answerRecorded(response, request, count);
     });
     pauses.push(true, true);
-    const { stdout, stderr, status } = await session.run('-w', '--kubeconfig', kubeconfig);
+    const { stdout, stderr, status } = await session.run('nodes', '-w', '--kubeconfig', kubeconfig);
     expect(stdout.match(/^mixed +fine /gm)).toHaveLength(3);
     expect(stderr).toMatch(/^evictrank: nodes: .* answered 500.*showing the last data received\n$/);
     expect(status).toBe(0);

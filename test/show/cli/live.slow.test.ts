@@ -7,43 +7,45 @@ import { startSession } from './session.ts';
 
 /** The commands as `kubectl evictrank` runs them: with a real kubectl, and an API server with recorded answers. */
 const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
-const session = startSession({ environment, columns: 100 });
+const session = startSession({ environment });
 afterAll(session.end);
+
+const kubeletsOnly = '--prometheus.service=none';
 
 describe('a running cluster', () => {
   it.each<[string, string[], RegExp]>([
     [
       'its nodes, the tightest first',
-      [],
+      ['nodes'],
       /^NODE .*\nmixed +fine +511Mi +mixed\/log-shipper.*\nseveral-containers/,
     ],
     ['only their names', ['-o', 'name'], /^node\/mixed\nnode\/several-containers\n/],
     ['nodes without titles', ['nodes', '--no-headers'], /^mixed /],
     [
       'the pods of a node, by its own threshold',
-      ['node', 'mixed'],
+      ['node', 'mixed', '--verbose'],
       /^FINE: mixed has 511Mi [\s\S]*\nmixed: .*threshold 200Mi, headroom 511Mi/,
     ],
     [
       'all pods, the next one first',
-      ['pods'],
-      /^POD .*\nguaranteed-first\/guaranteed-high .* 15\.3Mi +memory-limit\nmixed\/log-shipper +0 +mixed +1 .*\nseveral-containers\/.*\nmixed\/ingress /,
+      ['pods', '-o', 'wide'],
+      /^POD .*\nguaranteed-first\/guaranteed-high .* 15\.3Mi +memory-limit .*\nmixed\/log-shipper +0 +mixed +1 .*\nseveral-containers\/.*\nmixed\/ingress /,
     ],
     [
       'important pods',
       ['pods', '--min-priority', '500', '-o', 'name'],
       /^pod\/guaranteed-high\npod\/ingress\n/,
     ],
-    ['pods of one namespace', ['-n', 'protected'], /^POD .*\nprotected\/small/],
+    ['pods of one namespace', ['-n', 'protected'], /^WORKLOAD .*\nprotected\//],
     ['a node named as kubectl prints it', ['nodes', 'node/mixed', '-o', 'name'], /^pod\/log-shipper\n/],
     [
       'a soft threshold that is met first',
-      ['node', 'soft-threshold'],
+      ['node', 'soft-threshold', '--verbose'],
       /\nThe node's soft threshold comes first: evictions start 2s after its pods use another 1\.2Gi\.\n/,
     ],
     [
       'a soft threshold with a pod',
-      ['pod', 'soft-threshold/besteffort'],
+      ['pod', 'soft-threshold/besteffort', '--verbose'],
       /its node has 1\.2Gi of memory left[\s\S]*soft threshold comes first: evictions start 2s after/,
     ],
     [
@@ -71,7 +73,7 @@ describe('a running cluster', () => {
     ['another pressure', ['node', 'mixed', '--signal', 'pid'], /^mixed: pid\.available/],
     [
       'why a pod has its rank',
-      ['pod', '-n', 'mixed', 'pod/api'],
+      ['pod', '-n', 'mixed', 'pod/api', '--verbose'],
       /^order +Fourth of 6 on mixed: [\s\S]*mixed\/batch is evicted before mixed\/api/m,
     ],
     [
@@ -86,8 +88,9 @@ describe('a running cluster', () => {
     ],
   ])('shows %s, with GET requests only', async (_name, words, expected) => {
     const { kubeconfig, requests } = await startRecordedApi(session);
-    const { stdout, stderr, status } = await session.run(...words, ...['--kubeconfig', kubeconfig]);
-    const notes = stderr.replace('evictrank: -o wide adds the ratio, QoS class and group\n', '');
+    const { stdout, stderr, status } = await session.run(...words, kubeletsOnly, '--kubeconfig', kubeconfig);
+    // `pods` has a legend, and says that it has no peaks.
+    const notes = stderr.replaceAll(/^(?:Rank 1 |evictrank: .*peaks ).*\n/gm, '');
     expect({ status, notes }).toEqual({ status: 0, notes: '' });
     expect(stdout).toMatch(expected);
     expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET']));
@@ -114,7 +117,7 @@ describe('a running cluster', () => {
     const { kubeconfig } = await startRecordedApi(session);
     const { stderr, status } = await session.run(...words, '-n', 'nosuch', '--kubeconfig', kubeconfig);
     expect({ stderr, status }).toEqual({
-      stderr: 'evictrank: no pods found in namespace nosuch\n',
+      stderr: expect.stringMatching(/evictrank: no pods found in namespace nosuch\n$/),
       status: 0,
     });
   });
@@ -132,7 +135,7 @@ describe('a running cluster', () => {
     ['context', ['--context', 'other'], 'kubectl: context "other" does not exist'],
   ])('reports an unknown %s in one line', async (_name, words, expected) => {
     const { kubeconfig } = await startRecordedApi(session);
-    const { stdout, stderr, status } = await session.run(...words, '--kubeconfig', kubeconfig);
+    const { stdout, stderr, status } = await session.run(...words, kubeletsOnly, '--kubeconfig', kubeconfig);
     expect({ stdout, status }).toEqual({ stdout: '', status: 1 });
     expect(stderr).toMatch(/^evictrank: .*\n$/);
     expect(stderr).toContain(expected);
@@ -194,10 +197,10 @@ describe('a running cluster', () => {
         sendJson(response, { kubeletconfig: { evictionHard, enforceNodeAllocatable: ['pods'] } });
       } else answerRecorded(response, request, count);
     });
-    const { stdout } = await session.run('-A', '--kubeconfig', kubeconfig);
+    const { stdout } = await session.run('-A', '--verbose', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight +11\.\dMi/m);
     expect(stdout).toMatch(/^tight +mixed +11\.\dMi of memory left\n[^:]*Next to go:\s+mixed\/log-shipper/m);
-    const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
+    const { stdout: ofNode } = await session.run('mixed', '--verbose', '--kubeconfig', kubeconfig);
     expect(ofNode).toContain(` kubectl cordon mixed --kubeconfig=${kubeconfig}\n`);
     const { stdout: json } = await session.run('-o', 'json', '--kubeconfig', kubeconfig);
     const [first] = (JSON.parse(json) as { nodes: unknown[] }).nodes;
@@ -232,7 +235,7 @@ describe('a running cluster', () => {
     });
     const file = session.file('snapshot.json', '');
     await session.run('snapshot', file, '--kubeconfig', kubeconfig);
-    const live = await session.run(...words, '--kubeconfig', kubeconfig);
+    const live = await session.run(...words, kubeletsOnly, '--kubeconfig', kubeconfig);
     expect(live.status, live.stderr).toBe(0);
     const saved = await session.run(...words, '--snapshot', file);
     // A snapshot knows neither the kubeconfig, volumes nor ends of pods, and has no Prometheus to suggest.
@@ -241,7 +244,7 @@ describe('a running cluster', () => {
       stderr: live.stderr.replace(/^.* to plan with peaks\n/m, ''),
       stdout: live.stdout
         .replace('topology spread and preemption', 'topology spread, volumes and preemption')
-        .replace(/\sTo\smeasure\sgrowth,\sadd\s\S+/, '')
+        .replaceAll(` ${kubeletsOnly}`, '')
         .replaceAll(` --kubeconfig=${kubeconfig}`, '')
         .replace('"areEndsKnown": true', '"areEndsKnown": false'),
     });
@@ -258,7 +261,7 @@ describe('a running cluster', () => {
     await session.run('snapshot', file, '--kubeconfig', kubeconfig);
     const notesOn = async (...words: string[]) => (await session.run(...words, '--snapshot', file)).stderr;
     expect((await session.run('nodes', '--snapshot', file)).stdout).toMatch(
-      /^page-cache .*no memory threshold/m,
+      /^page-cache has no eviction threshold for memory/m,
     );
     expect(await notesOn('nodes')).toBe('');
     expect(await notesOn('node', 'page-cache')).toBe('');
@@ -302,13 +305,13 @@ describe('a running cluster', () => {
       const evictionSoftGracePeriod = { 'memory.available': '90s' };
       return sendJson(response, { kubeletconfig: { evictionSoft, evictionSoftGracePeriod } });
     });
-    const { stdout } = await session.run('--kubeconfig', kubeconfig);
+    const { stdout } = await session.run('--verbose', '--kubeconfig', kubeconfig);
     expect(stdout).toMatch(/^mixed +tight /m);
     expect(stdout).toMatch(
       /^soon +mixed +past its soft memory threshold\n[^:]*Next to go:\s+mixed\/log-shipper/m,
     );
     expect(stdout).not.toContain('of memory left');
-    const { stdout: ofNode } = await session.run('mixed', '--kubeconfig', kubeconfig);
+    const { stdout: ofNode } = await session.run('mixed', '--verbose', '--kubeconfig', kubeconfig);
     expect(ofNode).toContain('evictions start after 90s');
   });
 

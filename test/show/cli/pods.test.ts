@@ -163,10 +163,10 @@ test('starts with the highest ratios, and folds replicas across nodes', async ()
   ]);
 });
 
-test('has a legend of three lines, and mentions the dangers other than memory', async () => {
+test('has a legend that says how to list all, and mentions the dangers other than memory', async () => {
   const { stdout, stderr } = await onTerminal(80, 'pods', ...demo);
   expect(stdout).toMatch(
-    /\nRank 1.*\nNot listed: .*\n.*lists each pod\.\n2 pods are close to a memory limit/,
+    /\nRank 1.*\nNot listed: .*\n.*Add \| cat for all workloads, or --sort-by ratio\sfor\seach\spod\.\n1 pod is close to a memory limit/,
   );
   expect(stderr).toMatch(/another signal is worse on\s+ip-10-0-2-101/);
 });
@@ -207,11 +207,22 @@ test.each(['deploy/captions', '--sort-by=ratio', '--peaks'])('names each replica
   expect(new Set(stdout.match(/^media\/captions-\S+/gm)).size).toBe(8);
 });
 
-test('tells a pipe on standard error how to get the ratio, class and group', async () => {
-  const hint = '-o wide adds the ratio, QoS class and group';
-  expect((await session.run('pods', ...files)).stderr).toContain(hint);
-  for (const flag of ['--output=wide', '--output=json', '--no-headers'])
-    expect((await session.run('pods', flag, ...files)).stderr).not.toContain(hint);
+test('lists every workload in a pipe, with the legend on standard error', async () => {
+  const { stdout, stderr } = await session.run('pods', ...demo);
+  const { workloads } = JSON.parse((await session.run('review', '-o', 'json', ...demo)).stdout);
+  const names = stdout.match(/^[\w-]+\/\S+/gm) ?? [];
+  expect(workloads.length).toBeGreaterThan(43);
+  for (const { namespace, workload } of workloads) expect(names).toContain(`${namespace}/${workload}`);
+  expect(stdout).toMatch(/^kube-system\/.* never evicted +-$/m);
+  expect(stdout).not.toContain('Rank 1');
+  expect(stderr).toContain('Rank 1 is evicted first');
+});
+
+test('prints only the rows of the same table with --no-headers', async () => {
+  const rowsOf = async (...flags: string[]) =>
+    (await session.run('pods', ...flags, ...demo)).stdout.replaceAll(/ +/g, ' ');
+  const [, rows] = (await rowsOf()).split(/^WORKLOAD .*\n/m);
+  expect(await rowsOf('--no-headers')).toBe(rows);
 });
 
 test.each([60, 80, 110, 140])('wraps the description in --help once at %i columns', async (columns) => {

@@ -61,7 +61,9 @@ test('protect stops at a limit that covers the usage, as pod does', async () => 
   );
   const args = ['protect', '--min-priority=1', '--loss=4Gi', ...cluster];
   expect((await session.run(...args)).stdout).toContain('The new request of api stops at the memory limit');
-  expect((await session.run('pod', 'shop/api', ...cluster)).stdout).toContain('request of 512Mi');
+  expect((await session.run('pod', 'shop/api', '--verbose', ...cluster)).stdout).toContain(
+    'request of 512Mi',
+  );
   expect((await session.run(...args, '-o', 'patch')).stdout).toMatch(
     /request 512Mi for each pod, to be set by hand\n$/,
   );

@@ -81,7 +81,7 @@ it('previews the edit, and says why another workload is left out', async () => {
   expect(stdout).toMatch(/^- +memory: 256Mi # a comment\n\+ +memory: 536Mi # a comment$/m);
   expect(stderr).toContain('Dry run. 1 workload edited: 1 proven by rendering, 0 unproven.');
   expect(stderr).toMatch(
-    /^Needs a decision:\n {2}- shop\/Deployment\/cache: could free 784 MiB, .*: add --keep-limits$/m,
+    /^Needs a decision:\n {2}- shop\/Deployment\/cache: could free 784Mi, .*: add --keep-limits$/m,
   );
   expect({ status, text: text() }).toEqual({ status: 0, text: manifest });
 });

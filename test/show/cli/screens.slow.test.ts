@@ -62,20 +62,6 @@ describe('evictrank', () => {
     expect(text).not.toContain('evictrank review');
   });
 
-  test.each([
-    { sourceKind: 'live', wantFlag: true },
-    { sourceKind: 'files', wantFlag: false },
-  ] as const)(
-    'names the flag for memory growth only if it works: $sourceKind',
-    ({ sourceKind, wantFlag }) => {
-      const busy = clusterWith({ name: 'busy', pods: [{ name: 'big', memory: 3000, request: 3000 }] });
-      const layout = layoutOf({ isOutputTerminal: false, environment: {}, columns: undefined });
-      const text = overviewText({ ...busy, sourceKind }, () => [], layout);
-      expect(text).toContain('memory growth');
-      expect(text.includes('--prometheus.service=auto')).toBe(wantFlag);
-    },
-  );
-
   test('leads to the requests in a healthy cluster', async () => {
     expect(await screen(clusterWith(...calmNodes))).toMatchInlineSnapshot(`
       "Nothing is in danger now. Not measured: inodes.
@@ -110,11 +96,8 @@ describe('evictrank', () => {
     `);
   });
 
-  test.each([
-    [pipe, []],
-    [plain, ['nodes']],
-  ])('keeps the table of nodes for a pipe and nodes', async (session, words) => {
-    expect((await run(session, troubled, ...words)).stdout).toMatch(
+  test('has the table of nodes for nodes', async () => {
+    expect((await run(plain, troubled, 'nodes')).stdout).toMatch(
       /^NODE +STATE +HEADROOM .*\nfull +evicting now/,
     );
   });
@@ -148,8 +131,10 @@ describe('one voice', () => {
     },
   );
 
-  test('a pipe has each pod of a node once', async () => {
-    expect((await run(pipe, troubled, 'full')).stdout.match(/^ *1 +default\/small/gm)).toHaveLength(1);
+  test('--verbose has each pod of a node once', async () => {
+    expect(
+      (await run(pipe, troubled, 'full', '--verbose')).stdout.match(/^ *1 +default\/small/gm),
+    ).toHaveLength(1);
   });
 
   test('a narrow terminal hides causes, not dangers', async () => {
@@ -174,12 +159,9 @@ test('a name with two swapped digits is corrected to that node', async () => {
     expect((await run(pipe, snapshot, ...words)).stderr).toContain('did you mean ip-10-0-1-61?');
 });
 
-test('a table has plain words and Gi on a terminal, and its released cells in a pipe', async () => {
+test('a table has plain words and Gi', async () => {
   const snapshot = clusterWith(...calmNodes);
   expect(await screen(snapshot, 'nodes')).toMatch(/^calm-x +fine +3\.5Gi +default\/idle-x +memory$/m);
-  expect((await run(pipe, snapshot, 'nodes')).stdout).toMatch(
-    /^calm-x +fine +3600Mi +default\/idle-x +node$/m,
-  );
 });
 
 describe('evictrank NAME', () => {
@@ -224,10 +206,6 @@ describe('evictrank NAME', () => {
     ['leak', 'OOM KILL IN ~50 MIN: it is growing into its memory limit.'],
   ])('has the verdict on %s in the first line', async (name, verdict) => {
     expect((await screen(troubled, name)).split('\n')[0]).toBe(verdict);
-  });
-
-  test('keeps the table of pods for KIND/NAME in a pipe', async () => {
-    expect((await run(pipe, troubled, 'deploy/web')).stdout).toMatch(/^POD +PRIORITY/);
   });
 
   test('lets a command win over a name, and a name over a similar command', async () => {

@@ -8,7 +8,7 @@ const files = seedFiles(session);
 
 test('simulate shows the worked example step by step', async () => {
   const { stdout, stderr } = await session.run('simulate', '--extra-node-usage', '2600Mi', ...files);
-  expect(stderr).toMatch(/^.*the memory threshold is assumed to be the default, 100 MiB, on ip-10-0-1-8/);
+  expect(stderr).toMatch(/^.*the memory threshold is assumed to be the default, 100Mi, on ip-10-0-1-8/);
   expect(stdout).toMatchInlineSnapshot(`
     "If 2600Mi more is used outside the pods of ip-10-0-1-8:
     ip-10-0-1-8: headroom -1.2 GiB, limited by the node, hard threshold 100 MiB met

@@ -4,11 +4,9 @@ import { startSession } from './session.ts';
 
 const MiB = 2 ** 20;
 const environment = { NO_COLOR: '1', LANG: 'C.UTF-8' };
-const terminal = startSession({ isTerminal: true, columns: 120, environment });
-const pipe = startSession({ environment });
+const session = startSession({ isTerminal: true, columns: 120, environment });
 afterAll(() => {
-  terminal.end();
-  pipe.end();
+  session.end();
 });
 
 /** The kubelet evicts `cloud` first, because of its priority. The kernel kills `storage` first, because it is larger. */
@@ -22,7 +20,7 @@ const apps = [
 /** Says for each node whether it has a threshold. Each runs all apps, in a namespace with its name. */
 type Nodes = Readonly<Record<string, boolean>>;
 
-function run(nodes: Nodes, line: string, session = terminal) {
+function run(nodes: Nodes, line: string) {
   const items = Object.entries(nodes).flatMap(([node, hasThreshold]) => [
     {
       kind: 'Node',
@@ -71,9 +69,8 @@ describe('if no node has a threshold', () => {
     expect(stdout).not.toContain('does not apply');
   });
 
-  test("nodes names the kernel's first pod on a terminal, and none for a program", async () => {
+  test("nodes names the kernel's first pod", async () => {
     expect(flat((await run(nodes, 'nodes')).stdout)).toContain('mini fine 5Gi mini/storage');
-    expect(flat((await run(nodes, 'nodes', pipe)).stdout)).toContain('- (no memory threshold)');
   });
 
   test("a pod's screen doesn't call it first in line by the kubelet's rank", async () => {
@@ -86,7 +83,6 @@ describe('if no node has a threshold', () => {
     expect(namesIn(stdout)).toEqual(['mini/flux', 'mini/storage', 'mini/cloud', 'mini/mail']);
     expect(stdout).not.toContain('Not listed');
     expect(namesIn((await run(nodes, 'pods --node mini')).stdout)).toContain('mini/flux');
-    expect((await run(nodes, 'pods', pipe)).stdout).not.toContain('flux');
   });
 
   test.each(['pods', 'pods --sort-by name', 'pods -o wide', 'nodes', 'node mini'])(

@@ -29,7 +29,7 @@ test.each([
   ['admit', ['-f', session.file('new.json', workload('new', { containers: containers(64) }))]],
 ])('%s says when the memory threshold is assumed', async (command, own) => {
   const words = [command, ...own, ...using(500)];
-  expect((await session.run(...words)).stderr).toContain('assumed to be the default, 100 MiB, on worker');
+  expect((await session.run(...words)).stderr).toContain('assumed to be the default, 100Mi, on worker');
   expect(await session.run(...words, '--kubelet.memory-threshold=100Mi')).toMatchObject({
     status: 0,
     stderr: '',

@@ -26,6 +26,6 @@ it.each(['pods', 'simulate 1Gi', 'protect'])('%s suggests the nearest namespace'
 it('an empty namespace is no error', async () => {
   expect(await run('pods -n staging')).toMatchObject({
     status: 0,
-    stderr: 'evictrank: no pods found in namespace staging\n',
+    stderr: expect.stringMatching(/evictrank: no pods found in namespace staging\n$/),
   });
 });

@@ -201,7 +201,7 @@ describe('the report', () => {
   test('has the spare nodes of the metrics', async () => {
     const [, spare] =
       /^evictrank_busiest_spare_nodes (\d+)$/m.exec((await service.get('/metrics')).body) ?? [];
-    expect(fromPrometheus.capacity).toEqual([{ nodes: 16, spareNodes: Number(spare) }]);
+    expect(fromPrometheus.capacity).toMatchObject([{ nodes: 16, spareNodes: Number(spare) }]);
   });
 
   test('and the patches can be downloaded from the page', async () => {

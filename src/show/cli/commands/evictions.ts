@@ -82,7 +82,7 @@ export function define(command: Command, context: CommandContext): void {
 }
 
 /**
- * Only Prometheus knows the node's state before an eviction, so on a terminal it is preferred even if the evicted pod still
+ * Only Prometheus knows the node's state before an eviction, so for a table it is preferred even if the evicted pod still
  * exists.
  */
 async function explainNamed(

@@ -36,7 +36,7 @@ function stateOf({ outcome, coverage }: InputRow): string {
 function inputLines(inputs: readonly InputRow[], layout: Layout): string[] {
   // Not every cluster has series for every input.
   const rows = inputs.filter(({ outcome, isRequired }) => outcome !== 'empty' || isRequired);
-  const shown = rows.filter((row) => stateOf(row) !== 'ok');
+  const shown = layout.cutsLists ? rows.filter((row) => stateOf(row) !== 'ok') : rows;
   const folded = `Complete: ${count(rows.length - shown.length, 'input')}. To list them, add -o csv.`;
   return [
     ...table(columns, shown, layout),

@@ -62,7 +62,7 @@ export const suite: Suite = {
     await check(
       `\`review\`, next to ${lookalikes.length} exporters, agents and similar Services, and a Prometheus without pods`,
       'Answers, and names the Service',
-      'review',
+      'review --output=wide',
       usesStack,
       /monitoring.*db/,
       /skipped monitoring\/prometheus-server:80: .*no endpoints/,
@@ -77,7 +77,7 @@ export const suite: Suite = {
     await check(
       '`nodes/proxy` is denied',
       "Shows the server's reason, and ranks from Prometheus",
-      `node n1 --as=${await userWithout('nodes/proxy', api)}`,
+      `node n1 --verbose --as=${await userWithout('nodes/proxy', api)}`,
       ownRank,
       /cannot get resource "nodes\/proxy"/,
       usesStack,
@@ -100,14 +100,14 @@ export const suite: Suite = {
     await check(
       'The same with `--prometheus.service`',
       'Answers',
-      `${blind} --prometheus.service=monitoring/stack-prometheus:9090`,
+      `${blind} --output=wide --prometheus.service=monitoring/stack-prometheus:9090`,
       /monitoring.*db/,
     );
 
     const fleet = await startFleetStore();
     try {
       await publish(stores.single, fleet.url);
-      const named = 'node n1 --prometheus.service=monitoring/vm-server';
+      const named = 'node n1 --verbose --prometheus.service=monitoring/vm-server';
       await check(
         'A VictoriaMetrics has two clusters with equal names, and no UIDs',
         'Selects this cluster',
@@ -128,7 +128,7 @@ export const suite: Suite = {
     await check(
       'The kubelet is stopped',
       'Reports the kubelet',
-      'nodes',
+      'nodes --prometheus.service=none',
       /n1: the kubelet (?:could not be read|gave no answer)/,
     );
 

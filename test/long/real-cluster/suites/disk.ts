@@ -39,7 +39,7 @@ async function announcement(node: DiskNode, what: string, check: (answer: Overvi
     await delay(8000);
     const answer = await overview(node);
     check(answer);
-    const printed = await node.evictrank();
+    const printed = await node.evictrank('--verbose');
     for (const { hit } of answer.dangers.filter(({ when }) => when !== 'past'))
       assert.ok(printed.includes(`disk/${hit[0]?.pod}`), printed);
     return printed;

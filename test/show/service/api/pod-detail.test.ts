@@ -114,7 +114,9 @@ describe('with a real Prometheus', () => {
             { name: 'setup', kind: 'init' },
           ],
           restartPolicy: 'OnFailure',
-          memoryQos: { containers: [false, false, true, true].map((isInit) => ({ isInit })) },
+          memoryQos: {
+            containers: ['api', 'istio-proxy', 'mesh', 'setup'].map((container) => ({ container })),
+          },
           qos: { qosClass: 'Burstable', reported: 'Burstable', difference: null },
         },
       },

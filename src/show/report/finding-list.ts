@@ -61,7 +61,7 @@ interface LeadingChange {
 const maxFirst = 5;
 const placesForCuts = 2;
 
-/** Returns the top of the terminal's list. A snapshot has no plan, so its findings decide. */
+/** Returns the top of the command's list. A snapshot has no plan, so its findings decide. */
 function leadingChanges(report: Report): readonly LeadingChange[] {
   const groups = changeGroups({ ...report, workloads: report.matching ?? report.workloads });
   if (groups.length === 0) return firstChanges(report);

@@ -101,11 +101,13 @@ export interface SizedWorkload extends SummarizedWorkload {
 }
 
 export function sizeWorkload(
-  summary: SummarizedWorkload,
+  given: SummarizedWorkload,
   pods: readonly RankedPod[],
   facts: ReviewFacts,
   settings: SizingSettings,
 ): SizedWorkload {
+  // An older snapshot has the highest peak among the static pods of a node, which belongs to another request.
+  const summary = given.isStatic ? { ...given, peakBytes: undefined, hourly: undefined } : given;
   const { workload, requestBytes, rarePeak } = summary;
   const hasMemoryAutoscaler = !settings.includesMemoryAutoscaled && summary.hasMemoryAutoscaler;
   const isHistoryRead = summary.abstention !== 'history_unread';

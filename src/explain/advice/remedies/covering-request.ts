@@ -37,6 +37,8 @@ export function coveringRequestOfPod(ranked: RankedPod, snapshot: Snapshot): num
 }
 
 export function workloadOfPod(ranked: RankedPod, snapshot: Snapshot): KnownWorkload {
+  // The other static pods of its node have the same owner, but are no replicas.
+  if (ranked.pod.isStatic) return { summary: undefined, replicas: [ranked] };
   const key = ownerKeyText(ranked.pod);
   // Names are compared first, which is much faster on a large cluster.
   const isReplica = ({ pod }: RankedPod): boolean =>

@@ -115,7 +115,8 @@ function isBeingEnded({ level, danger }: PodVerdict): boolean {
   return level === 'bad' || (level === 'watch' && danger?.workload !== undefined);
 }
 
-const nameOf = ({ workload }: WorkloadSummary): string => `${workload.namespace}/${workload.name}`;
+const nameOf = ({ workload, family = workload }: WorkloadSummary): string =>
+  `${family.namespace}/${family.name}`;
 
 function adviceOf(facts: WorkloadFacts): AdviceInWords | undefined {
   return requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary), evictedHoursOf(facts));
@@ -242,11 +243,11 @@ function stepsFor(
   { summary, snapshot }: WorkloadFacts,
   advice: AdviceInWords | undefined,
 ): readonly Action[] {
-  const { workload, oomKills, areKillsFixed, exception } = summary;
+  const { workload, family = workload, oomKills, areKillsFixed, exception } = summary;
   const entry = snapshot.plan?.get(workloadKeyText(workload));
-  const review = reviewStep({ namespace: workload.namespace, workload }, entry, snapshot);
+  const review = reviewStep({ namespace: family.namespace, workload: family }, entry, snapshot);
   if (advice !== undefined) return review;
-  if (oomKills && !areKillsFixed) return killsStep(workload, snapshot);
+  if (oomKills && !areKillsFixed) return killsStep(family, snapshot);
   if (!peaksOverRequest(summary) || exception?.isIgnored) return [];
   return review.map(({ command }) => ({
     command: `${command} --verbose`,

@@ -10,6 +10,21 @@ import type { Template } from '../../rank/ledger/ledger.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { toleratedRatio } from './past-amounts.ts';
 import type { PlanEntry } from './plan-entry.ts';
+import type { CountedTemplate } from './todays-containers.ts';
+
+/** Whether no container of a template had a higher limit than today. A peak under a higher limit was not near that limit. */
+export function hasTodaysLimits(
+  { template, changes }: CountedTemplate,
+  current: readonly Template[],
+): boolean {
+  const today = current.flatMap(({ spec }) => spec.containers);
+  return template.spec.containers.every(({ name, kind, limitBytes = Infinity }) => {
+    const own = today.filter((one) => one.name === changes.todaysName(name));
+    return (
+      kind === 'init' || own.length === 0 || own.some((one) => limitBytes <= (one.limitBytes ?? Infinity))
+    );
+  });
+}
 
 /**
  * Judges the largest container, because a sidecar's limit, or its lack of one, changes the pod's total.

@@ -25,7 +25,7 @@ import type { MissingEvidence } from './gate.ts';
 import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
-import { findLimitPeak } from './limit-peak.ts';
+import { findLimitPeak, hasTodaysLimits } from './limit-peak.ts';
 import { isPeakAboveLimit, lowestLimitOf, requestCeiling, requestRatios } from './past-amounts.ts';
 import { withoutEpisodes } from './rare-peak.ts';
 import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
@@ -206,7 +206,14 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     firstHour: window.first,
     kills: killed && killsByHour(killed, window, judge),
     requestCeiling: () => requestCeiling(current, containerHours),
-    limitPeak: () => findLimitPeak(current, highest(hours), containerHours),
+    limitPeak() {
+      const same = counted.filter((one) => hasTodaysLimits(one, current));
+      const needs =
+        same.length === counted.length
+          ? { hours, containerHours }
+          : todaysNeeds({ counted: same, summary: measured.summary, running, limitBytes }, reading);
+      return findLimitPeak(current, highest(needs.hours), needs.containerHours);
+    },
     measuredHours: measured.all,
     hours,
     containerHours,

@@ -24,6 +24,8 @@ const pods = [
   deployed('paired-a1-x', [12], app(2500), { name: 'reloader', usage: mi(20) }),
   deployed('cached-a1-x', [12], app(2500)),
   deployed('flat-a1-x', [12], { ...app(2500), request: mi(2500), usage: mi(2330) }),
+  deployed('lowered-a1-x', [12, 1.5], app(5000)),
+  deployed('lowered-b2-x', [1.5], { ...app(2500), usage: mi(1400) }),
   deployed('equal-a1-x', [12], { ...app(2500), request: mi(2500) }),
 ];
 
@@ -64,6 +66,8 @@ test('the service says it of the largest container, and not of page cache', asyn
     far: undefined,
     paired: `The peak of container app is 93% of its limit of 2500Mi. ${flag}`,
     cached: undefined,
+    // Its peak was under a higher limit.
+    lowered: undefined,
     flat: sentence,
     // Its plan's note names the flag.
     equal: sentence,
@@ -83,7 +87,7 @@ test('the screen names the flag only if the review then raises the limit', async
   expect(await raisesLimit('flat')).toBe(false);
 });
 
-test('a peak from before the limit was lowered keeps its true share', () => {
+test('a peak above the limit keeps its true share', () => {
   const limitPeak = { container: undefined, peakBytes: mi(2700), limitBytes: mi(2500) };
   expect(nearLimitText({ limitPeak, isNearLimit: true })).toBe('Its peak is 108% of its limit of 2500Mi.');
 });

@@ -247,7 +247,7 @@ function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): numbe
 const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
   minimum: 'is the lowest request that evictrank recommends',
   init_container: 'is what its largest init container needs',
-  limit: 'is its limit, which it keeps nearly full',
+  limit: 'is its limit, and it used nearly that much in most hours',
   one_spike: 'covers the peak of its ordinary days with a margin',
   oom_kill: 'is the least that it may request after an OOM kill',
   floor: 'is the lowest request that the settings of evictrank allow for it',

@@ -96,7 +96,7 @@ export function mayReachLimit(before: number, now: number, minutes: number): boo
 type TimeScale = (typeof timeScales)[number];
 
 /** Growth per step below this share of the limit is noise, however little room is left. */
-const noiseRatio = 0.002;
+export const noiseRatio = 0.002;
 
 function growthPerStep(before: MemoryBefore, leftBytes: number, timeScale: TimeScale): number | undefined {
   const at = (step: number): number => before(step * timeScale.stepMinutes) ?? Number.NaN;

@@ -28,6 +28,8 @@ export const startMinutes = 2;
  * only if it grew in both, because the growth in one may be its startup.
  */
 export const recentMinutes = [startMinutes, 2 * startMinutes] as const;
+/** The shorter span is divided this many minutes ago. A single step of usage is in only one of its two parts. */
+export const lastMinutes = 3;
 const horizonMinutes = 60;
 const negligibleShare = 0.1;
 
@@ -123,18 +125,27 @@ export function projectGrowth(
  * Adds `recent`, the rate of the shorter span, if it is above `expected`. The time until an eviction is
  * computed from it. `expected` understates fast growth that began within the longer span, and it counts on
  * limits that a container cannot reach before the node is full.
+ * @param lastBytes by how much the headroom fell in the `lastMinutes`.
  */
 export function withRecentRate(
   growth: HourlyGrowth,
   { headroom }: Pick<Trend, 'headroom'>,
-  [fallenBytes]: GrowthBySpan,
+  [fallenBytes = 0]: GrowthBySpan,
+  lastBytes = 0,
   containers: readonly GrowingContainer[] = [],
 ): HourlyGrowth {
+  if (Math.min(lastBytes, fallenBytes - lastBytes) <= negligibleShare * fallenBytes) return growth;
   const unstopped = containers.map((container) =>
     container.roomBytes < headroom ? container : { ...container, roomBytes: Number.POSITIVE_INFINITY },
   );
   const recent = projectGrowth([fallenBytes], unstopped)?.expected ?? 0;
   return recent > growth.expected ? { ...growth, recent } : growth;
+}
+
+/** Whether all growth was one step that has ended, as when a cache has loaded. A step has no rate. */
+export function isPastStep([shorter = 0, longer]: GrowthBySpan, lastBytes: number | undefined): boolean {
+  if (shorter <= 0 || longer === undefined || lastBytes === undefined) return false;
+  return Math.max(lastBytes, longer - shorter) <= negligibleShare ** 2 * shorter;
 }
 
 /** Whether the headroom is small enough for growth to matter, so that growth is worth querying. */

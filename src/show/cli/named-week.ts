@@ -3,6 +3,8 @@
  * contradicts the list of dangers that `evictrank` prints.
  */
 
+import { quantityToNumber } from '../../base/foundation/quantity.ts';
+import type { Resources } from '../../base/kubelet/pod-spec.ts';
 import { type Danger, recentMs } from '../../explain/dangers/danger.ts';
 import { recentKillsOf } from '../../explain/dangers/end-dangers.ts';
 import { findDangers } from '../../explain/dangers/list.ts';
@@ -90,14 +92,53 @@ export function withPresentFacts(
     (dangers.ofWorkload.length > 0 || usageBytes > recommendedRequestBytes);
   const endangersNode = dangers.ofWorkload.some(({ workload }) => workload === undefined);
   const isOvertaken = withholdsCut || endangersNode || (newKills > 0 && oomKills === 0);
+  const newLimits = changedLimits(summary, key, present);
   const revised: WorkloadSummary = {
     ...(isOvertaken ? withPeakOf(summary, usageBytes) : summary),
     ...(newKills > 0 && { oomKills: oomKills + newKills, areKillsFixed: undefined }),
     ...(withholdsCut && { recommendedRequestBytes: undefined }),
+    ...newLimits,
   };
   const workloads = snapshot.workloads.map((one) => (one === summary ? revised : one));
-  const plan = snapshot.plan && new Map([...snapshot.plan].filter(([one]) => !withholdsCut || one !== key));
+  const isOutdated = withholdsCut || newLimits !== undefined;
+  const plan = snapshot.plan && new Map([...snapshot.plan].filter(([one]) => !isOutdated || one !== key));
   return { snapshot: { ...snapshot, workloads, plan }, isOvertaken };
+}
+
+/** The limits of the running pods, if Prometheus has not scraped them yet. The amounts advised for the old limits then don't apply. */
+function changedLimits(
+  { workload: { cluster }, limitBytes: scrapedBytes, killedContainers }: WorkloadSummary,
+  key: string,
+  { kubernetes }: Loaded,
+): Partial<WorkloadSummary> | undefined {
+  const replicas = [...(kubernetes?.resources.values() ?? [])]
+    .flat()
+    .filter(({ pod }) => ownerKeyText({ ...pod, cluster }) === key)
+    .map(({ object: { spec } }) => [
+      ...spec.containers,
+      ...spec.initContainers.filter(({ isSidecar }) => isSidecar),
+    ]);
+  const limitOf = ({ limits }: Resources): number =>
+    (limits?.memory && quantityToNumber(limits.memory)) || Infinity;
+  const bytes = Math.min(
+    ...replicas.map((containers) => containers.reduce((sum, one) => sum + limitOf(one), 0)),
+  );
+  if (scrapedBytes === undefined || replicas.length === 0 || bytes === scrapedBytes) return undefined;
+  const killed = killedContainers?.map((one) => {
+    const own = replicas.flat().filter(({ name }) => name === one.name);
+    return {
+      ...one,
+      isLimitRaised: own.every((container) => limitOf(container) > (one.limitBytes ?? Infinity)),
+    };
+  });
+  return {
+    limitBytes: bytes === Infinity ? undefined : bytes,
+    limitPeak: undefined,
+    recommendedRequestBytes: undefined,
+    abstention: 'history_late',
+    killedContainers: killed,
+    isLimitRaised: killed?.every(({ isLimitRaised }) => isLimitRaised),
+  };
 }
 
 function highestReplicaUsage(key: string, { nodes }: Snapshot): number {

@@ -9,6 +9,7 @@ import { askByName, type Question } from '../../rank/inputs/queries/ask-in-parts
 import {
   type ContainerGrowth,
   earliestSeconds,
+  noiseRatio,
   secondsUntilLimit,
   timeScales,
 } from '../../rank/ranking/limit-growth.ts';
@@ -63,6 +64,26 @@ export async function readRuns(
 
 const startOf = (run: Run): number => run[0]?.[0] ?? 0;
 
+function latestFirst(runs: Runs | undefined, atMs: number): readonly Run[] {
+  return [...(runs?.values() ?? [])]
+    .filter((one) => startOf(one) <= atMs)
+    .sort((a, b) => startOf(b) - startOf(a));
+}
+
+/** Whether the latest run of a container held this much in the last hours, so that it has not jumped there just now. */
+export function isUsualLevel(
+  runs: Runs | undefined,
+  atMs: number,
+  usedBytes: number,
+  limitBytes: number,
+): boolean {
+  const [run = []] = latestFirst(runs, atMs);
+  const [fromMs, toMs] = [atMs - fast.lookBackMinutes * minuteMs, atMs - 3 * fast.stepMinutes * minuteMs];
+  return run.some(
+    ([ms, bytes]) => ms >= fromMs && ms <= toMs && bytes >= usedBytes - noiseRatio * limitBytes,
+  );
+}
+
 /**
  * The growth of a container at a time; undefined unless it is growing toward the limit. Only the latest run counts, because the
  * series of a killed container stays current for some minutes.
@@ -74,9 +95,7 @@ export function growthAt(
   limitBytes: number,
   unsureBytes = 0,
 ): ContainerGrowth | undefined {
-  const [run, ...earlier] = [...(runs?.values() ?? [])]
-    .filter((one) => startOf(one) <= atMs)
-    .sort((a, b) => startOf(b) - startOf(a));
+  const [run, ...earlier] = latestFirst(runs, atMs);
   if (run === undefined) return undefined;
   const mostSecondsLeft = secondsUntilLimit((ago) => bytesAt(run, atMs - ago * minuteMs), limitBytes);
   if (mostSecondsLeft === undefined) return undefined;

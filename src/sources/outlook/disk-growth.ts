@@ -11,7 +11,9 @@ import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { turningPoints, withPrecedents } from '../../rank/ranking/disk-cycles.ts';
 import {
   isNearEviction,
+  isPastStep,
   isWithinReach,
+  lastMinutes,
   projectGrowth,
   trendOf,
   withRecentRate,
@@ -19,7 +21,7 @@ import {
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { type ByDiskOrPidSignal, type HourlyGrowth, rowOf } from '../../rank/ranking/signal-row.ts';
 import type { DiskHoursReader } from './disk-cycles.ts';
-import { atSpanStarts } from './node-growth.ts';
+import { atSpanStarts, minutesAgo } from './node-growth.ts';
 import { keyOfNode, type NodesQuestion } from './node-usage.ts';
 
 interface NodeDisk {
@@ -43,18 +45,23 @@ export async function readDiskGrowth(
     const row = rowOf(disk.ranked, disk.signal);
     const fallen = earlier.map((then) => subtract(then.get(key), row.available));
     const trend = trendOf({ ...row, growth: projectGrowth(fallen) });
-    const growth = trend?.growth && withRecentRate(trend.growth, trend, fallen);
-    return growth && trend ? [{ ...disk, key, growth, trend, available: row.available ?? 0 }] : [];
+    return trend?.growth
+      ? [{ ...disk, key, growth: trend.growth, fallen, trend, available: row.available ?? 0 }]
+      : [];
   });
   // Read the past week only for disks that would raise a warning. If that query fails, the warning is raised.
-  const hours = await readHours(
-    growing.filter(({ trend }) => isNearEviction(trend)),
-    question,
-  ).catch((error: unknown) => {
-    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
-    return undefined;
-  });
-  for (const { ranked, signal, key, growth, trend, available } of growing) {
+  const near = growing.filter(({ trend }) => isNearEviction(trend));
+  const [hours, last] = await Promise.all([
+    readHours(near, question).catch((error: unknown) => {
+      if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+      return undefined;
+    }),
+    near.length === 0 ? undefined : readAvailable(mountPoints, minutesAgo(question, lastMinutes)),
+  ]);
+  for (const { ranked, signal, key, growth: slower, fallen, trend, available } of growing) {
+    const lastBytes = subtract(last?.get(key), available);
+    if (isPastStep(fallen, lastBytes)) continue;
+    const growth = withRecentRate(slower, trend, fallen, lastBytes);
     const points = turningPoints(hours?.get(key) ?? [], trend.capacity);
     growths.set(ranked, {
       ...growths.get(ranked),

@@ -27,8 +27,10 @@ import {
   type GrowthBySpan,
   growingContainer,
   isNewContainer,
+  isPastStep,
   isRunningOut,
   isWithinReach,
+  lastMinutes,
   projectGrowth,
   recentMinutes,
   spanMinutes,
@@ -66,12 +68,17 @@ export async function readGrowth(
   if (nodes.length === 0) return new Map();
   const falls = await readFalls(nodes, question);
   // Pods beyond `maxObjectsByName` are not queried and count as having no limit, which errs toward a warning.
-  const pods = falls
-    .filter(needsContainers)
-    .flatMap(({ ranked }) => ranked.pods.map(({ pod }) => pod))
-    .slice(0, maxObjectsByName);
-  const podsGrowth = await readPodsGrowth(pods, question);
-  return new Map(falls.map((fall) => [fall.ranked, growthOf(fall, podsGrowth)]));
+  const near = falls.filter(needsContainers).map(({ ranked }) => ranked);
+  const pods = near.flatMap((ranked) => ranked.pods.map(({ pod }) => pod)).slice(0, maxObjectsByName);
+  const [podsGrowth, lastUsage] = await Promise.all([
+    readPodsGrowth(pods, question),
+    near.length === 0
+      ? undefined
+      : readNodeUsage('node_growth', { ...minutesAgo(question, lastMinutes), nodes: near }),
+  ]);
+  return new Map(
+    falls.map((fall) => [fall.ranked, growthOf(fall, podsGrowth, lastUsage?.get(keyOfNode(fall.ranked)))]),
+  );
 }
 
 /** The nodes that growth can bring near an eviction, those with the least headroom first. */
@@ -112,7 +119,11 @@ function needsContainers({ trend, fallenBytes }: NodeFall): boolean {
 }
 
 /** Projects a node's growth, and names the pod that causes most of it, if there is one. */
-function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): HourlyGrowth | undefined {
+function growthOf(
+  fall: NodeFall,
+  podsGrowth: PodsGrowth,
+  lastUsage: NodeUsage = {},
+): HourlyGrowth | undefined {
   const { ranked, trend, fallenBytes, sinceScrapeBytes } = fall;
   const podKeys = needsContainers(fall) ? ranked.pods.map(({ pod }) => keyOfPod(pod)) : [];
   const containers = podKeys.flatMap((key) => podsGrowth.get(key) ?? []);
@@ -122,7 +133,15 @@ function growthOf(fall: NodeFall, podsGrowth: PodsGrowth): HourlyGrowth | undefi
   if (wasRelieved(trend, grownBytes, sinceScrapeBytes)) return undefined;
   if (growth === undefined) return undefined;
   const cause = podKeys.find((key) => causesGrowth(podsGrowth.get(key) ?? [], growth));
-  return withRecentRate(cause ? { ...growth, podKey: cause } : growth, trend, grownBytes, containers);
+  const lastBytes = subtract(fallSince(ranked, lastUsage), sinceScrapeBytes);
+  if (isRunningOut({ ...trend, growth }) && isPastStep(grownBytes, lastBytes)) return undefined;
+  return withRecentRate(
+    cause ? { ...growth, podKey: cause } : growth,
+    trend,
+    grownBytes,
+    lastBytes,
+    containers,
+  );
 }
 
 /**
@@ -157,7 +176,10 @@ export function atSpanStarts<SomeQuestion extends Question, Answer>(
 }
 
 /** Looks back with `offset` instead of another evaluation time, so that queries about several times can share a request. */
-function minutesAgo<SomeQuestion extends Question>(question: SomeQuestion, minutes: number): SomeQuestion {
+export function minutesAgo<SomeQuestion extends Question>(
+  question: SomeQuestion,
+  minutes: number,
+): SomeQuestion {
   return minutes === 0 ? question : { ...question, scope: { ...question.scope, offset: `${minutes}m` } };
 }
 

@@ -2,17 +2,19 @@
 
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import type { KubernetesCluster, PodResources } from '../../rank/cluster/kubernetes-cluster.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { limitsInStats } from '../../rank/cluster/pods/container-memory.ts';
 import { heldOf, type NearMemoryLimit, nearLimitRatio } from '../../rank/cluster/pods/memory-limits.ts';
 import { watchedRatio } from '../../rank/ranking/limit-growth.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import { isUsualLevel, readRuns } from '../outlook/container-runs.ts';
 import { type LimitQuestion, scanLimits, scanSideBySide } from '../outlook/limit-scan.ts';
 import { readNearLimits } from '../outlook/near-limits.ts';
 
 /** The share of its room at the last scrape that a steady container still has. */
 const minSteadyShare = 0.5;
 
-/** The containers near their limits, for each node on which Prometheus knows one. @throws PrometheusError */
+/** The containers near their limits, for each node that has any. @throws PrometheusError */
 export async function readLimitTrends(
   kubernetes: KubernetesCluster | undefined,
   question: LimitQuestion,
@@ -26,14 +28,28 @@ export async function readLimitTrends(
     { ...question, nodes },
     nodes.length > 1 ? scanSideBySide : scanLimits,
   );
+  const trends = [...originals].map(([one, ranked]) => {
+    const measured = resourcesOf(ranked).flatMap(({ object, stats }) => limitsInStats(object, stats, 0));
+    return { ranked, near: withTrends(ranked.node.nearMemoryLimits ?? [], measured, scraped.get(one) ?? []) };
+  });
+  // The last scrape of a container that swings may be low, so its history decides whether it has jumped.
+  const unsure = trends.flatMap(({ near }) => near.filter(mayHaveJumped));
+  const runs = await readRuns([...new Set(unsure.map(({ pod }) => pod))], question);
+  function withHistory(limit: NearMemoryLimit): NearMemoryLimit {
+    const own = runs.get(joinKey(joinKey(undefined, limit.namespace, limit.pod), limit.container));
+    const isUsual =
+      mayHaveJumped(limit) && isUsualLevel(own, question.timeMs, heldOf(limit), limit.limitBytes);
+    return isUsual ? { ...limit, isGrowthUnknown: undefined } : limit;
+  }
   return new Map(
-    [...originals].flatMap(([one, ranked]) => {
-      const seen = scraped.get(one);
-      if (seen === undefined) return [];
-      const measured = resourcesOf(ranked).flatMap(({ object, stats }) => limitsInStats(object, stats, 0));
-      return [[ranked, withTrends(ranked.node.nearMemoryLimits ?? [], measured, seen)] as const];
-    }),
+    trends.flatMap(({ ranked, near }) =>
+      near.length === 0 ? [] : [[ranked, near.map(withHistory)] as const],
+    ),
   );
+}
+
+function mayHaveJumped({ isGrowthUnknown, isPodLimit }: NearMemoryLimit): boolean {
+  return isGrowthUnknown === true && !isPodLimit;
 }
 
 /** The history of a pod's own cgroup is read only if the pod has a limit of its own. */

@@ -96,8 +96,20 @@ it.each([
   const containers = [growingContainer(usedAgo, limitBytes)];
   const node = nodeOf({ workingSetBytes: 1800, pods: [podOf({ name: 'notebook', usageBytes: 1000 })] });
   const slower = projectGrowth(fallen, containers);
-  const growth = slower && withRecentRate(slower, { headroom: 100 }, fallen, containers);
+  const growth =
+    slower && withRecentRate(slower, { headroom: 100 }, fallen, usedAgo(0) - usedAgo(3), containers);
   const ranked = withSignalRows({ ...(snapshotOf([node]).nodes[0] as RankedNode), growth });
   expect(growth).toMatchObject({ ...slower });
   expect(judgeNode(ranked)).toMatchObject([{ when: 'soon', left: 100, secondsLeft: 300 }]);
+});
+
+it.each([1, 2, 4, 8])('a single step of usage %i minutes ago is no recent rate', (age) => {
+  const fallenIn = (minutes: number) => (minutes > age ? 1500 : 0);
+  const fallen = [10, 30].map(fallenIn);
+  const slower = projectGrowth(fallen);
+  expect(slower && withRecentRate(slower, { headroom: 2100 }, fallen, fallenIn(3))).toEqual({
+    hourly: 3000,
+    expected: 3000,
+    ending: 0,
+  });
 });

@@ -29,6 +29,8 @@ export interface TestPod {
   readonly limitMi?: number;
   /** Its growth per minute in the last hour. */
   readonly risingMi?: number;
+  /** How much less it used so many minutes before the last scrape. */
+  readonly lessMi?: (minutesAgo: number) => number;
   /** These three are only for pods that have changed since the last scrape. */
   readonly isNew?: boolean;
   readonly isKilled?: boolean;
@@ -50,8 +52,8 @@ export interface ClusterState {
 }
 
 const uidOf = ({ name, isNew }: TestPod): string => `${name}-${isNew ? 'new' : 'old'}`;
-const usedAgo = ({ usedMi, risingMi = 0 }: TestPod, minutes: number): number =>
-  usedMi - risingMi * Math.min(60, minutes);
+const usedAgo = ({ usedMi, risingMi = 0, lessMi }: TestPod, minutes: number): number =>
+  usedMi - risingMi * Math.min(60, minutes) - (lessMi?.(minutes) ?? 0);
 
 type Row = readonly [metric: string, labels: object, value: number | ((minutesAgo: number) => number)];
 
@@ -109,6 +111,7 @@ export function startScrapes({ nodes, pods }: ClusterState): Promise<TestPrometh
     ...pod,
     usedMi: 10,
     risingMi: 0,
+    lessMi: () => 0,
     isNew: true,
     name: `${pod.name}-dev`,
   }));

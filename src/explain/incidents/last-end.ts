@@ -25,7 +25,7 @@ export function lastEndOfPod(ends: readonly PodEnd[]): PodEnd | undefined {
 
 export function noEvictionError(
   { namespace, name }: { readonly namespace?: string | undefined; readonly name: string },
-  remedy = '"evictrank evictions" lists evictions without a known pod, and says what can be missed',
+  remedy = 'run evictrank evictions to list evictions without a known pod, and to see what can be missed',
 ): NotFoundError {
   const subject = `${namespace ? `${namespace}/` : ''}${name}`;
   return new NotFoundError(`no eviction of ${subject} found in this period`, { remedy });

@@ -14,6 +14,6 @@ const sources = [
 export function askForMore(text: string): string {
   const command = sources.find(({ sign }) => !sign.test(text))?.command;
   return command === undefined
-    ? 'list the evictions of the cluster with evictrank evictions'
+    ? 'run evictrank evictions to list the evictions of the cluster'
     : `pass the output of ${command}`;
 }

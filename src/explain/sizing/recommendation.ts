@@ -27,7 +27,7 @@ const STABLE_SHARE_OF_MARGIN = 0.2;
 /** Why nothing is recommended. */
 export const abstentions = {
   static_pods: 'static pods are sized in the manifests on their node',
-  doubtful_inputs: 'its series are incomplete or contradict each other; evictrank check says why',
+  doubtful_inputs: 'its series are incomplete or contradict each other; see evictrank check',
   history_unread: 'its history has not been read',
   history_late: 'its latest kills and peaks are not known yet, so its request is not lowered',
   crashing: 'it crashes soon after each start, so what it needs is unknown and nothing is lowered',

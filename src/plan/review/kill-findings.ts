@@ -71,7 +71,7 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
     remedy:
       causeByProof[proof] === 'limit'
         ? 'raise the limit, because it cut off the peak; '
-        : 'raise the limit, unless evictrank evictions --kills shows that the node ran out of memory; ',
+        : 'raise the limit, unless the node ran out of memory (see evictrank evictions --kills); ',
   };
 }
 

@@ -37,7 +37,7 @@ function plannedRemedy(finding: Finding, entry: PlanEntry): string | undefined {
   const { containers } = advisedChange(entry);
   const step = containers && `set ${containerChangesText(containers)}`;
   if (finding.id === 'oom_killed' && killFix !== undefined)
-    return `raise the limit, and ${step ?? `request ${formatMebibytes(killFix.requestBytes)}`}; evictrank review --raise-limits does both`;
+    return `raise the limit, and ${step ?? `request ${formatMebibytes(killFix.requestBytes)}`}; for both, run evictrank review --raise-limits`;
   if (finding.id === 'oom_killed') return status === 'ready' ? step : undefined;
   return askingForMore.has(finding.id) || finding.id === 'over_requested' ? step : undefined;
 }

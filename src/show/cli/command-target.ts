@@ -1,11 +1,16 @@
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
-import { repeatedSettings } from './source-options.ts';
+import { withRunOptions } from './named-commands.ts';
+import { fileFlags, kubectlFlags, repeatedSettings, type SourceOptions } from './source-options.ts';
 
 /** The options of kubectl that printed commands repeat, so that they reach the cluster that was read. Secrets are left out. */
 export function printedFlags(source: Source): readonly string[] {
-  return givenFlags(source)
+  return withoutSecrets(givenFlags(source));
+}
+
+function withoutSecrets(flags: readonly string[]): readonly string[] {
+  return flags
     .filter((flag) => !flag.startsWith('--token='))
     .map((flag) => flag.replace(/^(--server=(?:\w+:\/\/)?)[^/]*@/, '$1'));
 }
@@ -25,6 +30,13 @@ export function withTarget(
     kubectlFlags: printedFlags(source),
     ownFlags: [...moment, ...repeatedSettings(given)],
   };
+}
+
+/** Completes the commands that sentences name. Those read a cluster or a Prometheus, so they get no files. */
+export function commandCompleter(given: SourceOptions): (text: string) => string {
+  const ownFlags = fileFlags(given).length > 0 ? [] : repeatedSettings(given);
+  const target = { kubectlFlags: withoutSecrets(kubectlFlags(given)), ownFlags };
+  return (text) => withRunOptions(text, target);
 }
 
 function givenFlags(source: Source): readonly string[] {

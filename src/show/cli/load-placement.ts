@@ -33,7 +33,7 @@ export function requireHosts({ nodes }: Snapshot, { kind }: Source): void {
       remedy:
         kind === 'files'
           ? 'pass --nodes with the output of kubectl get nodes -o json, and --summary for each node'
-          : 'evictrank check shows what is missing',
+          : 'run evictrank check to see what is missing',
     },
   );
 }

@@ -147,7 +147,8 @@ export async function runProgram(
   given: readonly string[],
   surroundings: { readonly terminal?: Terminal; readonly clock?: Clock; readonly name?: string } = {},
 ): Promise<number> {
-  const { terminal = processTerminal(), clock = systemClock, name: programName = 'evictrank' } = surroundings;
+  const { clock = systemClock, name: programName = 'evictrank' } = surroundings;
+  const terminal: Terminal = { ...(surroundings.terminal ?? processTerminal()) };
   const words = withCommand(await withSwitchValues(given));
   const layout = { ...layoutOf(terminal), width: terminal.columns ?? 80 };
   let exitCode = 0;
@@ -155,7 +156,7 @@ export async function runProgram(
   let lastStep: PastedStep | undefined;
   function tell({ text, commands }: PastedStep): void {
     const lines = [
-      ...noteLines(`evictrank: ${text}`, layoutOf(terminal)),
+      ...noteLines(`evictrank: ${terminal.withRunOptions?.(text) ?? text}`, layoutOf(terminal)),
       ...commands.map((one) => `  ${one}`),
     ];
     terminal.note(`${lines.join('\n')}\n`);
@@ -219,8 +220,10 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
     // `serve` writes these warnings to its log instead.
     if (command.name() !== 'serve') notes.push(...(await variableWarnings(terminal)));
   });
-  program.hook('preAction', (_program, command) => {
+  program.hook('preAction', async (_program, command) => {
     Object.assign(context, { given: command.opts() });
+    const { commandCompleter } = await import('./command-target.ts');
+    Object.assign(terminal, { withRunOptions: commandCompleter(command.opts()) });
     const { at } = command.opts<{ at?: string }>();
     if (at === undefined) return;
     const presentMs = clock();

@@ -70,7 +70,7 @@ function noneUsable(rejected: readonly Rejected[], rejections: readonly string[]
 
 function needsLogin(others: readonly string[] = []): DiscoveryError {
   const rejections = [...others, openShiftLoginText];
-  const brief = `${openShiftNeedsLogin} (evictrank check shows how to log in)`;
+  const brief = `${openShiftNeedsLogin} (see evictrank check for how to log in)`;
   return new DiscoveryError(rejections, { rejections, brief });
 }
 

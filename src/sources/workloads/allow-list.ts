@@ -43,5 +43,5 @@ export function allowListFlag(list: AllowList): string {
 }
 
 export function allowListRemedy(flag: string): string {
-  return `give kube-state-metrics the allow list that evictrank check ${flag} prints`;
+  return `run evictrank check ${flag}, and give kube-state-metrics the allow list that it prints`;
 }

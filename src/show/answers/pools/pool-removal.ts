@@ -103,7 +103,7 @@ function evidenceStep(removal: Removal): string | undefined {
   if (kind === 'short_history' && days)
     return `If ${days > 1 ? `these ${days} days were` : 'that day was'} typical, add --window.duration=${days}d.`;
   if (kind === 'grew') return 'Review again in a day.';
-  if (kind === 'unknown_zones') return `${run}, or export the node labels that evictrank check lists.`;
+  if (kind === 'unknown_zones') return `${run}, or export the zones of nodes (see evictrank check).`;
   const hasUnreadVolumes = removal.kept?.some(({ reason }) => reason === 'unknown_volume');
   return hasUnreadVolumes || kind === 'unknown_volume_node' || kind === 'three_replicas'
     ? `${run}, which reads that from the cluster.`

@@ -54,7 +54,7 @@ export function define(command: Command, context: CommandContext): void {
     `
 First it raises requests to cover the peak. If that is not enough, it chooses a higher priority class that is \
 already in use. If neither is enough, it says how much memory other pods must \
-free by moving to other nodes. The simulator checks the result.`,
+free by moving to other nodes. The simulator checks the result. Nothing protects a pod without memory stats, because the kubelet evicts it first.`,
   );
   addExamples(command, [
     'evictrank protect -n payments --prometheus.url=http://localhost:9090',

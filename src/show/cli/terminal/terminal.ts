@@ -15,6 +15,8 @@ export interface Terminal {
   /** Width of the terminal; undefined if the output goes elsewhere. */
   readonly columns: number | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Adds the options of this run to the commands that a sentence names. */
+  readonly withRunOptions?: ((text: string) => string) | undefined;
 }
 
 const styles = ['bold', 'dim', 'red', 'green', 'yellow', 'cyan'] as const;
@@ -34,7 +36,7 @@ export interface Layout {
   /** True if the details follow the screen. */
   readonly isVerbose?: boolean;
   readonly colors: Readonly<Record<Color, (text: string) => string>>;
-  /** Adapts units and symbols. It is applied before text is wrapped or aligned. */
+  /** Adapts units and symbols, and completes commands. It is applied before text is wrapped or aligned. */
   readonly typography: (text: string) => string;
 }
 
@@ -43,13 +45,15 @@ export function layoutOf({
   isOutputTerminal,
   environment,
   columns,
-}: Pick<Terminal, 'isOutputTerminal' | 'environment' | 'columns'>): Layout {
+  withRunOptions = (text) => text,
+}: Pick<Terminal, 'isOutputTerminal' | 'environment' | 'columns' | 'withRunOptions'>): Layout {
   const isColored = isOutputTerminal && !environment.NO_COLOR && environment.TERM !== 'dumb';
   // styleText would check the output of the process instead of this terminal.
   const paint = (style: (typeof styles)[number]) => (text: string) =>
     isColored ? styleText(style, printable(text), { validateStream: false }) : printable(text);
   const colors = Object.fromEntries(styles.map((style) => [style, paint(style)])) as Layout['colors'];
-  return { width: columns, colors, typography: isOutputTerminal ? typographyFor(environment) : withUnits };
+  const adapt = isOutputTerminal ? typographyFor(environment) : withUnits;
+  return { width: columns, colors, typography: (text) => withRunOptions(adapt(text)) };
 }
 
 /** The terminal of this process. If its reader ends early, as `head` does, the process ends without an error. */

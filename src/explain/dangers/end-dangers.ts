@@ -27,6 +27,15 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
   ];
 }
 
+/** Returns one danger for each workload and node, with the kills on that node. The list has one for all nodes of a workload. */
+export function killsOnNodes({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot): readonly Danger[] {
+  const kills = recentEnds.filter((end) => end.cause === 'oom_killed' && isRecent(end, evaluatedAtMs));
+  const groups = groupBy(kills.sort(newestFirst), (end) =>
+    joinKey(end.node, workloadKeyText(workloadOf(end))),
+  );
+  return [...groups.values()].map(killedDanger).map(withShortage);
+}
+
 const unknownFiller: Cause = { ...unknownCause, sentence: 'What filled the node is unknown.' };
 
 const isDueToNode = ({ cause, node, kill = {} }: PodEnd): boolean =>

@@ -15,7 +15,7 @@ import { worstSignal } from '../../rank/ranking/worst-signal.ts';
 import { findSystemUse } from '../advice/causes/system-use.ts';
 import { judgeNode } from '../advice/threats/judge-node.ts';
 import { type Danger, dangerKinds, dangerTimes, type WatchedSnapshot } from './danger.ts';
-import { endDangers, lastEndMs, outOfMemoryDangers } from './end-dangers.ts';
+import { endDangers, killsOnNodes, lastEndMs, outOfMemoryDangers } from './end-dangers.ts';
 import { limitDangers } from './limit-dangers.ts';
 import { nodeDanger } from './node-dangers.ts';
 
@@ -34,13 +34,23 @@ export function findDangers(snapshot: WatchedSnapshot): readonly Danger[] {
   return withEnds(current, endDangers(snapshot)).sort(soonestFirst);
 }
 
-/** Groups the list by the full names of nodes. A kill for which a node ran out of memory is a danger of that node, like an eviction. */
+/**
+ * Groups the list by the full names of nodes, each with its own kills. A kill for which a node ran out of memory is a danger of
+ * that node, like an eviction.
+ */
 export function dangersByNode(snapshot: WatchedSnapshot): ReadonlyMap<string, readonly Danger[]> {
   const outOfMemory = outOfMemoryDangers(snapshot);
-  const kills = new Set(outOfMemory.flatMap(({ ends }) => ends));
-  const others = findDangers(snapshot).filter(
-    ({ kind, ends }) => !(kind === 'oom_killed' && ends.every((end) => kills.has(end))),
-  );
+  const listed = findDangers(snapshot)
+    .filter(({ kind }) => kind !== 'oom_killed')
+    .map((danger) => ({
+      ...danger,
+      ends: danger.ends.filter(({ node = danger.node }) => node === danger.node),
+    }));
+  const shown = new Set([...listed, ...outOfMemory].flatMap(({ ends }) => ends));
+  const others = [
+    ...listed,
+    ...killsOnNodes(snapshot).filter(({ ends }) => !ends.every((end) => shown.has(end))),
+  ];
   return groupBy([...others, ...outOfMemory].sort(soonestFirst), ({ cluster, node: name = '' }) =>
     fullName({ cluster, name }),
   );

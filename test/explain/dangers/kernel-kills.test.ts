@@ -94,6 +94,15 @@ describe('after an OOM kill', () => {
     expect(screen).not.toContain('1 kill');
   });
 
+  test('each node counts only its own kills of a workload', () => {
+    const snapshot = { ...calm, recentEnds: [killed('x', 5, {}), killed('y', 10, {}), killed('y', 20, {})] };
+    const [x, y] = [viewsOf(snapshot, 'x'), viewsOf(snapshot, 'y')];
+    expect(x.screen).toMatch(/jobs\/worker OOM-killed (?!\d)/);
+    expect(y.screen).toContain('jobs/worker OOM-killed 2 times');
+    expect([x.api.killedWorkloads, y.api.killedWorkloads]).toMatchObject([[{ kills: 1 }], [{ kills: 2 }]]);
+    expect(dangerListOf(snapshot).dangers).toMatchObject([{ subject: 'jobs/worker', ends: 3 }]);
+  });
+
   test('a node is not fine because the same workload was killed on another one later', () => {
     const recentEnds = [killed('y', 5, ofNode), killed('x', 10, ofNode)];
     expect(viewsOf({ ...calm, recentEnds }, 'x').screen).toMatch(/^KILLED RECENTLY/);

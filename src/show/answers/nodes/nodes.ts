@@ -13,7 +13,8 @@ import { describeDiskCulprit, describeWorstSignal } from '../../../explain/advic
 import { nodeActions, signalActions } from '../../../explain/advice/planner/actions.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { nearLimits } from '../../../explain/advice/threats/own-limits.ts';
-import { lastEndMs, outOfMemoryDangers } from '../../../explain/dangers/end-dangers.ts';
+import type { Danger } from '../../../explain/dangers/danger.ts';
+import { killsOnNodes, lastEndMs, outOfMemoryDangers } from '../../../explain/dangers/end-dangers.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
 import { isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
@@ -215,6 +216,10 @@ export const nodeDetail = z
       .object({ kills: z.int(), lastKillAt: time })
       .optional()
       .describe('The OOM kills of the last hour for which the node ran out of memory, if any are known.'),
+    killedWorkloads: z
+      .array(z.object({ namespace: z.string(), workload, kills: z.int() }))
+      .optional()
+      .describe('The workloads with OOM kills on this node in the last hour, if any are known.'),
     actions,
     capacityBytes: bytesOrNull,
     allocatableBytes: bytesOrNull,
@@ -233,9 +238,15 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
   const verdict = verdictsOn(snapshot)(ranked);
   const culprit = snapshot.isPast ? undefined : describeDiskCulprit(ranked, verdict.signal);
   const kernelRankOf = kernelRankLookup();
-  const killed = outOfMemoryDangers(snapshot).find(
-    (danger) => danger.node === name && danger.cluster === cluster,
-  );
+  const isHere = (danger: Danger): boolean => danger.node === name && danger.cluster === cluster;
+  const killed = outOfMemoryDangers(snapshot).find(isHere);
+  const killedWorkloads = killsOnNodes(snapshot)
+    .filter(isHere)
+    .flatMap(({ workload: owner, ends }) =>
+      owner
+        ? { namespace: owner.namespace, workload: { kind: owner.kind, name: owner.name }, kills: ends.length }
+        : [],
+    );
   return {
     ...nodeFacts(ranked),
     ...verdict,
@@ -249,6 +260,7 @@ export function nodeDetailOf(ranked: RankedNode, basis: Basis, snapshot: Snapsho
     ...(killed && {
       outOfMemory: { kills: killed.ends.length, lastKillAt: new Date(lastEndMs(killed) ?? 0).toISOString() },
     }),
+    ...(killedWorkloads.length > 0 && { killedWorkloads }),
     actions: nodeActions(ranked, snapshot),
     capacityBytes: ranked.node.capacityBytes,
     allocatableBytes: ranked.node.allocatableBytes,

@@ -76,7 +76,7 @@ function lastRise(
   const leastBytes = Math.max(notableBytes, headroomBytesOf(node));
   const riseOf = (pod: string | undefined, usedBytes: number | undefined, bytes: number): Rise[] => {
     if (usedBytes === undefined || bytes < leastBytes) return [];
-    const text = `${pod ? `Pod ${pod}` : 'System services'} used ${readableBytes(usedBytes)}; up ${readableBytes(bytes)} since the last scrape before the eviction.`;
+    const text = `${pod ? `Pod ${pod}` : 'System services'} used ${readableBytes(usedBytes - bytes)} at the last scrape before the eviction, and ${readableBytes(usedBytes)} just after it.`;
     return [{ pod, bytes, text }];
   };
   return justAfter(eviction, sampledShortages(incident, node))

@@ -62,7 +62,7 @@ export function hoursOf({ startMs, endMs }: IncidentPeriod): readonly number[] {
   return Array.from({ length: Math.ceil((endMs - startMs) / hourMs) }, (_, i) => endMs - i * hourMs);
 }
 
-function evictionOf({ pod }: RankedPod, { evictions }: IncidentPeriod): ScrapedEviction | undefined {
+export function evictionOf({ pod }: RankedPod, { evictions }: IncidentPeriod): ScrapedEviction | undefined {
   return evictions.find((one) => mayBeSamePod(pod, one));
 }
 

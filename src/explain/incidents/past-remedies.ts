@@ -12,7 +12,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
 import { importantFirst } from '../../rank/cluster/pods/pod.ts';
-import type { FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';
@@ -20,6 +20,7 @@ import { nameOf } from '../advice/nodes/node-order.ts';
 import {
   evictedBy,
   insteadText,
+  type PodChanges,
   podNames,
   type Shortage,
   shortageThatEvicts,
@@ -38,6 +39,7 @@ import { ownerQuestion, stepText } from '../sizing/owner-question.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
+  evictionOf,
   type Incident,
   justAfter,
   mayBeCausedOutsidePods,
@@ -124,7 +126,7 @@ export function planPastRemedies(
   const saving = (isUsageKnown ? proposeChanges(ranked, { ...workload, requestBytes }, snapshot) : [])
     .map((change) => {
       const changes = new Map(workload.replicas.map((replica) => [replica, change]));
-      return { change, trial: tryChanges(node, shortages, changes) };
+      return { change, trial: replayChanges(node, shortages, changes, incident) };
     })
     .filter(({ trial }) => trial.saved.includes(ranked));
   const objections = saving.map(({ change, trial }) => objectionTo(change, trial, ranked, snapshot));
@@ -166,6 +168,23 @@ export function planPastRemedies(
       !incident.isOver && 'The incident may have continued after that.',
     ),
   };
+}
+
+/**
+ * Judges each minute by itself. A pod that really survived counts as evicted instead if the changes evict it in any minute, even
+ * if the replay of the worst minute evicts it without them.
+ */
+function replayChanges(
+  node: RankedNode,
+  shortages: readonly Shortage[],
+  changes: PodChanges,
+  incident: Incident,
+): Trial {
+  const { saved, evictedInstead } = tryChanges(node, shortages, changes);
+  const survivors = shortages
+    .flatMap((shortage) => tryChanges(node, [shortage], changes).evictedInstead)
+    .filter((ranked) => evictionOf(ranked, incident) === undefined);
+  return { saved, evictedInstead: [...new Set([...evictedInstead, ...survivors])] };
 }
 
 const batchKinds: ReadonlySet<string> = new Set(['Job', 'CronJob']);

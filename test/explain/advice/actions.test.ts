@@ -3,10 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { describeSystemUse, findSystemUse } from '../../../src/explain/advice/causes/system-use.ts';
 import { describeNode } from '../../../src/explain/advice/nodes/node-state.ts';
-import { nodeActions, podActions } from '../../../src/explain/advice/planner/actions.ts';
+import { nodeActions, podActions, whyNoRequest } from '../../../src/explain/advice/planner/actions.ts';
+import { podVerdict } from '../../../src/explain/dangers/pod-verdict.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
-import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
+import type { RankedNode, RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
+import { podSteps } from '../../../src/show/answers/pods/pod-lead.ts';
 import { nodeFacts } from '../../../src/show/answers/signals/memory-order.ts';
 import { app, mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
@@ -222,6 +224,17 @@ describe('the actions for a pod', () => {
     if (ranked === undefined) throw new Error('no pod');
     return podActions({ ranked, node }, snapshot, spec);
   };
+
+  test('start with the node if the planned request would not save the pod', () => {
+    const snapshot = worldOf(90, [thumbnailer, { ...checkout, usageBytes: mi(100) }]);
+    const node = nodeIn(snapshot);
+    const found = { node, ranked: node.pods.find(({ pod }) => pod === thumbnailer) as RankedPod };
+    const raise = { kind: 'set_memory', command: 'kubectl set resources', effect: '' } as const;
+    const explanation = { summary: '', actions: [raise], whyNoRequest: whyNoRequest(found, snapshot) };
+    const explained = { explanation, warnings: [], limitActions: [] };
+    const steps = podSteps({ explained, found, snapshot, verdict: podVerdict(found, undefined, snapshot) });
+    expect(steps.map(({ command }) => command)).toEqual(['kubectl evictrank n1', raise.command]);
+  });
 
   test('raise an exceeded request, permanently and in place', () => {
     expect(actionsFor('checkout-1', worldOf(2000, [thumbnailer, checkout, calm]))).toEqual([

@@ -262,7 +262,11 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
             : mebibytesIn(remedy, /^(\d+)Mi/);
           const after = evictedFrom(changed, grownBytes - lessBytes, pod.node);
           expect(after).not.toContain(pod.name);
-          expect(podsIn(remedy)).toEqual(without(after, evictedFrom(pods, grownBytes, pod.node)));
+          // The incident passes the smallest shortage on the way to its worst minute.
+          const instead = [headroomBytes + 1, grownBytes].flatMap((bytes) => [
+            ...without(evictedFrom(changed, bytes - lessBytes, pod.node), evictedFrom(pods, bytes, pod.node)),
+          ]);
+          expect(podsIn(remedy)).toEqual(new Set(instead));
           if (remedy.startsWith('A ')) yield;
         }
       }
@@ -308,6 +312,18 @@ describe('no change is offered', () => {
       everyPod(snapshot)[0] as FoundPod,
       snapshot,
       headroomBytes + mi(20),
+    );
+    expect(remedies.join()).not.toMatch(/request of|priority of/);
+    expect(replay[0]).toMatch(/more important pods evicted instead: default\/vital/);
+  });
+
+  test('after an eviction, if that pod survived although the worst minute of the replay evicts it', () => {
+    const vital = podOf({ name: 'vital', usageBytes: mi(400), requestBytes: mi(100), priority: 1000 });
+    const snapshot = clusterOf([api, vital, batch]);
+    const { remedies, replay } = pastPlanOf(
+      everyPod(snapshot)[0] as FoundPod,
+      snapshot,
+      headroomBytes + mi(500),
     );
     expect(remedies.join()).not.toMatch(/request of|priority of/);
     expect(replay[0]).toMatch(/more important pods evicted instead: default\/vital/);

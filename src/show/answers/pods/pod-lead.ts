@@ -1,5 +1,6 @@
 /** What the command and the page say first about a pod. */
 import { z } from 'zod';
+import { obstacleTexts } from '../../../explain/advice/planner/pod-request.ts';
 import { type Action, kubectl } from '../../../explain/advice/remedies/commands.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { needsAction } from '../../../explain/advice/threats/need-for-action.ts';
@@ -27,7 +28,11 @@ export type PodStep = Unwritten<PodLead['steps'][number]>;
 
 interface LeadFacts {
   readonly explained: {
-    readonly explanation: { readonly summary: string; readonly actions: readonly Action[] };
+    readonly explanation: {
+      readonly summary: string;
+      readonly actions: readonly Action[];
+      readonly whyNoRequest?: string | undefined;
+    };
     readonly warnings: readonly { readonly cause: string; readonly sentence: string }[];
     readonly limitActions: readonly PodStep[];
   };
@@ -67,7 +72,7 @@ export function orderSentence({
 
 /**
  * Returns the pod's steps. The first is the recommended one, and never deletes a pod. Steps for the pod's own limit come before
- * steps for its rank.
+ * steps for its rank, and the node comes before a request that would not save the pod.
  */
 export function podSteps({ explained, verdict: { danger }, snapshot, found }: LeadFacts): readonly PodStep[] {
   const isRunaway = runawayOf(danger) === found.ranked.pod;
@@ -83,13 +88,14 @@ export function podSteps({ explained, verdict: { danger }, snapshot, found }: Le
     .filter(({ kind }) => kind !== 'set_memory' || !isRaiseFutile)
     .flatMap((action): Action[] => (action.instead ? [action.instead, action] : [action]));
   const isNodeInDanger = danger !== undefined && danger.workload === undefined && danger.when !== 'steady';
+  const isRaiseTooLittle = isNodeInDanger && explained.explanation.whyNoRequest === obstacleTexts.order;
   const nodeCommand = kubectl(['evictrank', found.ranked.pod.node], snapshot);
   const askAboutNode = { command: nodeCommand, effect: 'shows what to do about the node' };
   const all: PodStep[] = [
     ...(isOwnFault && danger ? [stepFor(danger, snapshot) ?? []].flat() : []),
     ...(isRunaway && danger ? furtherSteps(danger, snapshot) : []),
     ...explained.limitActions,
-    ...(danger === undefined || danger.kind === 'memory'
+    ...((danger === undefined || danger.kind === 'memory') && !isRaiseTooLittle
       ? podActions.filter((action) => action.kind !== 'delete_pod')
       : []),
     ...(isOwnFault || !isNodeInDanger ? [] : [askAboutNode]),

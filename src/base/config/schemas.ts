@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { describeError } from '../foundation/errors.ts';
-import { parseQuantity, QuantityError, quantityToNumber } from '../foundation/quantity.ts';
+import { readAmount } from '../foundation/amount.ts';
+import { describeError, UsageError } from '../foundation/errors.ts';
 import { parseDurationMs } from '../foundation/time.ts';
 import { DEFAULT_EVICTION_HARD, readThreshold, type ThresholdValue } from '../kubelet/threshold.ts';
 
@@ -34,9 +34,9 @@ export function wholeNumber(bounds: { min: number; max: number }) {
 /** Parses a quantity such as `512Mi` into bytes. Returns NaN if the text is not a quantity. */
 export function bytesOf(text: string): number {
   try {
-    return quantityToNumber(parseQuantity(text));
+    return readAmount(text);
   } catch (error) {
-    if (error instanceof QuantityError) return Number.NaN;
+    if (error instanceof UsageError) return Number.NaN;
     throw error;
   }
 }

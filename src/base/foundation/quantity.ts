@@ -18,8 +18,8 @@ export class QuantityError extends EvictrankError {
   override readonly name = 'QuantityError';
   readonly input: string;
 
-  constructor(message: string, input: string) {
-    super(message, { remedy: 'write it like 512Mi, 1.5Gi, 500M or 128974848' });
+  constructor(message: string, input: string, remedy = 'write it like 512Mi, 1.5Gi, 500M or 128974848') {
+    super(message, { remedy });
     this.input = input;
   }
 }

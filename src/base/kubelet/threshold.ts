@@ -1,4 +1,5 @@
 /** Eviction signals and thresholds (pkg/kubelet/eviction/api/types.go, helpers.go), with the kubelet's error messages. */
+import { readAmount } from '../foundation/amount.ts';
 import { describeError, EvictrankError, UsageError } from '../foundation/errors.ts';
 import { parseGoDuration, parseGoFloat32 } from '../foundation/go-syntax.ts';
 import {
@@ -179,6 +180,7 @@ export function readMinimumReclaim(text: string): ThresholdValue {
 }
 
 function readGiven(text: string, parse: () => ThresholdValue | undefined): ThresholdValue {
+  if (/\d/.test(text) && !text.endsWith('%')) readAmount(text);
   let value: ThresholdValue | undefined;
   try {
     value = parse();

@@ -1,5 +1,5 @@
 /** Finds the messages of pkg/kubelet/eviction/helpers.go and eviction_manager.go in a text. */
-import { formatQuantity, parseQuantity } from '../../base/foundation/quantity.ts';
+import { formatQuantity, parseQuantity, QuantityError } from '../../base/foundation/quantity.ts';
 import { squeezed, squeezedPattern } from './plain-text.ts';
 
 export interface NamedUsage {
@@ -144,5 +144,10 @@ function readPressure(text: string): PressureReading {
 }
 
 function canonical(quantity: string): string {
-  return formatQuantity(parseQuantity(quantity));
+  try {
+    return formatQuantity(parseQuantity(quantity));
+  } catch {
+    const remedy = 'paste its text unchanged, or write the amount like 1408Mi';
+    throw new QuantityError(`"${quantity}" is not an amount that the kubelet writes`, quantity, remedy);
+  }
 }

@@ -1,7 +1,8 @@
 /** Parts shared by several answers and requests. All of this appears in /openapi.json. */
 import { z } from 'zod';
+import { readAmount, readSize } from '../../base/foundation/amount.ts';
+import { describeError } from '../../base/foundation/errors.ts';
 import { nullForUnknown } from '../../base/foundation/json.ts';
-import { parseQuantity, wholeValue } from '../../base/foundation/quantity.ts';
 
 /** Schemas with a name in the OpenAPI document. */
 export const answerSchemas = z.registry<{ readonly id: string }>();
@@ -40,23 +41,24 @@ export const problem = z
 /** RFC 9457 problem details. */
 export type ProblemDetails = z.infer<typeof problem>;
 
+/** Reads a text of a request, and reports an error as an issue of its field. */
+export function readInput<T>(text: string, read: (text: string) => T, context: z.RefinementCtx): T {
+  try {
+    return read(text);
+  } catch (error) {
+    context.addIssue(describeError(error));
+    return z.NEVER;
+  }
+}
+
 /** Bytes as a number or as a Kubernetes quantity (`1408Mi`); a fraction of a byte is rounded up. */
 export function bytesInput({ min }: { readonly min: number }) {
   const expected = `must be whole bytes${min === 0 ? ' from 0' : ''} or a quantity such as 512Mi`;
   return z
     .union([z.number().int(expected).min(min), z.string().min(1).max(64)], expected)
-    .transform((given, context) => {
-      try {
-        const value = typeof given === 'number' ? given : Number(wholeValue(parseQuantity(given)));
-        if (value >= min && value <= Number.MAX_SAFE_INTEGER) return value;
-        context.addIssue(
-          `"${given}" is ${value < 0 && min === 0 ? 'less than 0' : 'more than 8Pi'}. Write an amount like 500Mi or 2Gi.`,
-        );
-      } catch {
-        context.addIssue(`"${given}" is not a quantity. Write it like 500Mi or 2Gi.`);
-      }
-      return z.NEVER;
-    })
+    .transform((given, context) =>
+      typeof given === 'number' ? given : readInput(given, min === 0 ? readSize : readAmount, context),
+    )
     .describe('Bytes as a whole number, or a Kubernetes quantity such as 1408Mi.');
 }
 

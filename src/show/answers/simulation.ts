@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { OLDEST_RULES } from '../../base/kubelet/kubelet-version.ts';
+import { readMinimumReclaim, readThreshold } from '../../base/kubelet/threshold.ts';
 import {
   answerSchemas,
   bytes,
@@ -8,11 +10,19 @@ import {
   group,
   memorySignal,
   name,
+  readInput,
   requestSchemas,
   sentences,
 } from './schema.ts';
 
-const thresholdText = z.string().min(1).max(64);
+const priorityHint = 'The priority must be a 32-bit whole number, such as 1000.';
+
+const thresholdText = (read: (text: string) => unknown) =>
+  z
+    .string()
+    .min(1)
+    .max(64)
+    .superRefine((text, context) => void readInput(text, read, context));
 
 export const simulationRequest = z
   .strictObject({
@@ -24,14 +34,22 @@ export const simulationRequest = z
     extraPodUsageBytes: bytesInput({ min: Number.MIN_SAFE_INTEGER })
       .optional()
       .describe('Additional memory used by pods.'),
-    threshold: thresholdText.optional().describe('Hard threshold of memory.available, such as 100Mi or 5%.'),
-    minimumReclaim: thresholdText.optional().describe('evictionMinimumReclaim of memory.available.'),
+    threshold: thresholdText((text) => readThreshold(text, OLDEST_RULES))
+      .optional()
+      .describe('Hard threshold of memory.available, such as 100Mi or 5%.'),
+    minimumReclaim: thresholdText(readMinimumReclaim)
+      .optional()
+      .describe('evictionMinimumReclaim of memory.available.'),
     pods: z
       .array(
         z.strictObject({
           namespace: name,
           pod: name,
-          priority: z.int().min(-2_147_483_648).max(2_147_483_647).optional(),
+          priority: z
+            .int(priorityHint)
+            .min(-2_147_483_648, priorityHint)
+            .max(2_147_483_647, priorityHint)
+            .optional(),
           requestBytes: bytesInput({ min: 0 }).optional(),
           usageBytes: bytesInput({ min: 0 }).optional(),
         }),

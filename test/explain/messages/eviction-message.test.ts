@@ -89,7 +89,9 @@ describe('an eviction message', () => {
   });
 
   test('with an invalid number is rejected', () => {
-    expect(() => explainEvictionMessage(current.replace('1408Mi', '14x8'))).toThrow(/quantities must match/);
+    expect(() => explainEvictionMessage(current.replace('1408Mi', '14x8'))).toThrow(
+      /"14x8" is not an amount/,
+    );
   });
 
   test('is undefined for any other text', () => {

@@ -142,7 +142,7 @@ describe('usage errors end with exit code 2 and name the remedy', () => {
     [['simulate', '--pod', 'nonsense', '--snapshot', 'x'], /nonsense/],
     [
       ['simulate', '--extra-node-usage', '5Gb', '--snapshot', 'x'],
-      /--extra-node-usage: 5Gb is not a quantity \(write it like 512Mi/,
+      /--extra-node-usage: "5Gb" is not a quantity\. Did you mean 5Gi\?/,
     ],
   ])('%j', async (args, message) => {
     const { status, stdout, stderr } = await session.run(...args);

@@ -169,7 +169,7 @@ describe('evictrank message', () => {
 
   test.each([
     [['hello'], 1, 'not an eviction message'],
-    [[message.replace('1408Mi', '1.4.8Mi')], 1, 'quantities must match'],
+    [[message.replace('1408Mi', '1.4.8Mi')], 1, '"1.4.8Mi" is not an amount'],
   ])('%j ends with %i', async (words, status, note) => {
     const run = await session.run('message', ...words);
     expect(run.stderr.replaceAll(/\s+/g, ' ')).toContain(note);

@@ -79,7 +79,7 @@ test.each([
     /no pod that can be evicted matches the selection/,
   ],
   ['for an incomplete selector', ['-l', 'app in (a'], 2, /is not a label requirement/],
-  ['for an impossible loss', ['-n', 'ingress', '--loss', 'much'], 2, /--loss: much is not a quantity/],
+  ['for an impossible loss', ['-n', 'ingress', '--loss', 'much'], 2, /--loss: "much" is not a quantity/],
 ])('protect fails %s', async (_what, args, status, message) => {
   const run = await session.run('protect', ...args, ...files);
   expect(run).toMatchObject({ status, stdout: '', stderr: expect.stringMatching(message) });

@@ -24,6 +24,15 @@ test('simulate shows the worked example step by step', async () => {
   `);
 });
 
+test.each([
+  [['1024m'], 'Did you mean 1024Mi?'],
+  [['--extra-pod-usage', '-100Gi'], 'The pods of ip-10-0-1-8 can use at most'],
+  [['--pod', 'prod/api-7d9f,request=500Gi'], 'cannot run on ip-10-0-1-8'],
+])('%j gets a message instead of a result', async (words, message) => {
+  const { stdout, stderr } = await session.run('simulate', ...words, ...files);
+  expect([stdout, stderr]).toEqual(['', expect.stringContaining(message)]);
+});
+
 test('less usage is a negative amount', async () => {
   const run = await session.run('simulate', '--extra-pod-usage', '-1Gi', ...files, '-o', 'yaml');
   expect(run.stdout).toContain('evictions: []');

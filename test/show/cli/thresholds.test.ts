@@ -64,7 +64,7 @@ describe('the table of thresholds', () => {
     [['--capacity', 'memory.available'], '--capacity memory.available must be written SIGNAL=QUANTITY'],
     [
       ['--capacity', 'memory.available=6GB'],
-      '--capacity memory.available: 6GB is not a quantity (write it like 512Mi',
+      '--capacity memory.available: "6GB" is not a quantity. Did you mean 6Gi?',
     ],
     [['--capacity', 'memory.available=-1'], 'must not be negative'],
     [['--kubelet-version', 'newest'], '--kubelet-version newest must be written like v1.29.4'],

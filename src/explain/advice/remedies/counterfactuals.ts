@@ -39,7 +39,9 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
   const then = priorityClass === undefined ? ': it' : `. With priority class ${priorityClass} as well, it`;
   const fitsOnNode = fits(ranked, node, requestBytes);
   const usage =
-    basis === 'now' ? 'what it uses now' : `its ${peakName(snapshot.windowSeconds, [need.summary])}`;
+    basis === 'now'
+      ? `what it ${snapshot.isPast ? 'used' : 'uses now'}`
+      : `its ${peakName(snapshot.windowSeconds, [need.summary])}`;
   const isSame = placeText(places.peak) === placeText(places.now);
   const atPeak =
     places.peak && `, ${isSame ? 'also' : `and ${placeText(places.peak)}`} with every pod at its peak`;

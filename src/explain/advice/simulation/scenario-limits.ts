@@ -3,6 +3,8 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import type { PodSpec } from '../../../base/kubelet/pod-spec.ts';
 import { memoryLimit } from '../../../base/kubelet/request.ts';
 import type { FoundPod, RankedNode } from '../../../rank/ranking/ranked-node.ts';
+import { isDanger, verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
+import { causeName } from '../threats/threat-names.ts';
 import type { PodChange, Scenario } from './scenario.ts';
 import { type Simulation, simulateScenario } from './simulate.ts';
 
@@ -80,7 +82,20 @@ export function simulateWithinLimits(
     ({ namespace, pod }) =>
       !simulation.evictions.some((one) => one.pod === pod && one.namespace === namespace),
   );
-  return { ...simulation, oomKills, notes: [...oomKills.map(describeKill), ...notes, ...simulation.notes] };
+  return {
+    ...simulation,
+    oomKills,
+    notes: [...oomKills.map(describeKill), ...otherShortages(node), ...notes, ...simulation.notes],
+  };
+}
+
+function otherShortages(node: RankedNode): readonly string[] {
+  return verdictsByCondition(node)
+    .filter(({ signal, state }) => signal !== 'memory.available' && isDanger(state))
+    .map(
+      ({ signal }) =>
+        `Only memory is simulated. The node is short of ${causeName(signal)}, and the kubelet evicts pods for that too.`,
+    );
 }
 
 export function describeKill({ namespace, pod, limitBytes }: SimulatedKill): string {

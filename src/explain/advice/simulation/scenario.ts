@@ -1,5 +1,5 @@
+import { readAmount, readSize } from '../../../base/foundation/amount.ts';
 import { describeError, EvictrankError, UsageError } from '../../../base/foundation/errors.ts';
-import { parseQuantity, quantityToNumber } from '../../../base/foundation/quantity.ts';
 import { OLDEST_RULES } from '../../../base/kubelet/kubelet-version.ts';
 import { readMinimumReclaim, readThreshold } from '../../../base/kubelet/threshold.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
@@ -44,7 +44,7 @@ const flags = {
 
 type ScenarioOptions = Readonly<Partial<Record<keyof typeof flags, string | readonly string[] | undefined>>>;
 
-/** Reads the options of `simulate` or of the page's address. @throws UsageError */
+/** Reads the options of `simulate`. @throws UsageError */
 export function scenarioOf(given: ScenarioOptions): Scenario {
   const read = <T>(option: keyof ScenarioOptions, parse: (text: string) => T): T | undefined =>
     given[option] === undefined ? undefined : asUsage(flags[option], () => parse(String(given[option])));
@@ -55,8 +55,8 @@ export function scenarioOf(given: ScenarioOptions): Scenario {
       return text;
     });
   return {
-    extraNodeUsageBytes: read('extraNodeUsage', bytesOf),
-    extraPodUsageBytes: read('extraPodUsage', bytesOf),
+    extraNodeUsageBytes: read('extraNodeUsage', readAmount),
+    extraPodUsageBytes: read('extraPodUsage', readAmount),
     threshold: checked('threshold', (text) => readThreshold(text, OLDEST_RULES)),
     minimumReclaim: checked('minimumReclaim', readMinimumReclaim),
     pods: ((given.pod ?? []) as readonly string[]).map(parsePodChange),
@@ -65,13 +65,18 @@ export function scenarioOf(given: ScenarioOptions): Scenario {
 
 const fields: Readonly<Record<string, (value: string) => Partial<PodChange>>> = {
   priority: (value) => ({ priority: priorityOf(value) }),
-  request: (value) => ({ requestBytes: amountOf(value) }),
-  usage: (value) => ({ usageBytes: amountOf(value) }),
+  request: (value) => ({ requestBytes: readSize(value) }),
+  usage: (value) => ({ usageBytes: readSize(value) }),
 };
+
+/** Splits the value of `--pod` into the name and its fields. A comma within an amount stays there, so that it is reported. */
+export function splitPodChange(text: string): readonly string[] {
+  return text.split(/,(?=[^,=]*=)/);
+}
 
 /** `namespace/name,priority=-1000,request=1Gi,usage=2Gi`. @throws UsageError */
 function parsePodChange(text: string): PodChange {
-  const [name = '', ...parts] = text.split(',');
+  const [name = '', ...parts] = splitPodChange(text);
   const [namespace, pod, ...rest] = name.split('/');
   if (!namespace || !pod || rest.length > 0 || parts.length === 0) {
     throw new UsageError(
@@ -93,27 +98,6 @@ export function priorityOf(value: string): number {
   const priority = Number(value);
   if (/^-?\d+$/.test(value) && priority === (priority | 0)) return priority;
   throw new UsageError(`${value} must be a 32-bit whole number`);
-}
-
-function amountOf(value: string): number {
-  const bytes = bytesOf(value);
-  if (bytes >= 0) return bytes;
-  throw new UsageError(`${value} must not be negative`);
-}
-
-/** @throws UsageError */
-export function bytesOf(value: string): number {
-  let bytes: number;
-  try {
-    bytes = quantityToNumber(parseQuantity(value));
-  } catch (cause) {
-    throw new UsageError(`${value} is not a quantity`, {
-      cause,
-      remedy: 'write it like 512Mi, 1.5Gi or 500M',
-    });
-  }
-  if (Math.abs(bytes) <= Number.MAX_SAFE_INTEGER) return bytes;
-  throw new UsageError(`${value} is more than 8Pi`);
 }
 
 export function asUsage<T>(name: string, read: () => T): T {

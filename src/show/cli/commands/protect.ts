@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
+import { readSize } from '../../../base/foundation/amount.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { readSelector } from '../../../base/kubernetes/label-selector.ts';
 import { requireWorkload } from '../../../explain/advice/names/named-workload.ts';
 import { planProtection } from '../../../explain/advice/planner/protection.ts';
-import { asUsage, bytesOf } from '../../../explain/advice/simulation/scenario.ts';
+import { asUsage } from '../../../explain/advice/simulation/scenario.ts';
 import {
   boundsExceededByProtection,
   nodesNeeded,
@@ -70,7 +71,7 @@ free by moving to other nodes. The simulator checks the result. Nothing protects
       );
     }
     const labels = readSelector(selector);
-    const lossBytes = loss ? asUsage('--loss', () => bytesOf(loss)) : undefined;
+    const lossBytes = loss ? asUsage('--loss', () => readSize(loss)) : undefined;
     const source = chooseSource(given, context);
     const { snapshot, facts, labelsOf, boundsIn } = await loadFacts(source, context);
     requireOneCluster(snapshot);

@@ -1,5 +1,7 @@
 import { type Command, Option } from 'commander';
+import { UsageError } from '../../../base/foundation/errors.ts';
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
+import { whyImpossible } from '../../../explain/advice/simulation/impossible.ts';
 import { scenarioOf } from '../../../explain/advice/simulation/scenario.ts';
 import { describeKill, simulateWithinLimits } from '../../../explain/advice/simulation/scenario-limits.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
@@ -88,6 +90,8 @@ With --signal, QUANTITY is disk space, inodes or processes, and the order of the
       noteProblems({ snapshot, source, nodes }, context);
       return;
     }
+    const impossible = whyImpossible(scenario, nodes);
+    if (impossible) throw new UsageError(impossible.message);
     const limited = await limitScenario(scenario, nodes, (found) =>
       detailOf(found, { source: loaded.fallback ?? source, loaded, context }),
     );

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { readSize } from '../../../base/foundation/amount.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { FileError, fileTitle, inFile } from '../../../base/foundation/file-limits.ts';
 import { readText } from '../../../base/foundation/files.ts';
@@ -8,7 +9,7 @@ import { KubeletConfigError, kubeletConfigOf } from '../../../base/kubelet/kubel
 import { type KubeletRules, minorVersion, rulesOfKubelet } from '../../../base/kubelet/kubelet-version.ts';
 import type { UnknownSetting } from '../../../base/kubelet/placeholders.ts';
 import { isSignal, SIGNALS, type Signal } from '../../../base/kubelet/threshold.ts';
-import { asUsage, bytesOf } from '../../../explain/advice/simulation/scenario.ts';
+import { asUsage } from '../../../explain/advice/simulation/scenario.ts';
 import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { repeatable } from '../source-options.ts';
@@ -152,9 +153,7 @@ function capacityOf(entry: string): readonly [Signal, number] {
     const signals = Object.keys(SIGNALS).join(', ');
     throw new UsageError(`--capacity ${entry} must be written SIGNAL=QUANTITY with one of ${signals}`);
   }
-  const capacity = asUsage(`--capacity ${signal}`, () => bytesOf(quantity));
-  if (capacity < 0) throw new UsageError(`--capacity ${entry} must not be negative`);
-  return [signal, capacity];
+  return [signal, asUsage(`--capacity ${signal}`, () => readSize(quantity))];
 }
 
 function checkedVersion(version: string | undefined): string | undefined {

@@ -97,7 +97,7 @@ export function simulationText(node: string, simulation: Simulation, layout: Lay
   const head = `${node}: headroom ${readableBytes(startBytes)}, ${limitNames[limitedBy]}, ${threshold}`;
   const lines = wrap(head, layout).map(bold);
   if (evictions.length === 0) {
-    lines.push(underPressure ? 'There is nothing to evict.' : 'Nothing is evicted.');
+    lines.push(underPressure ? 'There is nothing to evict.' : 'Nothing is evicted for memory.');
   } else {
     const steps = evictions.map((eviction, i) => ({ ...eviction, step: i + 1 }));
     const outcome = underPressure ? 'still under pressure' : 'the pressure is over';

@@ -1,3 +1,4 @@
+import { describeError } from '../../../base/foundation/errors.ts';
 import { QuantityError } from '../../../base/foundation/quantity.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../../explain/messages/findings.ts';
 import {
@@ -33,6 +34,6 @@ function findingsOf(message: string): readonly Finding[] {
     return orderFirst(explainPastedText(message));
   } catch (error) {
     if (!(error instanceof QuantityError)) throw error;
-    throw new HttpProblem(400, 'Bad body', `message: an amount in it is not a quantity (${error.message})`);
+    throw new HttpProblem(400, 'Bad body', `message: ${describeError(error)}`);
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../../base/foundation/errors.ts';
+import { whyImpossible } from '../../../explain/advice/simulation/impossible.ts';
 import { ScenarioError } from '../../../explain/advice/simulation/scenario.ts';
 import { simulateWithinLimits } from '../../../explain/advice/simulation/scenario-limits.ts';
 import { limitScenario } from '../../../sources/pods/limited-scenario.ts';
@@ -20,6 +21,8 @@ export const simulate = operation({
   async answerTo({ node, cluster, at, ...scenario }, deps) {
     const snapshot = await snapshotAt(deps, at, { node, cluster });
     const ranked = findNode(snapshot, node, cluster);
+    const impossible = whyImpossible(scenario, [ranked]);
+    if (impossible) throw new HttpProblem(400, 'Bad body', `${impossible.field}: ${impossible.message}`);
     const atMs = snapshot.isPast ? snapshot.evaluatedAtMs : undefined;
     const limited = await limitScenario(scenario, [ranked], (found) =>
       deps.readPodDetail?.(found.ranked.pod, atMs),

@@ -109,16 +109,36 @@ describe('POST /api/v1/simulations', () => {
     [
       { node: 'n1', pods: [{ namespace: 'a', pod: 'b', requestBytes: '-1' }] },
       400,
-      'pods.0.requestBytes: "-1" is less than 0. Write an amount like 500Mi or 2Gi.',
+      'pods.0.requestBytes: "-1" must not be negative.',
     ],
-    ...['12 Xi', '5 %', '%', 'ten'].map(
+    ...['5 %', '%', 'ten'].map(
       (threshold) =>
         [
           { node: 'seed', threshold },
           400,
-          `"${threshold}" is not an amount of memory. Write it like 100Mi or 5%.`,
+          `threshold: "${threshold}" is not an amount of memory. Write it like 100Mi or 5%.`,
         ] as const,
     ),
+    [
+      { node: 'seed', threshold: '100m' },
+      400,
+      'threshold: "100m" means thousandths of a byte. Did you mean 100Mi?',
+    ],
+    [
+      { node: 'seed', extraPodUsageBytes: -101 },
+      400,
+      'extraPodUsageBytes: The pods of seed can use at most 100 B less.',
+    ],
+    [
+      { node: 'seed', extraNodeUsageBytes: -1401 },
+      400,
+      expect.stringMatching(/^extraNodeUsageBytes: The system services/),
+    ],
+    [
+      { node: 'seed', pods: [{ namespace: 'default', pod: 'x', requestBytes: 1901 }] },
+      400,
+      expect.stringMatching(/^pods.0.requestBytes: A pod with this request cannot run on seed/),
+    ],
     [{ node: 'seed', threshold: '0' }, 400, expect.stringContaining('must be positive')],
     [{ node: 'seed', minimumReclaim: '1e900' }, 400, expect.any(String)],
     [{ node: 'seed', pods: [{ namespace: 'a', pod: 'b' }] }, 404, 'pod a/b is not on node seed'],

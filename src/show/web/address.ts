@@ -81,7 +81,11 @@ export function useAddress(): Address {
 }
 
 /** Adds no entry to the browser's history, because the back button would otherwise undo a search letter by letter. */
-export function replaceParameters({ path, parameters }: Address, query: Query): void {
-  history.replaceState(null, '', formatAddress(path, { ...queryOf(parameters), ...query }));
+export function replaceParameters(address: Address, query: Query): void {
+  history.replaceState(null, '', withParameters(address, query));
   dispatchEvent(new Event('hashchange'));
+}
+
+export function withParameters({ path, parameters }: Address, query: Query): string {
+  return formatAddress(path, { ...queryOf(parameters), ...query });
 }

@@ -21,6 +21,8 @@ import { durationText } from './parts/amount.tsx';
 import { OtherClusterNotice, useCluster } from './parts/cluster-choice.tsx';
 import { Finder } from './parts/finder.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
+import { PastBar, useFixedTime } from './parts/time.tsx';
+import { keepScrollPositions } from './scroll.ts';
 import { ServiceProvider, useService } from './service.tsx';
 
 const tabs = {
@@ -48,6 +50,8 @@ const pages = new Map<string, ComponentType<{ readonly address: Address }>>([
   ['message', MessagePage],
   ['data', DataPage],
 ]);
+/** The other pages ignore a time in the address. */
+const pagesWithPast: readonly unknown[] = [NodePage, SimulatePage, PodPage];
 const NoPage = () => <PageHead title="Page not found" />;
 
 function App() {
@@ -55,6 +59,8 @@ function App() {
   const cluster = useCluster(address);
   const [view = 'overview', ...names] = address.path;
   const Page = pages.get([view, ...names.map(() => '*')].join('/')) ?? NoPage;
+  const isPast = address.scope.at !== null && pagesWithPast.includes(Page);
+  const isTimeFixed = useFixedTime(address);
   return (
     <>
       {/* Not a link, because the fragment holds the address of the view. */}
@@ -78,12 +84,13 @@ function App() {
         </nav>
         <Clusters chosen={address.scope.cluster} />
         <Finder cluster={cluster} />
-        <Freshness address={address} />
+        {!isPast && <Freshness address={address} />}
       </header>
+      {isPast && <PastBar address={address} />}
       <main id="content" class="content" tabIndex={-1}>
         <ServiceNotice />
         <OtherClusterNotice address={address} />
-        <Page key={address.path.join('/')} address={address} />
+        {isTimeFixed && <Page key={address.path.join('/')} address={address} />}
       </main>
     </>
   );
@@ -99,7 +106,7 @@ function Clusters({ chosen }: { readonly chosen: string | null }) {
   );
 }
 
-/** Age of the data and number of problems, at the top of every view. */
+/** Age of the data and number of problems, at the top of every view of the present. */
 function Freshness({ address }: { readonly address: Address }) {
   const { status, lostSinceMs } = useService();
   const problems = status?.data?.problems.filter(isDataGap).length ?? 0;
@@ -167,6 +174,7 @@ if (root !== null) {
   // This runs only when the page loads, because its own links to a recent eviction do mean that exact time.
   const present = withoutPresentTime(location.hash, Date.now());
   if (present !== location.hash) history.replaceState(null, '', present);
+  keepScrollPositions();
   render(
     <ServiceProvider>
       <App />

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { writeRuleFiles } from '../../../demo/rule-files.ts';
 import { count } from '../../../src/base/foundation/words.ts';
@@ -208,14 +208,12 @@ describe('a node', () => {
 
   it('can be shown as it was an hour ago, with its pods, and then as it is now', async () => {
     const page = await open(seedNode, 'Evicted after');
-    onTestFinished(() => page.close());
-    await page.clock.setFixedTime(demo.nowMs);
     await page.getByRole('combobox', { name: 'Time' }).selectOption('1 hour ago…');
     await page.getByText('Prometheus does not store them').waitFor();
     expect(new URL(page.url()).hash).toMatch(/\?at=\d{4}-\d\d-\d\dT\d\d:\d\dZ$/);
     await page.getByRole('link', { name: 'logging/log-shipper' }).last().click();
     await page.getByText(/^At that time: .*first/i).waitFor();
-    await page.getByRole('button', { name: 'Now' }).click();
+    await page.getByRole('link', { name: 'Go to the present' }).click();
     await expect.poll(() => new URL(page.url()).hash).toBe('#/pods/logging/log-shipper');
   });
 });
@@ -272,7 +270,7 @@ describe('the links of alerts', () => {
   it('lead from a past time to the actions', async () => {
     const page = await open(`#/nodes/${caseNodes.underPressure}?at=-5m`, 'was evicting');
     expect(await page.locator('main').textContent()).not.toContain('evicting now');
-    await page.getByRole('link', { name: 'what to do now' }).click();
+    await page.getByRole('link', { name: 'Go to the present' }).click();
     await page.getByRole('button', { name: 'Copy' }).first().waitFor();
   });
 });
@@ -327,17 +325,6 @@ describe('the simulator', () => {
     expect(await evicted(second)).toEqual(expected);
     await second.getByRole('link', { name: 'Reset' }).click();
     await expect.poll(() => evicted(second)).toEqual([]);
-  });
-
-  it('reports an invalid value once, next to the last result', async () => {
-    const result = 'The kubelet evicts nothing';
-    const page = await open(`${seedNode}/simulate`, result, { mayComplain: true });
-    await page.getByLabel(daemonsField).fill('lots');
-    await page.getByRole('button', { name: 'Simulate' }).click();
-    await expect
-      .poll(() => page.getByRole('alert').allTextContents())
-      .toEqual(['"lots" is not a quantity. Write it like 500Mi or 2Gi.']);
-    expect(await page.getByRole('region', { name: 'Result' }).textContent()).toContain(result);
   });
 
   it('works with the keyboard only', async () => {
@@ -436,9 +423,22 @@ describe('a pod', () => {
     expect(new URL(page.url()).hash).toContain(`${seedNode}/simulate?pod=ingress/ingress-nginx,request=`);
   });
 
-  it('that does not exist is reported as unknown', async () => {
-    const page = await open('#/pods/prod/nobody', 'there is no pod prod/nobody', { mayComplain: true });
-    await page.getByRole('alert').getByText('there is no pod').waitFor();
+  it('links to a shortage with its advised request, which it then survives', async () => {
+    const page = await open('#/pods/ingress/ingress-nginx', 'Simulate a shortage');
+    const advice = await page.getByText('The review of its workload says').textContent();
+    await page.getByRole('link', { name: /^Simulate a shortage/ }).click();
+    await expect.poll(() => evicted(page)).toContain('logging/log-shipper');
+    expect(await evicted(page)).not.toContain('ingress/ingress-nginx');
+    expect(advice).toContain(`to ${await page.getByLabel('Request').first().inputValue()}`);
+    await page.getByLabel('Request').first().fill('256Mi');
+    await page.keyboard.press('Enter');
+    await expect.poll(() => evicted(page)).toContain('ingress/ingress-nginx');
+  });
+
+  it('that is gone leads to the other pods, without an error', async () => {
+    const page = await open('#/pods/prod/nobody', 'There is no pod prod/nobody', { mayComplain: true });
+    await page.getByRole('link', { name: 'See the pods in prod' }).waitFor();
+    expect(await page.getByRole('alert').count()).toBe(0);
   });
 });
 

@@ -13,7 +13,8 @@ import { SearchField, SelectField } from '../parts/fields.tsx';
 import { IncidentRow } from '../parts/incident-row.tsx';
 import { type Ends, type Incident, incidentsOf } from '../parts/incidents.ts';
 import { PageHead, Sentences } from '../parts/layout.tsx';
-import { useResource, useService } from '../service.tsx';
+import { useNowMs } from '../parts/time.tsx';
+import { useResource } from '../service.tsx';
 
 const rowsAtOnce = 30;
 /**
@@ -105,9 +106,8 @@ function Incidents({
   readonly since: string;
 }) {
   const [shown, show] = useState(rowsAtOnce);
-  const data = useService().status?.data;
+  const endMs = useNowMs();
   if (incidents.length === 0) return null;
-  const endMs = data ? Date.parse(data.evaluatedAt) + 1000 * data.ageSeconds : Date.now();
   const period = { since, endMs, lengthMs: parseDurationMs(since) ?? 1 };
   const explained = (['evictions', 'kills'] as const).flatMap((kind) =>
     incidents.filter((one) => one[kind].length > 0).slice(0, maxExplainedEvictions),

@@ -21,8 +21,7 @@ import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
 import { Absent, Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
-import { PodLink, StateChip } from '../parts/names.tsx';
-import { PastNotice } from '../parts/past-notice.tsx';
+import { PodLink, StateChip, WorkloadLink } from '../parts/names.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { dangerQueue, queueLayout } from '../parts/queue-layout.ts';
 import { SignalOrder, Signals } from '../parts/signals.tsx';
@@ -45,7 +44,6 @@ export function NodePage({ address }: { readonly address: Address }) {
           Simulate
         </a>
       </PageHead>
-      <PastNotice address={address} />
       <Answer to={apiPath(path, scope)} what="node">
         {(node: NodeDetail) =>
           dangers && (
@@ -64,7 +62,7 @@ export function NodePage({ address }: { readonly address: Address }) {
                       isEvictionOff={node.memoryException === 'threshold_off'}
                     />
                   )}
-                  <Memory node={node} />
+                  <Memory node={node} scope={scope} />
                 </Card>
                 <EvictionOrder node={node} address={address} />
               </Fold>
@@ -121,13 +119,6 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
     (danger) => danger.workload === null && danger.node === node.node && danger.cluster === node.cluster,
   );
   const currentDangers = all.filter(({ when }) => when !== 'past');
-  const killed = dangers.filter(
-    (danger) =>
-      danger.workload !== null &&
-      danger.ends > 0 &&
-      danger.node === node.node &&
-      danger.cluster === node.cluster,
-  );
   const further = node.actions.filter(
     ({ command }) => !currentDangers.some(({ step }) => step?.command === command),
   );
@@ -144,12 +135,12 @@ function Lead({ node, dangers, scope, grown }: LeadProps) {
           </DangerLead>
         );
       })}
-      {killed.map(({ subject, cluster, namespace, workload, predicate }) => (
-        <p key={subject} class="card">
-          <a href={formatAddress(['workloads', namespace ?? '', workload?.name ?? ''], { cluster })}>
-            {subject}
-          </a>{' '}
-          {predicate}.
+      {node.killedWorkloads?.map(({ namespace, workload: { kind, name }, kills }) => (
+        <p key={`${namespace}/${kind}/${name}`} class="card">
+          <span>
+            <WorkloadLink namespace={namespace} workload={name} workloadKind={kind} cluster={node.cluster} />{' '}
+            had {count(kills, 'OOM kill')} on this node in the last hour.
+          </span>
         </p>
       ))}
       {scope.at === null && further.length > 0 && (
@@ -223,7 +214,7 @@ function Remarks({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
   );
 }
 
-function Memory({ node }: { readonly node: NodeDetail }) {
+function Memory({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
   const { thresholdSource } = node;
   const threshold = `Eviction threshold${thresholdSource === null ? '' : `, ${thresholdNames[thresholdSource]}`}`;
   return (
@@ -237,7 +228,9 @@ function Memory({ node }: { readonly node: NodeDetail }) {
           Capacity: <Bytes value={node.capacityBytes} />,
           Allocatable: <Bytes value={node.allocatableBytes} />,
           [`First at ${windowName(node.windowSeconds)} peaks`]: node.history !== null &&
-            node.firstAtPeaks !== null && <PodLink {...node.firstAtPeaks} cluster={node.cluster} />,
+            node.firstAtPeaks !== null && (
+              <PodLink {...node.firstAtPeaks} cluster={node.cluster} at={scope.at} />
+            ),
         }}
       />
       {node.history !== null && <p>{describeDays(node.history)}</p>}
@@ -260,7 +253,7 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
             label="Memory use"
             value={basis}
             options={[
-              ['now', 'With current use'],
+              ['now', scope.at === null ? 'With current use' : 'With the use at that time'],
               ['peak', `With ${windowName(node.windowSeconds)} peaks`],
             ]}
             onChange={(next) => replaceParameters(address, { basis: next })}

@@ -121,8 +121,11 @@ function changeColumns(
 ): readonly Column<Counterfactual>[] {
   return [
     { label: 'Change of this pod alone', kind: 'name', value: ({ sentence }) => sentence },
-    { label: 'Then, with current use', cell: ({ now }) => <PlaceText place={now} /> },
-    { label: 'With all pods at their peaks', cell: ({ peak }) => <PlaceText place={peak} /> },
+    {
+      label: scope.at === null ? 'Rank with current use' : 'Rank at that time',
+      cell: ({ now }) => <PlaceText place={now} />,
+    },
+    { label: 'Rank with all pods at their peaks', cell: ({ peak }) => <PlaceText place={peak} /> },
     {
       label: 'Try',
       cell: ({ sentence, change: { priority, requestBytes } }) => {

@@ -1,5 +1,6 @@
-import type { ComponentChildren } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import { requestText } from '../../../base/foundation/words.ts';
 import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
@@ -14,40 +15,55 @@ import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { EvictedPod } from '../parts/evicted-pods.tsx';
 import { Kills, LastKill } from '../parts/kills.tsx';
-import { Answer, Card, capitalized, Facts, Fold, Notice, PageHead } from '../parts/layout.tsx';
+import {
+  Absent,
+  Answer,
+  Card,
+  capitalized,
+  Facts,
+  Fold,
+  Notice,
+  PageHead,
+  sentence,
+} from '../parts/layout.tsx';
 import { NodeLink } from '../parts/names.tsx';
-import { PastNotice } from '../parts/past-notice.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { dangerQueue } from '../parts/queue-layout.ts';
 import { TimePicker } from '../parts/time.tsx';
-import { useHistoryKnown, useResource } from '../service.tsx';
+import { ProblemError, useHistoryKnown, useResource } from '../service.tsx';
 import { MemoryOrder, type PodProps } from './pod-order.tsx';
 import { Resources } from './pod-resources.tsx';
+import { podParameter } from './scenario.tsx';
 
 /** Shows a pod's danger and a command that helps, then why the pod has its rank and what would change that. */
 export function PodPage({ address }: { readonly address: Address }) {
   const { path, scope } = address;
   const [, namespace = '', pod = ''] = path;
+  const { data, error } = useResource<PodExplanation>(apiPath(path, scope));
+  const isGone = error instanceof ProblemError && error.problem.status === 404;
+  const podsOfNamespace = formatAddress(['pods'], { namespace, cluster: scope.cluster });
   return (
     <>
       <PageHead
         title={pod}
         trail={[
           ['Pods', viewAddress('pods', scope)],
-          [namespace, formatAddress(['pods'], { namespace, cluster: scope.cluster })],
+          [namespace, podsOfNamespace],
         ]}
       >
         <TimePicker address={address} />
       </PageHead>
-      <PastNotice address={address} />
-      <Answer
-        to={apiPath(path, scope)}
-        what="pod"
-        ifMissing={<EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />}
-      >
-        {(data: PodExplanation) => <Explained pod={data} scope={scope} />}
-      </Answer>
+      {data !== undefined && <Explained pod={data} scope={scope} />}
+      {isGone && (
+        <>
+          <EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />
+          <Notice>
+            {sentence(error.message)} <a href={podsOfNamespace}>See the pods in {namespace}</a>
+          </Notice>
+        </>
+      )}
+      {data === undefined && !isGone && <Absent error={error} what="pod" />}
     </>
   );
 }
@@ -130,22 +146,54 @@ function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: Co
       ))}
       {limitActions.length === 0 && explanation.whyNoRequest !== null && <p>{explanation.whyNoRequest}</p>}
       {step && <CommandStep step={step} />}
-      {verdict !== null && limitActions.length === 0 && <ReviewAdvice pod={pod} />}
+      {verdict !== null && limitActions.length === 0 && <RequestAdvice pod={pod} />}
     </section>
   );
 }
 
-/** A pod can be safe now, while its workload has a ratio alert. */
-function ReviewAdvice({ pod: { cluster, namespace, workload } }: Pick<PodProps, 'pod'>): ComponentChildren {
+/** A pod can be safe now, while its workload has a ratio alert. Without the review's advice, the step has the pod's own amount. */
+function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
+  const { cluster, namespace, workload, explanation } = pod;
   const { kind, name } = workload;
-  const advice = useResource<WorkloadList>(
+  const { data } = useResource<WorkloadList>(
     apiPath(['workloads'], { cluster, namespace, kind, workload: name }),
-  ).data?.advice;
-  if (!advice) return null;
+  );
+  if (data === undefined) return null;
+  const { advice } = data;
+  const ownBytes =
+    leadingStep(pod)?.kind === 'set_memory' &&
+    explanation.counterfactuals.find((one) => one.kind === 'request')?.change.requestBytes;
+  const requestBytes = advice?.requestBytes ?? ownBytes;
+  return (
+    <>
+      {advice && (
+        <p>
+          The review of its workload says:{' '}
+          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+        </p>
+      )}
+      {requestBytes && explanation.distance.bytes !== null && (
+        <SimulateRequest pod={pod} requestBytes={requestBytes} />
+      )}
+    </>
+  );
+}
+
+/** Opens the shortage that would evict the pod today, so that the result shows whether the request saves it. */
+function SimulateRequest({
+  pod,
+  requestBytes,
+}: Pick<PodProps, 'pod'> & { readonly requestBytes: number }): JSX.Element {
+  const request = requestText(requestBytes);
+  const distanceBytes = pod.explanation.distance.bytes;
+  const address = formatAddress(['nodes', pod.node, 'simulate'], {
+    cluster: pod.cluster,
+    'extra-pod-usage': distanceBytes ? requestText(distanceBytes + 1) : null,
+    pod: podParameter({ name: `${pod.namespace}/${pod.pod}`, request }),
+  });
   return (
     <p>
-      The review of its workload says:{' '}
-      <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+      <a href={address}>Simulate a shortage with a request of {request}</a>
     </p>
   );
 }

@@ -1,118 +1,222 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { splitPodChange } from '../../../explain/advice/simulation/scenario.ts';
 import type { SimulationRequest } from '../../answers/simulation.ts';
 import { type Address, formatAddress, replaceParameters } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { CopyButton } from '../parts/fields.tsx';
 
+/** A field is named by its path in the API's request, because the API's errors start with that path. */
 const amounts = [
-  ['extra-pod-usage', 'More memory used by pods', '888Mi'],
-  ['extra-node-usage', 'More used by system services', '2Gi'],
-  ['threshold', 'Eviction threshold', '100Mi, 5% or off'],
-  ['minimum-reclaim', 'Minimum reclaim', '500Mi'],
+  {
+    field: 'extraPodUsageBytes',
+    parameter: 'extra-pod-usage',
+    label: 'More memory used by pods',
+    example: 'e.g. 888Mi',
+  },
+  {
+    field: 'extraNodeUsageBytes',
+    parameter: 'extra-node-usage',
+    label: 'More used by system services',
+    example: 'e.g. 2Gi',
+  },
+  { field: 'threshold', parameter: 'threshold', label: 'Eviction threshold', example: 'e.g. 5% or off' },
+  { field: 'minimumReclaim', parameter: 'minimum-reclaim', label: 'Minimum reclaim', example: 'e.g. 500Mi' },
 ] as const;
 
 const podFields = [
-  ['priority', 'Priority'],
-  ['request', 'Request'],
-  ['usage', 'Usage'],
+  { field: 'priority', key: 'priority', label: 'Priority' },
+  { field: 'requestBytes', key: 'request', label: 'Request' },
+  { field: 'usageBytes', key: 'usage', label: 'Usage' },
 ] as const;
 
 type PodChange = { readonly name: string } & {
-  readonly [Field in (typeof podFields)[number][0]]?: string | undefined;
+  readonly [Key in (typeof podFields)[number]['key']]?: string | undefined;
 };
 
-export function ScenarioForm({
-  address,
-  podNames,
-}: {
+type TextsByField = Readonly<Record<string, string>>;
+
+interface FormProps {
   readonly address: Address;
   readonly podNames: readonly string[];
-}) {
+  /** Why the API refused the values in the address. */
+  readonly refusal: string | undefined;
+}
+
+/** The address has the values that were sent. What was typed since then stays until it is sent, or the form is reset. */
+export function ScenarioForm({ address, podNames, refusal }: FormProps): JSX.Element {
   const { path, parameters, scope } = address;
-  const simulate = (form: HTMLFormElement) => {
-    const given = new FormData(form);
-    const texts = (name: string) => given.getAll(name).map((value) => String(value).trim());
-    const [priorities, requests, usages] = podFields.map(([name]) => texts(name));
-    replaceParameters(address, {
-      ...Object.fromEntries(amounts.map(([name]) => [name, texts(name)])),
-      pod: texts('pod').map((name, i) =>
-        name === ''
-          ? ''
-          : podParameter({ name, priority: priorities?.[i], request: requests?.[i], usage: usages?.[i] }),
-      ),
-    });
-  };
-  const changes: readonly PodChange[] = [...parameters.getAll('pod').map(readPodParameter), { name: '' }];
+  const changes = parameters.getAll('pod').map(readPodParameter);
+  const rows = [...changes, undefined].map((_, i) => `pods.${i}`);
+  const sent = sentTexts(parameters, changes);
+  const [typed, setTyped] = useState<TextsByField>({});
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the slider replaces the text of its own field
+  useEffect(() => setTyped(({ extraPodUsageBytes: _, ...others }) => others), [sent.extraPodUsageBytes]);
+  const texts = { ...sent, ...typed };
+  const errors = errorsIn(refusal, sent);
+  const form = useRef<HTMLFormElement>(null);
+  useEffect(() => {
+    if (refusal !== undefined) form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
+  }, [refusal]);
+  const control = (name: string): Control => ({
+    name,
+    value: texts[name] ?? '',
+    onInput: ({ currentTarget: { value } }) => setTyped((before) => ({ ...before, [name]: value })),
+  });
   return (
     <form
+      ref={form}
       class="card"
       onSubmit={(event) => {
         event.preventDefault();
-        simulate(event.currentTarget);
+        replaceParameters(address, parametersOf(texts, rows));
+        setTyped({});
       }}
     >
       <div class="scenario__fields">
-        {amounts.map(([name, label, example]) => (
-          <TextField key={name} name={name} label={label} value={parameters.get(name)} example={example} />
+        {amounts.map(({ field, label, example }) => (
+          <TextField
+            key={field}
+            label={label}
+            example={example}
+            control={control(field)}
+            error={errors[field]}
+          />
         ))}
       </div>
-      {changes.map((change) => (
-        <fieldset key={change.name} class="scenario__fields">
-          <legend class="only-read">Changed pod {change.name}</legend>
-          <label class="field">
-            Pod with other values
-            <select name="pod">
-              <option value="">none</option>
-              {[...new Set([change.name, ...podNames])].filter(Boolean).map((name) => (
-                <option key={name} selected={name === change.name}>
-                  {name}
-                </option>
-              ))}
-            </select>
-          </label>
-          {podFields.map(([name, label]) => (
-            <TextField key={name} name={name} label={label} value={change[name]} example="as it is" />
+      {rows.map((row) => (
+        <fieldset key={row} class="scenario__fields">
+          <legend class="only-read">Changed pod {texts[`${row}.pod`]}</legend>
+          <PodField
+            control={control(`${row}.pod`)}
+            podNames={podNames}
+            isNeeded={podFields.some(({ field }) => texts[`${row}.${field}`]?.trim())}
+          />
+          {podFields.map(({ field, label }) => (
+            <TextField
+              key={field}
+              label={label}
+              example="as it is"
+              control={control(`${row}.${field}`)}
+              error={errors[`${row}.${field}`]}
+            />
           ))}
         </fieldset>
       ))}
+      <FieldError id="scenario-error">{errors['']}</FieldError>
       <div class="toolbar">
         <button type="submit" class="button button--main">
           Simulate
         </button>
-        <a class="button" href={formatAddress(path, scope)}>
+        <a class="button" href={formatAddress(path, scope)} onClick={() => setTyped({})}>
           Reset
         </a>
-        <CopyButton
-          label="Copy command"
-          text={commandLine('simulate', [['node', path[1] ?? ''], ...parameters])}
-        />
+        <CopyButton label="Copy command" text={commandLine(path[1] ?? '', parameters)} />
       </div>
     </form>
   );
 }
 
-function TextField({
-  name,
-  label,
-  value,
-  example,
-}: Readonly<Record<'name' | 'label' | 'example', string>> & { readonly value: string | null | undefined }) {
-  const whole = { type: 'number', min: -2_147_483_648, max: 2_147_483_647 } as const;
-  const isPlainBytes = name !== 'priority' && /^-?\d+$/.test(value ?? '');
+function sentTexts(parameters: URLSearchParams, changes: readonly PodChange[]): TextsByField {
+  return Object.fromEntries([
+    ...amounts.map(({ field, parameter }) => [field, parameters.get(parameter) ?? '']),
+    ...changes.flatMap((change, i) => [
+      [`pods.${i}.pod`, change.name],
+      ...podFields.map(({ field, key }) => [`pods.${i}.${field}`, change[key] ?? '']),
+    ]),
+  ]);
+}
+
+function parametersOf(texts: TextsByField, rows: readonly string[]): Record<string, string | string[]> {
+  const text = (field: string): string => texts[field]?.trim() ?? '';
+  const valuesOf = (row: string) => podFields.map(({ field, key }) => [key, text(`${row}.${field}`)]);
+  return {
+    ...Object.fromEntries(amounts.map(({ field, parameter }) => [parameter, text(field)])),
+    pod: rows.map((row) => podParameter({ name: text(`${row}.pod`), ...Object.fromEntries(valuesOf(row)) })),
+  };
+}
+
+/** Assigns each part of the API's message to its text field. Any other part has the empty name. */
+function errorsIn(refusal: string | undefined, sent: TextsByField): TextsByField {
+  const parts = refusal?.split(/; (?=[\w.]+: )/) ?? [];
+  return Object.fromEntries(
+    parts.map((part) => {
+      const [, field = '', message = ''] = /^([\w.]+): (.*)/s.exec(part) ?? [];
+      return Object.hasOwn(sent, field) && !field.endsWith('.pod') ? [field, message] : ['', part];
+    }),
+  );
+}
+
+interface Control {
+  readonly name: string;
+  readonly value: string;
+  readonly onInput: (event: { readonly currentTarget: { readonly value: string } }) => void;
+}
+
+interface PodFieldProps {
+  readonly control: Control;
+  readonly podNames: readonly string[];
+  /** The browser then refuses to send the form without a pod. */
+  readonly isNeeded: boolean;
+}
+
+function PodField({ control, podNames, isNeeded }: PodFieldProps): JSX.Element {
   return (
-    <label class="field">
-      <span>
+    <label class="field scenario__pod">
+      Pod with other values
+      <select {...control} required={isNeeded}>
+        <option value="">none</option>
+        {[...new Set([...podNames, control.value])].filter(Boolean).map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+interface TextFieldProps {
+  readonly label: string;
+  readonly example: string;
+  readonly control: Control;
+  readonly error: string | undefined;
+}
+
+function TextField({ label, example, control, error }: TextFieldProps): JSX.Element {
+  const isPriority = control.name.endsWith('priority');
+  const isPlainBytes = !isPriority && /^-?\d+(\.\d+)?$/.test(control.value);
+  const errorId = `${control.name}-error`;
+  return (
+    <div class="field tone-failed">
+      <label for={control.name}>
         {label}
-        {isPlainBytes && <strong> = {bytesText(Number(value))}</strong>}
-      </span>
+        {isPlainBytes && <strong> = {bytesText(Number(control.value))}</strong>}
+      </label>
       <input
-        name={name}
-        {...(name === 'priority' ? whole : {})}
-        defaultValue={value ?? ''}
+        {...control}
+        id={control.name}
         placeholder={example}
         autocomplete="off"
         maxLength={64}
+        {...(error !== undefined && { 'aria-invalid': true, 'aria-describedby': errorId })}
       />
-    </label>
+      <FieldError id={errorId}>{error}</FieldError>
+    </div>
+  );
+}
+
+function FieldError({
+  id,
+  children,
+}: {
+  readonly id: string;
+  readonly children: string | undefined;
+}): ComponentChildren {
+  return (
+    children && (
+      <p id={id} class="alarming tone-failed" role="alert">
+        {children}
+      </p>
+    )
   );
 }
 
@@ -122,8 +226,8 @@ export function podParameter({ name, ...fields }: PodChange): string {
   return [name, ...set.map(([field, value]) => `${field}=${value}`)].join(',');
 }
 
-function readPodParameter(text: string): PodChange {
-  const [name = '', ...fields] = text.split(',');
+export function readPodParameter(text: string): PodChange {
+  const [name = '', ...fields] = splitPodChange(text);
   return { ...Object.fromEntries(fields.map((field) => field.split('='))), name };
 }
 
@@ -143,7 +247,7 @@ export function requestBody(node: string, parameters: URLSearchParams): string {
       return {
         namespace,
         pod,
-        priority: priority === undefined ? undefined : Number(priority),
+        priority: priority === undefined ? undefined : wholeNumberOf(priority),
         requestBytes,
         usageBytes,
       };
@@ -152,10 +256,17 @@ export function requestBody(node: string, parameters: URLSearchParams): string {
   return JSON.stringify(body);
 }
 
-/** Returns a command for a shell. It omits empty options, and `cluster`, which the command line doesn't have. */
-function commandLine(command: string, options: readonly (readonly [string, string])[]): string {
-  const given = options.filter(([name, value]) => name !== 'cluster' && value !== '');
-  return [`evictrank ${command}`, ...given.map(([name, value]) => `--${name} ${shellWord(value)}`)].join(' ');
+/** The API refuses NaN. `Number` alone would read `1.000` as 1. */
+function wholeNumberOf(text: string): number {
+  return /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
+}
+
+/** Omits `cluster`, which the command line doesn't have, and pods without a change, which it refuses. */
+function commandLine(node: string, parameters: URLSearchParams): string {
+  const options = [['node', node] as const, ...parameters].filter(
+    ([name, value]) => name !== 'cluster' && (name !== 'pod' || value.includes('=')),
+  );
+  return ['evictrank simulate', ...options.map(([name, value]) => `--${name} ${shellWord(value)}`)].join(' ');
 }
 
 function shellWord(text: string): string {

@@ -2,7 +2,14 @@ import { useRef } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { Simulation } from '../../answers/simulation.ts';
-import { type Address, apiPath, formatAddress, replaceParameters, viewAddress } from '../address.ts';
+import {
+  type Address,
+  apiPath,
+  formatAddress,
+  replaceParameters,
+  type Scope,
+  viewAddress,
+} from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { Absent, Card, Notice, PageHead, Result } from '../parts/layout.tsx';
 import { GroupChip, PodLink } from '../parts/names.tsx';
@@ -12,7 +19,7 @@ import { bytesColumn, type Column, Table } from '../parts/table.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { UsageSlider } from '../parts/usage-slider.tsx';
 import { ProblemError, useResource } from '../service.tsx';
-import { requestBody, ScenarioForm } from './scenario.tsx';
+import { readPodParameter, requestBody, ScenarioForm } from './scenario.tsx';
 
 /** What the kubelet would evict with other memory usage or settings. The address has the options of `evictrank simulate`. */
 export function SimulatePage({ address }: { readonly address: Address }) {
@@ -26,11 +33,11 @@ export function SimulatePage({ address }: { readonly address: Address }) {
   const scene = `${node} ${scope.cluster} ${scope.at}`;
   const last = useRef<{ readonly scene: string; readonly data: Simulation }>(undefined);
   if (data !== undefined) last.current = { scene, data };
-  // The result stays while the next one loads, and after a typing error.
-  const isTypingError = error instanceof ProblemError && error.problem.status === 400;
-  const shown =
-    data ??
-    ((error === undefined || isTypingError) && last.current?.scene === scene ? last.current.data : undefined);
+  // The result stays while the next one loads, so that the slider can be dragged.
+  if (error !== undefined) last.current = undefined;
+  const shown = data ?? (last.current?.scene === scene ? last.current.data : undefined);
+  const refusal = refusalIn(error);
+  const changedPod = readPodParameter(parameters.get('pod') ?? '').name;
   const queue = detail && shown && simulatedQueue(detail, shown);
   return (
     <>
@@ -49,27 +56,24 @@ export function SimulatePage({ address }: { readonly address: Address }) {
           pod below.
         </Notice>
       )}
-      {(shown === undefined || isTypingError) && <Absent error={error} what="simulation" />}
+      {shown === undefined && refusal === undefined && <Absent error={error} what="simulation" />}
       {shown !== undefined && (
-        <>
-          {isTypingError && <p>The last result, without the new values:</p>}
-          <Result lead={resultOf(shown)} notes={shown.notes}>
-            <div class="simulated">
-              {queue && <Queue queue={queue} scope={scope} />}
-              {detail?.capacityBytes && (
-                <UsageSlider
-                  value={parameters.get('extra-pod-usage')}
-                  mostBytes={Math.max(0, detail.headroomBytes ?? 0) + detail.capacityBytes / 3}
-                  isBusy={data === undefined && error === undefined}
-                  onChange={(value) => replaceParameters(address, { 'extra-pod-usage': value })}
-                />
-              )}
-            </div>
-          </Result>
-        </>
+        <Result lead={resultOf(shown)} notes={shown.notes}>
+          <div class="simulated">
+            {queue && <Queue key={changedPod} queue={queue} scope={scope} subject={changedPod} />}
+            {detail?.capacityBytes && (
+              <UsageSlider
+                value={parameters.get('extra-pod-usage')}
+                mostBytes={Math.max(0, detail.headroomBytes ?? 0) + detail.capacityBytes / 3}
+                isBusy={data === undefined && error === undefined}
+                onChange={(value) => replaceParameters(address, { 'extra-pod-usage': value })}
+              />
+            )}
+          </div>
+        </Result>
       )}
       <ScenarioForm
-        key={parameters.toString()}
+        refusal={refusal}
         address={address}
         podNames={detail?.pods.map(({ namespace, pod }) => `${namespace}/${pod}`) ?? []}
       />
@@ -78,12 +82,16 @@ export function SimulatePage({ address }: { readonly address: Address }) {
           <Table
             label="Eviction order"
             columns={columns}
-            rows={[...shown.evictions, ...shown.survivors].map((pod) => ({ ...pod, cluster: scope.cluster }))}
+            rows={[...shown.evictions, ...shown.survivors].map((pod) => ({ ...pod, ...scope }))}
           />
         </Card>
       )}
     </>
   );
+}
+
+function refusalIn(error: Error | undefined): string | undefined {
+  return error instanceof ProblemError && error.problem.title === 'Bad body' ? error.message : undefined;
 }
 
 function resultOf({ evictions, headroomBytes, thresholdBytes }: Simulation): string {
@@ -92,11 +100,10 @@ function resultOf({ evictions, headroomBytes, thresholdBytes }: Simulation): str
   const evicted = evictions.length === 0 ? 'nothing' : count(evictions.length, 'pod');
   const end =
     headroomBytes < 0 ? 'still under pressure' : `left with ${bytesText(headroomBytes)} of headroom`;
-  return `The kubelet evicts ${evicted}. The node is ${end}.`;
+  return `The kubelet evicts ${evicted} for memory. The node is ${end}.`;
 }
 
-type SimulatedPod = Simulation['survivors'][number] &
-  Partial<Simulation['evictions'][number]> & { readonly cluster: string | null };
+type SimulatedPod = Simulation['survivors'][number] & Partial<Simulation['evictions'][number]> & Scope;
 
 const columns: readonly Column<SimulatedPod>[] = [
   {

@@ -29,7 +29,7 @@ const columns: readonly Column<ContainerUse>[] = [
   { label: 'Container', kind: 'name', value: ({ name }) => name },
   amount('Request', 'requestBytes'),
   {
-    label: 'Now with cache',
+    label: 'Used with cache',
     kind: 'number',
     cell: (use) => <Used bytes={use.usageBytes} ratio={use.requestRatio} />,
   },
@@ -40,7 +40,7 @@ const columns: readonly Column<ContainerUse>[] = [
   },
   amount('Limit', 'limitBytes'),
   {
-    label: 'Now without cache',
+    label: 'Used without cache',
     kind: 'number',
     cell: ({ limitBytes, limitRatio }) => (
       <Used bytes={limitBytes && limitRatio && limitBytes * limitRatio} ratio={limitRatio} />

@@ -12,24 +12,27 @@ export function SearchField({
   readonly value: string;
   readonly onChange: (text: string) => void;
 }) {
-  const [text, setText] = useState(value);
-  useEffect(() => setText(value), [value]);
+  // What is typed takes precedence until it is applied, so a late `value` never replaces newer letters.
+  const [typed, type] = useState<string>();
   useEffect(() => {
-    if (text === value) return undefined;
-    const timer = setTimeout(() => onChange(text), settleMs);
+    if (typed === undefined) return undefined;
+    const timer = setTimeout(() => {
+      onChange(typed);
+      type((latest) => (latest === typed ? undefined : latest));
+    }, settleMs);
     return () => clearTimeout(timer);
-  }, [text, value, onChange]);
+  }, [typed, onChange]);
   return (
     <input
       type="search"
       class="search"
       aria-label={label}
       placeholder={label}
-      value={text}
+      value={typed ?? value}
       autocomplete="off"
       spellcheck={false}
       maxLength={253}
-      onInput={(event) => setText(event.currentTarget.value)}
+      onInput={(event) => type(event.currentTarget.value)}
     />
   );
 }

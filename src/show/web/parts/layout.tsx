@@ -158,23 +158,14 @@ export function Absent({ error, what }: { readonly error: Error | undefined; rea
 export function Answer<T>({
   to,
   what,
-  ifMissing,
   children,
 }: {
   readonly to: string;
   readonly what: string;
-  /** Shown below "Not found". */
-  readonly ifMissing?: ComponentChildren;
   readonly children: (data: T) => ComponentChildren;
 }) {
   const { data, error } = useResource<T>(to);
-  const isMissing = error instanceof ProblemError && error.problem.status === 404;
-  return (
-    <>
-      {data === undefined ? <Absent error={error} what={what} /> : children(data)}
-      {isMissing && ifMissing}
-    </>
-  );
+  return <>{data === undefined ? <Absent error={error} what={what} /> : children(data)}</>;
 }
 
 /** The answer in one sentence, and what else to know. */

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { parseQuantity, quantityToNumber } from '../../../base/foundation/quantity.ts';
+import { readAmount } from '../../../base/foundation/amount.ts';
 import { bytesText } from './amount.tsx';
 
 const mebibyte = 2 ** 20;
@@ -33,7 +33,9 @@ export function UsageSlider({ value, mostBytes, isBusy, onChange }: SliderProps)
   const bytes = bytesOf(dragged ?? value ?? '0');
   return (
     <label>
-      <strong>Drag: pods use {bytesText(bytes)} more</strong>
+      <strong>
+        Drag: pods use {bytesText(Math.abs(bytes))} {bytes < 0 ? 'less' : 'more'}
+      </strong>
       <input
         type="range"
         max={Math.ceil(mostBytes / mebibyte)}
@@ -48,7 +50,7 @@ export function UsageSlider({ value, mostBytes, isBusy, onChange }: SliderProps)
 
 function bytesOf(quantity: string): number {
   try {
-    return quantityToNumber(parseQuantity(quantity));
+    return readAmount(quantity);
   } catch {
     // The API reports what is wrong with it.
     return 0;

@@ -18,6 +18,8 @@ export const commonSettings: TestUserConfig = {
     GOGC: '300',
     // No test may reach the developer's own cluster.
     KUBECONFIG: '/dev/null',
+    // Nor may a command that inherits the environment use the developer's cache.
+    EVICTRANK_WINDOW_CACHE: 'none',
   },
 };
 

@@ -21,6 +21,8 @@ export function commandEnvironment(prometheusUrl: string, cluster: DemoCluster):
   return {
     EVICTRANK_PROMETHEUS_URL: prometheusUrl,
     EVICTRANK_PRIORITY_CLASSES: priorityClassesFlag(cluster).replace('--priority-classes=', ''),
+    // The made-up cluster doesn't belong in the user's cache folder.
+    EVICTRANK_WINDOW_CACHE: 'none',
   };
 }
 

@@ -92,7 +92,7 @@ function kubernetesObjects(workloads) {
 }
 
 const program = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const review = [program, 'review', `--prometheus.url=${url}`, '--output=json'];
+const review = [program, 'review', `--prometheus.url=${url}`, '--output=json', '--window.cache=none'];
 const sameMargin = await measure(process.execPath, ...review, '--review.margin=15%');
 const own = await measure(process.execPath, ...review);
 // KRR sizes containers, so listing a workload without them would count against it.

@@ -1,5 +1,5 @@
 /** What commands read on a terminal, from the system's week of 1,000 pods. */
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { minuteMs } from '../../demo/cluster/units.ts';
@@ -44,7 +44,7 @@ export type ReadFigures = Readonly<Record<ReadName, CommandReads>>;
 const pods = 1_000;
 
 type Say = (line: string) => void;
-type Run = (readCase: ReadCase, flags: readonly string[], nowMs?: number) => Promise<CommandReads>;
+type Run = (readCase: ReadCase, cacheHome: string, nowMs?: number) => Promise<CommandReads>;
 
 /** Rejects if a query fails or a command lacks its answer. */
 export async function measureReads(say: Say): Promise<ReadFigures> {
@@ -54,11 +54,11 @@ export async function measureReads(say: Say): Promise<ReadFigures> {
     say('writing the store, unless it is cached');
     await onStore(await obtainStore(pods), say, async (run) => {
       const earlier = join(folder, 'earlier');
-      const cache = join(folder, 'cache');
-      await run(readCases['a first review'], [`--window.cache=${earlier}`], endMs - 10 * minuteMs);
+      await run(readCases['a first review'], earlier, endMs - 10 * minuteMs);
       for (const [name, readCase] of Object.entries<ReadCase>(readCases)) {
-        await copyFile(earlier, cache);
-        figures[name] = await run(readCase, readCase.isCached ? [`--window.cache=${cache}`] : []);
+        const cacheHome = join(folder, name);
+        if (readCase.isCached) await cp(earlier, cacheHome, { recursive: true });
+        figures[name] = await run(readCase, cacheHome);
       }
     });
     return { ...figures, ...(await measureChanges(folder, say)) } as ReadFigures;
@@ -72,7 +72,7 @@ async function measureChanges(folder: string, say: Say): Promise<Partial<ReadFig
     say(`writing a small store with the ${name} requests`);
     const store = { folder: join(folder, name) };
     writeSmallStore(store.folder, name === 'changed');
-    return onStore(store, say, (run) => run(readCases['a first review'], []));
+    return onStore(store, say, (run) => run(readCases['a first review'], join(folder, `${name}-cache`)));
   }
   const same = await review('same');
   const changed = await review('changed');
@@ -94,15 +94,11 @@ async function onStore<Result>(
     priorityClassesFlag(makeSystemCluster(pods)),
   ];
 
-  async function run(
-    { args, proof }: ReadCase,
-    flags: readonly string[],
-    nowMs = endMs,
-  ): Promise<CommandReads> {
-    say([args, ...flags].join(' '));
+  async function run({ args, proof }: ReadCase, cacheHome: string, nowMs = endMs): Promise<CommandReads> {
+    say(args);
     let output = '';
     const cpuSeconds = await cpuSecondsFor(prometheus.url, async () => {
-      command = startOnTerminal([...args.split(' '), ...source, ...flags], nowMs);
+      command = startOnTerminal([...args.split(' '), ...source], nowMs, cacheHome);
       output = await command.output;
     });
     const counts = meter.take();

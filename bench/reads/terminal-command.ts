@@ -15,9 +15,10 @@ export function terminalSetup(nowMs: number): string {
   return `--import=data:text/javascript,Date.now=()=>${nowMs};Object.assign(process.stdout,{isTTY:true,columns:120})`;
 }
 
-export function startOnTerminal(args: readonly string[], nowMs: number): RunningCommand {
+/** @param cacheHome the user's cache folder, as far as the command knows. */
+export function startOnTerminal(args: readonly string[], nowMs: number, cacheHome: string): RunningCommand {
   const child = spawn(process.execPath, [terminalSetup(nowMs), program, ...args], {
-    env: { NO_COLOR: '1' },
+    env: { NO_COLOR: '1', XDG_CACHE_HOME: cacheHome },
   });
   const threads = `/proc/${child.pid}/task`;
   return {

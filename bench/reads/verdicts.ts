@@ -17,7 +17,8 @@ export const readBudgets: readonly Budget<ReadFigures>[] = [
   samplesOf('NAMESPACE/NAME', 20),
   samplesOf('alerts --preview -n', 25),
   samplesOf('a mistyped command', 8),
-  samplesOf('a second review', 40),
+  samplesOf('a first review', 260),
+  samplesOf('a second review', 35),
   samplesOf('a second preview', 15),
   {
     name: 'round trips of a first review',

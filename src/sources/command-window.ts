@@ -1,11 +1,11 @@
 /** How a command reads the window: for which pods, from which cache, and next to which other work. */
-import type { Config } from '../base/config/options.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
+import { prepareCacheFile } from './cache-folder.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
 import { maxPodsSideBySide, type PodSelection } from './ledger/selection.ts';
-import { createWindowCache } from './ledger/window-cache.ts';
+import { createWindowCache, type WindowCache } from './ledger/window-cache.ts';
 import type { RefreshParts } from './refresh-parts.ts';
-import type { Needs, SourceContext } from './source.ts';
+import type { Needs, PrometheusSource, SourceContext } from './source.ts';
 import type { SourceBackend } from './source-backend.ts';
 
 export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods'> {
@@ -22,19 +22,16 @@ interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>> {
   finish(snapshot: Snapshot): Promise<void>;
 }
 
-const slowMs = 30_000;
-
-export function createCommandWindow(
-  { windowMs, windowCache: file }: Config,
+export async function createCommandWindow(
+  source: PrometheusSource,
   backend: SourceBackend,
   { subject, isCoreOnly = false, shownPods, sideWork, context }: WindowQuestion,
-): CommandWindow {
-  const startedMs = context?.clock() ?? 0;
+): Promise<CommandWindow> {
+  const { windowMs } = source.config;
   // The cache has the whole history of all pods up to now, so no other question may use it or add to it.
   const isCacheable =
     context !== undefined && context.presentMs === undefined && subject === 'all' && !isCoreOnly;
-  const cache =
-    isCacheable && file ? createWindowCache({ ...backend, file, windowMs, note: context.note }) : undefined;
+  const cache = isCacheable ? await chooseCache(source, backend, context) : undefined;
   const ledger = createLedgerReader({
     ...backend,
     windowMs,
@@ -58,8 +55,24 @@ export function createCommandWindow(
       if (!isSideBySide) await sideWork?.(snapshot, ledger);
       // The file doesn't record that invalid peaks were dropped, so the next command would not report them.
       if (snapshot.problems.every(({ kind }) => kind !== 'samples_dropped')) await ledger.save();
-      if (isCacheable && !file && context.isWatched && context.clock() - startedMs > slowMs)
-        context.note('to read only the new hours next time, add --window.cache FILE to each run');
     },
   };
+}
+
+async function chooseCache(
+  source: PrometheusSource,
+  backend: SourceBackend,
+  { environment, note }: SourceContext,
+): Promise<WindowCache | undefined> {
+  const { windowMs, windowCache: given, prometheusDialect: dialect } = source.config;
+  if (given === 'none') return undefined;
+  const file = given ?? (await prepareCacheFile(source, environment));
+  if (file === undefined) return undefined;
+  return createWindowCache({
+    ...backend,
+    file,
+    windowMs,
+    dialect,
+    note: given === undefined ? undefined : note,
+  });
 }

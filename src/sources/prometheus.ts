@@ -42,7 +42,7 @@ export async function readPrometheus(
   const { teamLabel } = source.config;
   const subject = node === undefined ? (question.subject ?? isAbout ?? 'all') : 'running';
   const window = needsWindow
-    ? createCommandWindow(source.config, backend, { ...question, subject })
+    ? await createCommandWindow(source, backend, { ...question, subject })
     : undefined;
   const parts: RefreshParts = {
     ...(await refreshParts(source, backend)),

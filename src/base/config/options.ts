@@ -123,7 +123,7 @@ export const options = {
   windowCache: textOption({
     flag: 'window.cache',
     value: 'FILE',
-    help: 'File that keeps the history between commands, so that a second review or preview reads only what is new. The service ignores it.',
+    help: 'File that keeps the history between commands, so that a second review or preview reads only what is new, or none. By default, each Prometheus has a file in ~/.cache/evictrank/history. The service ignores it.',
   }),
   reviewMargin: option({
     flag: 'review.margin',

@@ -4,26 +4,30 @@
  * A cache must not change an answer, and an address says nothing about the cluster behind a forwarded port. So the data
  * identifies the store: before it reads any history, a command takes a digest of every complete hour, and saves those with the
  * ledger. The next command uses the ledger only if it gets the same digests, and if the newest and the empty hours pass the
- * service's check of totals. It always reads the incomplete hours again.
+ * service's check of totals. It always reads the incomplete hours and the OOM kills again.
  *
- * The ledger can't take back a peak, so any difference discards the whole cache. A failure of the file or of a check becomes
- * a note, and the command then reads everything.
+ * The ledger can't take back a peak, so any difference discards the whole cache. After a failure of the file or of a
+ * check, the command reads everything.
  */
 import { createHash } from 'node:crypto';
+import { rm } from 'node:fs/promises';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { describeError } from '../../base/foundation/errors.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { askDigests, emptyDigest } from '../../rank/inputs/incidents/hour-digests.ts';
 import { askTotal, type TotalQuestion } from '../../rank/inputs/incidents/hour-totals.ts';
+import { askOwners, type OwnedKind, ownedLabels } from '../../rank/inputs/ledger/past-owners.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { discardAfter, forget } from '../../rank/ledger/forget.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../rank/ledger/hour-states.ts';
-import { killKey, killsOf } from '../../rank/ledger/kills.ts';
 import { createLedger, type Ledger, lastCompleteHour, lateMs, windowAt } from '../../rank/ledger/ledger.ts';
+import { recordOwners } from '../../rank/ledger/record-specs.ts';
 import { runningKeys } from '../../rank/ledger/running-keys.ts';
 import { type ClusterSize, momentSteps } from '../nodes/moments.ts';
 import { type CachedWindow, readCacheFile, requireCacheOrNothing, writeCacheFile } from './cache-file.ts';
+import { renewKills } from './cached-kills.ts';
 import { recentHours } from './check-steps.ts';
 import { type LedgerRefresh, usageSourceOf } from './reading.ts';
 import type { LedgerFile } from './saved-ledger.ts';
@@ -33,32 +37,38 @@ import { type CacheMark, WindowFileError, type WindowOrigin } from './window-for
 interface CacheSettings extends Backend {
   readonly file: string;
   readonly windowMs: number;
-  note(text: string): void;
+  readonly dialect: string;
+  /** Undefined for a file that the user didn't name. Its failures only cost time, so they are not mentioned. */
+  readonly note: ((text: string) => void) | undefined;
 }
 
-interface WindowCache extends LedgerFile {
+export interface WindowCache extends LedgerFile {
   /** Compares the file with the store. Call it before the reader advances. */
   open(refresh: LedgerRefresh, size: ClusterSize): Promise<void>;
 }
 
 /** The service compares every sample with the store once a day, so a cache also expires after a day. */
-const longestUseMs = 24 * hourMs;
+export const longestUseMs = 24 * hourMs;
 /** Bounds what one query for digests reads. */
 const maxPodHours = 90_000;
 
 export function createWindowCache(settings: CacheSettings): WindowCache {
-  const { file, windowMs, scope, note } = settings;
+  const { file, windowMs, scope, dialect, note } = settings;
   let checked: Ledger | undefined;
   let toSave: { readonly origin: WindowOrigin; readonly mark: CacheMark } | undefined;
 
   async function open(refresh: LedgerRefresh, size: ClusterSize): Promise<void> {
-    await requireCacheOrNothing(file);
+    await requireCacheOrNothing(file).catch((error: unknown) =>
+      // In evictrank's own folder, such a file is a damaged cache.
+      note === undefined ? rm(file) : Promise.reject(error),
+    );
     const question = questionOf(settings, refresh);
     const mark = await readMark(question, size);
     const key = JSON.stringify([
       packageFile.version,
       scope,
       windowMs,
+      dialect,
       question.usage.metric,
       momentSteps(size),
     ]);
@@ -66,8 +76,13 @@ export function createWindowCache(settings: CacheSettings): WindowCache {
     toSave = { origin, mark };
     const cached = await readCacheFile(file, { origin, windowMs });
     if (cached === undefined || isOutdated(cached.mark, question.timeMs)) return;
-    if (!haveSameDigests(cached.mark, mark) || (await hasLateSamples(cached, question)))
-      throw new WindowFileError('Prometheus has other data than when it was saved');
+    const hours = { ...question.hours, last: lastCompleteHour(cached.mark.savedAtMs) };
+    const isSame =
+      haveSameDigests(cached.mark, mark) &&
+      !(await hasLateSamples(cached, question)) &&
+      !(await hasLateOwners(cached.ledger, { ...question, hours })) &&
+      (await renewKills(cached.ledger, hours, refresh, question));
+    if (!isSame) throw new WindowFileError('Prometheus has other data than when it was saved');
     keepCompleteHours(cached, refresh);
     checked = cached.ledger;
     toSave = { origin, mark: { ...mark, createdAtMs: cached.mark.createdAtMs } };
@@ -77,14 +92,14 @@ export function createWindowCache(settings: CacheSettings): WindowCache {
     open: (refresh, size) =>
       open(refresh, size).catch((error: unknown) => {
         const effect = toSave ? 'The whole history was read again' : 'The file is unchanged';
-        note(`--window.cache ${file} was not used: ${describeError(error)}. ${effect}`);
+        note?.(`--window.cache ${file} was not used: ${describeError(error)}. ${effect}`);
       }),
     load: async () => checked,
     isDue: () => false,
     async save(ledger) {
       if (toSave === undefined) return;
       await writeCacheFile(file, { ledger, mark: toSave.mark }, toSave.origin).catch((error: unknown) =>
-        note(
+        note?.(
           `--window.cache ${file} could not be saved: ${describeError(error)}. Choose a new file in a writable folder`,
         ),
       );
@@ -145,11 +160,23 @@ async function hasLateSamples({ ledger, mark }: CachedWindow, question: TotalQue
   return (await Promise.all(checks)).flat().length > 0;
 }
 
+/** Without its owner, the peaks of an earlier revision or run may not count for its workload. */
+async function hasLateOwners(ledger: Ledger, question: TotalQuestion): Promise<boolean> {
+  const unowned = [...ledger.templates.values()]
+    .map(({ spec: { cluster, namespace, creator } }) => ({ cluster, namespace, ...creator }))
+    .filter((creator) => !ledger.owners.has(workloadKeyText(creator)));
+  await Promise.all(
+    (Object.keys(ownedLabels) as OwnedKind[]).map(async (kind) => {
+      const names = new Set(unowned.filter((one) => one.kind === kind).map(({ name }) => name));
+      recordOwners(ledger, await askOwners(question, kind, [...names]), question.scope.labels.ksm, kind);
+    }),
+  );
+  return unowned.some((creator) => ledger.owners.has(workloadKeyText(creator)));
+}
+
 /** Drops the hours that no digest covers, and those that have left the window. */
 function keepCompleteHours({ ledger, mark }: CachedWindow, refresh: LedgerRefresh): void {
   const completeUntilMs = lastCompleteHour(mark.savedAtMs) * hourMs;
-  for (const kill of killsOf(ledger))
-    if (kill.atMs > completeUntilMs - lateMs) ledger.examinedKills.delete(killKey(kill));
   discardAfter(ledger, completeUntilMs + lateMs);
   forget(ledger, refresh.evaluatedAtMs, runningKeys(refresh));
 }

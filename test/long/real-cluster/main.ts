@@ -45,7 +45,12 @@ async function runOnMachine(suite: Suite, words: readonly string[], { image }: P
   const machine = spawn('sh', [here('machine.sh'), folder, ...program], {
     detached: true,
     stdio: ['pipe', 'inherit', 'inherit'],
-    env: { ...process.env, ...prepared, KUBECONFIG: join(folder, 'kubeconfig') },
+    env: {
+      ...process.env,
+      ...prepared,
+      KUBECONFIG: join(folder, 'kubeconfig'),
+      EVICTRANK_WINDOW_CACHE: 'none',
+    },
   });
   const stop = (): void => void machine.stdin.end();
   process.on('SIGINT', stop).on('SIGTERM', stop);

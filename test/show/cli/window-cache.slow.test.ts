@@ -5,7 +5,6 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vit
 import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import { remoteWrite, type WrittenSeries } from '../../../demo/remote-write.ts';
 import { createLedger } from '../../../src/rank/ledger/ledger.ts';
-import { runProgram } from '../../../src/show/cli/program.ts';
 import { encodeWindow } from '../../../src/sources/ledger/window-format.ts';
 import { ago, nowMs } from '../../rank/ledger/world.ts';
 import { on, only, seriesFor } from '../../sources/pool-store.ts';
@@ -24,6 +23,8 @@ function clusterSeries(apiMi = 300): WrittenSeries[] {
 }
 
 const review = 'review -o json --window.duration=36h';
+/** Each command searches for kills again, which is up to half of the cost in so small a cluster. A miss reads more than 1. */
+const hitShare = 0.8;
 let store: MeteredStore;
 let folder: string;
 let file: string;
@@ -62,14 +63,14 @@ it.each([0, 0.2, 5])('gives the same review from fewer samples %s hours later', 
   await store.run(cached(review), ago(hours));
   const { share, stderr } = await compared();
   expect(stderr).not.toContain('cache');
-  expect(share).toBeLessThan(0.6);
+  expect(share).toBeLessThan(hitShare);
 });
 
 it.each(['review --patch --review.margin=40%', 'alerts --preview -o json', 'pods -o wide'])(
   'serves %s too',
   async (line) => {
     await store.run(cached(review), ago(0.2));
-    expect((await compared(`${line} --window.duration=36h`)).share).toBeLessThan(0.6);
+    expect((await compared(`${line} --window.duration=36h`)).share).toBeLessThan(hitShare);
   },
 );
 
@@ -118,7 +119,7 @@ it('notices a single late scrape of a day ago', async () => {
 
 it('tells a cluster with the same names and less usage from its own, whatever their addresses', async () => {
   await store.run(cached(review));
-  expect((await compared(review, await otherStore(clusterSeries()))).share).toBeLessThan(0.6);
+  expect((await compared(review, await otherStore(clusterSeries()))).share).toBeLessThan(hitShare);
   expect((await compared(review, await otherStore(clusterSeries(260)))).stderr).toContain('other data');
 });
 
@@ -167,32 +168,6 @@ it('stays whole if commands run at once, starting from an empty file', async () 
   const results = await Promise.all([1, 2, 3].map(() => store.run(cached(review))));
   const { stdout, stderr, share } = await compared();
   for (const result of results) expect(result).toMatchObject({ stdout, stderr });
-  expect(share).toBeLessThan(0.6);
+  expect(share).toBeLessThan(hitShare);
   expect(readdirSync(folder)).toEqual(['week']);
-});
-
-it.each([
-  [0, false],
-  [minuteMs, true],
-])('after a wait of %d ms, suggesting a cache is %s', async (waitMs, isSuggested) => {
-  let notes = '';
-  let timeMs = nowMs;
-  const show = (text: string): void => {
-    if (text.includes('of the history')) timeMs = nowMs + waitMs;
-  };
-  const note = (text: string): void => {
-    notes += text;
-  };
-  await runProgram(['review', `--prometheus.url=${store.url}`], {
-    clock: () => timeMs,
-    terminal: {
-      write: () => undefined,
-      note,
-      isOutputTerminal: true,
-      columns: undefined,
-      environment: {},
-      progress: { show, clear: () => undefined },
-    },
-  });
-  expect(notes.includes('--window.cache FILE')).toBe(isSuggested);
 });

@@ -3,12 +3,13 @@
  * samples than the totals of hour-totals.ts.
  *
  * A digest covers the number of scrapes of kubelets and kube-state-metrics, the samples that show OOM kills, the pods' total
- * usage every five minutes, and their number, requests and limits every hour.
+ * usage every five minutes. Once an hour, it has their number, requests, limits and restarts, the usage of their containers, and
+ * the size of the nodes.
  */
 import { createHash } from 'node:crypto';
 import { askHours, type HourlyQuery, type HoursQuestion } from '../queries/hours.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
-import type { UsageSource } from '../queries/usage-sources.ts';
+import { containerSeries, type UsageSource } from '../queries/usage-sources.ts';
 import { addUp, askTotal } from './hour-totals.ts';
 
 /** The digest of an hour without samples. */
@@ -31,6 +32,9 @@ function probesOf(usage: UsageSource): readonly Omit<HourlyQuery, 'id'>[] {
     { exporter: 'ksm', text: (scope) => `count(${series(scope, 'kube_pod_info')})` },
     { exporter: 'ksm', text: (scope) => amounts(scope, 'kube_pod_container_resource_requests') },
     { exporter: 'ksm', text: (scope) => amounts(scope, 'kube_pod_container_resource_limits') },
+    { exporter: 'cadvisor', text: (scope) => `sum(${containerSeries(scope)})` },
+    { exporter: 'ksm', text: (scope) => `sum(${series(scope, 'kube_pod_container_status_restarts_total')})` },
+    { exporter: 'ksm', text: (scope) => amounts(scope, 'kube_node_status_allocatable') },
   ];
 }
 

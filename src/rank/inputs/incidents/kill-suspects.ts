@@ -12,6 +12,7 @@ import {
   type Splits,
 } from '../queries/ask-in-parts.ts';
 import { onKubelets } from '../queries/host-name.ts';
+import { askHours } from '../queries/hours.ts';
 import { lengthOf, type Period, piecesOf, scrapesApartMs } from '../queries/periods.ts';
 import type { LabelKeys, QueryScope } from '../queries/scope.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';
@@ -25,6 +26,11 @@ export interface SuspectQuestion extends Question, Period {
   readonly pods?: ((label: string) => readonly string[]) | undefined;
   /** Set this only for a search of the whole cluster. For a few pods, it would cost more than it saves. */
   readonly findNodes?: KillNodeFinder | undefined;
+  /**
+   * Reads cAdvisor's counters only at each full hour, which costs about a hundredth. That misses the kill of a child process if
+   * its container ended within the same hour.
+   */
+  readonly samplesCounters?: boolean;
 }
 
 interface Suspects {
@@ -53,6 +59,10 @@ export async function findSuspects(question: SuspectQuestion): Promise<Suspects[
     found = found.concat(await askSuspects(some, matcher, { ...question, ...period }, splits));
   };
   const isOfFewPods = question.pods !== undefined && findNodes === undefined;
+  if (question.samplesCounters) {
+    for (const piece of piecesOf(question)) await add(ofStatuses, piece);
+    return suspectsIn(found.concat(await sampleCounters(question)), scope);
+  }
   for (const piece of isOfFewPods ? [question] : piecesOf(question)) {
     const nodes = piece.timeMs - piece.sinceMs > shortPieceMs ? await findNodes?.(piece) : undefined;
     await add(nodes === undefined ? searches : ofStatuses, piece);
@@ -61,6 +71,28 @@ export async function findSuspects(question: SuspectQuestion): Promise<Suspects[
       await add(ofCounters, piece, onKubelets(scope.labels.cadvisor.node, some));
     if (piece.timeMs === timeMs) await add(ofCounters, { sinceMs: timeMs - scrapesApartMs, timeMs });
   }
+  return suspectsIn(found, scope);
+}
+
+async function sampleCounters(question: SuspectQuestion): Promise<Sample[]> {
+  const { scope, sinceMs, timeMs, pods = () => [] } = question;
+  const keys = scope.labels.cadvisor;
+  const text = (narrowed: QueryScope): string =>
+    ofCounters
+      .flatMap((search) =>
+        search
+          .suspects(narrowed, [inNamespace(question, keys), ...pods(keys.pod)])
+          .map((selector) =>
+            withLabel('search', String(searches.indexOf(search)), groupBy([keys.pod], `${selector} > 0`)),
+          ),
+      )
+      .join(' or ');
+  const hours = { first: Math.floor(sinceMs / hourMs) + 1, last: Math.floor(timeMs / hourMs) };
+  const query = { id: 'oom_kill_history', exporter: 'cadvisor', allowsDownsampled: true, text } as const;
+  return (await askHours(query, { ...question, hours })).map(({ labels }) => ({ labels, value: 1 }));
+}
+
+function suspectsIn(found: readonly Sample[], scope: QueryScope): Suspects[] {
   return searches.map((search, i) => {
     const searchRows = found.filter(({ labels }) => labels.search === String(i));
     return { search, names: valuesOf(searchRows, keysOf(scope, search).pod) };

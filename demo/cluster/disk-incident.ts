@@ -2,6 +2,7 @@
  * An important pod has been filling the disk of a node for two hours. The kubelet evicted a small pod with a lower priority,
  * which helped for a few minutes. The node still reports DiskPressure.
  */
+import { unmappedPriorityClass } from './priority-classes.ts';
 import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { DemoCluster, DemoNode, DemoPod } from './description.ts';
 import { always, type ExposedSeries } from './exposed-series.ts';
@@ -33,7 +34,11 @@ export function withDiskIncident(cluster: DemoCluster): DemoCluster {
     buildPod({ ...ofBatch, name: victim, end }, nowMs),
     buildPod({ ...ofBatch, name: nextVictim }, nowMs),
   ];
-  return { ...cluster, hasDiskIncident: true, pods: [...cluster.pods, ...pods] };
+  // No pod requests disk space, so one unknown priority would leave the whole order of this node open.
+  const others = cluster.pods.map((pod) =>
+    pod.node === diskNode && pod.priorityClass === unmappedPriorityClass ? { ...pod, priorityClass: undefined } : pod,
+  );
+  return { ...cluster, hasDiskIncident: true, pods: [...others, ...pods] };
 }
 
 export function hasDiskPressure(cluster: DemoCluster, node: DemoNode, timeMs: number): boolean {

@@ -153,7 +153,7 @@ export const kubeletCases = {
       }),
   },
   'unmapped-priority-class': {
-    purpose: 'no exporter shows the value of a class: an unknown value counts as 0 and is reported',
+    purpose: 'no exporter shows the value of a class: its pods have no priority, and it is reported',
     build: () =>
       deployment({
         namespace: 'platform',

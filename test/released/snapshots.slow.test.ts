@@ -23,9 +23,13 @@ const names = ['snapshot.json', 'snapshot.json.gz', 'snapshot-redacted.json', 's
 describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) => {
   it.each(names)('%s keeps every measurement and rank', async (name) => {
     const file = `${recorded}/${commit}/${name}`;
-    const { nodes, workloads, hasAutoMargin, ...rest } = contentOf(file).snapshot;
+    const { nodes, workloads, hasAutoMargin, priorities, ...rest } = contentOf(file).snapshot;
     const opened = withNulls(await readSnapshotFile(file));
     expect(opened).toMatchObject(hasAutoMargin ? { ...rest, requestMargin: 'auto' } : rest);
+    // The priority 0 of this class was only assumed, so the nodes of its pods are ranked again.
+    const isAssumed = ({ priorityClass }: { priorityClass?: string }): boolean => priorityClass === 'acme-legacy-tier';
+    const migrated = <T extends { priorityClass?: string }>(one: T) => (isAssumed(one) ? { ...one, priority: null } : one);
+    expect(new Set(opened.priorities)).toEqual(new Set(priorities.map(migrated)));
     expect([opened.nodes.length, opened.workloads.length]).toEqual([nodes.length, workloads.length]);
     for (const [i, { recommendedRequestBytes, abstention, ...measured }] of workloads.entries()) {
       expect(opened.workloads[i]).toMatchObject(measured);
@@ -41,7 +45,16 @@ describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) 
       expect(opened.nodes[i].pods).toHaveLength(pods.length);
       for (const [j, { pod, now, peak, timeOverRequestRatio }] of pods.entries()) {
         const history = rest.windowCoverageRatio === 1 ? { peak, timeOverRequestRatio } : {};
-        expect(opened.nodes[i].pods[j]).toMatchObject({ pod: renamed(pod), now, ...history });
+        if (!pods.some((one: { pod: object }) => isAssumed(one.pod))) {
+          expect(opened.nodes[i].pods[j]).toMatchObject({ pod: renamed(pod), now, ...history });
+          continue;
+        }
+        const found = opened.nodes[i].pods.find((one: { pod: { uid: string } }) => one.pod.uid === pod.uid);
+        const measured = ({ rank, tied, decidedBy, ...amounts }: Record<string, unknown>) => amounts;
+        expect(found).toMatchObject({ pod: renamed(migrated(pod)), now: measured(now) });
+        if (rest.windowCoverageRatio === 1) expect(found).toMatchObject({ peak: measured(peak), timeOverRequestRatio });
+        if (isAssumed(pod)) expect(found.now.rank).toBeNull();
+        else expect(found.now.rank ?? 0).toBeLessThanOrEqual(now.rank ?? 0);
       }
     }
   });

@@ -90,7 +90,7 @@ it('gives the service its priorities, which logs the problem until kubectl works
   await service.outputWhen(/"warn".*priority_classes_unread.*kubectl config current-context failed/);
   setContext(environment.KUBECONFIG, 'recorded');
   const log = await service.outputWhen(/priority_classes_unread.*has ended/);
-  expect(log).toMatch(/2 pods count as priority 0/);
+  expect(log).toMatch(/2 pods may have no rank/);
   expect(log).toContain('--priority-classes=high=VALUE');
   expect(log).not.toMatch(/"warn".*priority_class_unmapped/);
   const response = await fetch(`${/"url":"([^"]+?)\/?"/.exec(log)?.[1]}/api/v1/pods`);

@@ -87,10 +87,11 @@ test("the service's planner patches only in the cluster that has series of limit
 test.each([
   ['a workload', 'api', 'All are first in line on their nodes.'],
   ['a pod', cluster.pods.findLast(({ name }) => name.startsWith('api'))?.name, 'rank 1'],
-])('the screen of %s calls its rank uncertain until the priorities are known', async (_what, name, place) => {
+])('the screen of %s has a rank that no value of its class can change', async (_what, name, place) => {
   const words = [`shop/${name}`, '--prometheus.selector=cluster="a"'];
-  expect(await run(...words)).toContain('uncertain, because the priority of business-critical is unknown');
-  const known = await run(...words, '--priority-classes=business-critical=1000');
-  expect(known).toContain(place);
-  expect(known).not.toContain('uncertain');
+  for (const flags of [[], ['--priority-classes=business-critical=1000']]) {
+    const text = await run(...words, ...flags);
+    expect(text).toContain(place);
+    expect(text).not.toContain('at the earliest');
+  }
 });

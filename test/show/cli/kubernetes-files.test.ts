@@ -158,9 +158,9 @@ test('a priority class sets the priority if the pod has only its name', async ()
   const { first, stderr } = await rank(given, '--priority-classes', classes);
   expect(first?.pods.map((row) => [row.pod, row.priority])).toEqual([
     ['x', -5],
-    ['y', 0],
+    ['y', null],
   ]);
-  expect(stderr).toContain('PriorityClass odd is unknown, so 1 pod counts as priority 0');
+  expect(stderr).toContain('PriorityClass odd is unknown, so 1 pod may have no rank');
 });
 
 test('a request with a fraction is compared exactly', async () => {

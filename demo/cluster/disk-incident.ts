@@ -2,11 +2,12 @@
  * An important pod has been filling the disk of a node for two hours. The kubelet evicted a small pod with a lower priority,
  * which helped for a few minutes. The node still reports DiskPressure.
  */
-import { unmappedPriorityClass } from './priority-classes.ts';
+
 import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { DemoCluster, DemoNode, DemoPod } from './description.ts';
 import { always, type ExposedSeries } from './exposed-series.ts';
 import { buildPod, runsAt } from './pod.ts';
+import { unmappedPriorityClass } from './priority-classes.ts';
 import { kubeletTarget, nodeExporterTarget, type ScrapeTarget } from './scrape-target.ts';
 import { gi, mi, minuteMs } from './units.ts';
 
@@ -36,7 +37,9 @@ export function withDiskIncident(cluster: DemoCluster): DemoCluster {
   ];
   // No pod requests disk space, so one unknown priority would leave the whole order of this node open.
   const others = cluster.pods.map((pod) =>
-    pod.node === diskNode && pod.priorityClass === unmappedPriorityClass ? { ...pod, priorityClass: undefined } : pod,
+    pod.node === diskNode && pod.priorityClass === unmappedPriorityClass
+      ? { ...pod, priorityClass: undefined }
+      : pod,
   );
   return { ...cluster, hasDiskIncident: true, pods: [...others, ...pods] };
 }

@@ -27,8 +27,10 @@ describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) 
     const opened = withNulls(await readSnapshotFile(file));
     expect(opened).toMatchObject(hasAutoMargin ? { ...rest, requestMargin: 'auto' } : rest);
     // The priority 0 of this class was only assumed, so the nodes of its pods are ranked again.
-    const isAssumed = ({ priorityClass }: { priorityClass?: string }): boolean => priorityClass === 'acme-legacy-tier';
-    const migrated = <T extends { priorityClass?: string }>(one: T) => (isAssumed(one) ? { ...one, priority: null } : one);
+    const isAssumed = ({ priorityClass }: { priorityClass?: string }): boolean =>
+      priorityClass === 'acme-legacy-tier';
+    const migrated = <T extends { priorityClass?: string }>(one: T) =>
+      isAssumed(one) ? { ...one, priority: null } : one;
     expect(new Set(opened.priorities)).toEqual(new Set(priorities.map(migrated)));
     expect([opened.nodes.length, opened.workloads.length]).toEqual([nodes.length, workloads.length]);
     for (const [i, { recommendedRequestBytes, abstention, ...measured }] of workloads.entries()) {
@@ -52,7 +54,8 @@ describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) 
         const found = opened.nodes[i].pods.find((one: { pod: { uid: string } }) => one.pod.uid === pod.uid);
         const measured = ({ rank, tied, decidedBy, ...amounts }: Record<string, unknown>) => amounts;
         expect(found).toMatchObject({ pod: renamed(migrated(pod)), now: measured(now) });
-        if (rest.windowCoverageRatio === 1) expect(found).toMatchObject({ peak: measured(peak), timeOverRequestRatio });
+        if (rest.windowCoverageRatio === 1)
+          expect(found).toMatchObject({ peak: measured(peak), timeOverRequestRatio });
         if (isAssumed(pod)) expect(found.now.rank).toBeNull();
         else expect(found.now.rank ?? 0).toBeLessThanOrEqual(now.rank ?? 0);
       }

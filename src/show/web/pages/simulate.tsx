@@ -1,5 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { Simulation } from '../../answers/simulation.ts';
 import {
@@ -120,8 +121,14 @@ const columns: readonly Column<SimulatedPod>[] = [
   },
   {
     label: 'Outcome',
-    value: ({ isCertain }) =>
-      isCertain === undefined ? 'stays' : isCertain ? 'evicted' : 'evicted if still needed',
+    value: ({ isCertain, ...place }) =>
+      isCertain === undefined
+        ? isRankOpen(place)
+          ? 'unknown'
+          : 'stays'
+        : isCertain
+          ? 'evicted'
+          : 'evicted if still needed',
   },
   { label: 'Group', cell: ({ group }) => <GroupChip group={group} /> },
   bytesColumn('Headroom before', ({ headroomBeforeBytes }) => headroomBeforeBytes),

@@ -54,7 +54,7 @@ export async function compareReviews(pods: number, earlierProgram: string): Prom
   const cluster = makeCrowdedCluster(pods);
   const standIn = await startStandIn(cluster);
   const run = (main: string): Promise<Usage> =>
-    runNode([main, 'review', ...sourceFlags(standIn.url).Prometheus], /payment-service/);
+    runNode([main, 'review', '--output=wide', ...sourceFlags(standIn.url).Prometheus], /payment-service/);
   try {
     return {
       pods,

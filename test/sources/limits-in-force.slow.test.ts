@@ -126,7 +126,9 @@ it('raises only the container that was killed, by the same amount in every answe
     sentence: expect.stringContaining('proxy'),
   });
   expect(await run('evictions', 'shop/meshed')).toContain('Raise the limit of proxy to 512Mi.');
-  expect(await run('shop/meshed')).toContain('-c proxy --requests=memory=512Mi --limits=memory=512Mi');
+  expect(await run('pod', 'shop/meshed-0')).toContain(
+    '-c proxy --requests=memory=512Mi --limits=memory=512Mi',
+  );
 });
 
 it.each([

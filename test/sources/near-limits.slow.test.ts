@@ -39,7 +39,7 @@ it('gives only the leaking container a time left, in the list and for the pod', 
   const { nearMemoryLimits } = await json('pods');
   const growing = nearMemoryLimits.filter(({ secondsLeft }: { secondsLeft?: number }) => secondsLeft);
   expect(growing).toMatchObject([{ namespace: 'search', limitBytes: 4608 * 2 ** 20 }]);
-  const shown = await text('pod', `search/${growing[0].pod}`);
+  const shown = await text('pod', `search/${growing[0].pod}`, '--verbose');
   expect(shown).toMatch(/below its memory limit of 4.5Gi.* OOM-killed in about 38m/s);
   expect(shown).toMatch(/ 4608Mi +\d\d% +\d\d% +\d+Mi$/m);
 });

@@ -158,29 +158,31 @@ it('calls a node tight whose disk fills up within an hour, without any alert rul
 it('counts the days at the threshold among those with data', async () => {
   expect(row('brief')?.history).toMatchObject({ daysAtThreshold: 1, isUpperBound: true });
   expect(row('bare')?.history).toBeNull();
-  expect((await run('node', 'spiky')).stdout).toContain(
+  expect((await run('node', 'spiky', '--verbose')).stdout).toContain(
     'on 2 of 4 days (3 unknown). Lowest measured headroom: -50Mi.\nFirst at peaks: shop/on-spiky.',
   );
 });
 
 it('shows what grows', async () => {
-  const { stdout } = await run('node', 'leaking');
+  const { stdout } = await run('node', 'leaking', '--verbose');
   expect(stdout).toContain('growing by 1.8Gi an hour');
   expect(stdout).toContain('Pod shop/on-leaking uses 7.8Gi; up 1.8Gi since');
 });
 
 it('describes the past as past', async () => {
-  const { stdout, stderr } = await run('nodes', '--at=-24h');
+  const { stdout, stderr } = await run('nodes', '--at=-24h', '--verbose');
   expect(stdout).toMatch(/^spiky +was evicting/m);
   expect(stdout).toMatch(/^then +spiky +out of memory\n +Cause: shop\/on-spiky /m);
   expect(stderr).toContain('omit --at to see what to do now');
 });
 
 it('explains a pod and the growth of its node in the past tense', async () => {
-  const { stdout } = await run('pod', 'shop/on-leaking', '--at=-24h');
+  const { stdout } = await run('pod', 'shop/on-leaking', '--at=-24h', '--verbose');
   expect(stdout).toMatch(/could evict: it used 7\.7Gi more[\s\S]*used 7\.8Gi, request 100Mi/);
   expect(stdout).not.toMatch(/\b(now|uses|requests|is evicted)\b/i);
-  expect((await run('node', 'leaking', '--at=-24h')).stdout).toContain('was growing by 1.8Gi an hour.');
+  expect((await run('node', 'leaking', '--at=-24h', '--verbose')).stdout).toContain(
+    'was growing by 1.8Gi an hour.',
+  );
 });
 
 it.each(['pods', 'pod shop/on-leaking', 'simulate 1Gi'])('marks the answer of %s as past', async (words) => {

@@ -66,7 +66,7 @@ it('gives the same number and cause in the list and the review', async () => {
   const { kills }: KillList = JSON.parse(await run('evictions --kills -o json'));
   const causesOf = (name: string) =>
     kills.filter(({ workload }) => workload?.name === name).map(({ cause }) => cause);
-  const review = await run('review');
+  const review = await run('review --verbose');
   expect(review).toContain(`OOM-killed ${causesOf('indexer').length} times in the window`);
   expect(causesOf('transcoder')).toEqual(Array(8).fill('limit'));
   expect(review).toContain('killed 8 times at its limit of 512Mi;');
@@ -78,11 +78,10 @@ const terminal = startSession({ nowMs, isTerminal: true, columns: 200, environme
 afterAll(terminal.end);
 const screen = (...words: string[]) => terminal.run(...words, `--prometheus.url=${prometheus.url}`);
 
-it('names the period in which the review counts kills, and keeps the heading of a pipe', async () => {
+it('names the period in which the review counts kills', async () => {
   const { stdout } = await screen('review', '--raise-limits', '--verbose');
   expect(stdout).toMatch(/^ +media\/transcoder .* 8 OOM kills in 7 days$/m);
   expect(stdout).toMatch(/^Findings: \d+ in 7 days$/m);
-  expect(await run('review')).toContain('Findings: 3 OOM-killed:');
 });
 
 it('answers a name with its kills, its week and the limit to set', async () => {

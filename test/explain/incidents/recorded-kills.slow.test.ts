@@ -95,9 +95,10 @@ it('alerts for each workload, the Job included', async () => {
 });
 
 it('points from the evictions to the kills', async () => {
-  const { stdout, stderr } = await run('evictions', '-n', 'limit');
+  expect((await run('evictions', '-n', 'limit')).stdout).toContain('Add --kills for 4 OOM kills.');
+  const { stdout, stderr } = await run('evictions', '-n', 'limit', '--verbose');
   expect(stdout).toBe('No evictions found in this period.\n');
-  expect(stderr).toMatch(/4 OOM kills, of limit\/import and limit\/once\. To list them, add --kills/);
+  expect(stderr).toMatch(/4 OOM kills, of limit\/import and limit\/once\. To list them, add\s+--kills/);
 });
 
 it.each([

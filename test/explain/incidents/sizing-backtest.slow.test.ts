@@ -73,7 +73,7 @@ test('sizes from seven of ten days, and judges by the other three only', async (
 
 test('tries another margin, and lists the workloads that exceeded it', async () => {
   const text = await backtest(nowMs, '--review.margin=10%');
-  expect(text).toMatch(/^recommended +2 +1 +1 +885 MiB$/m);
+  expect(text).toMatch(/^recommended +2 +1 +1 +885Mi$/m);
   expect(text).toMatch(/^shop\/StatefulSet\/just-after .* 111Mi +400Mi/m);
 });
 

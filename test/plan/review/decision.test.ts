@@ -300,8 +300,8 @@ test('the terminal lists only changes, keeps their amount at 80 columns, and end
   expect(text).not.toContain('ledger');
   expect(text.split('\n\n').at(-1)).toMatch(/^Notes\n.*\n {2}- Not listed: 1 workload/s);
   expect(reviewText(reportOf(), {}, { ...terminal, isWide: true })).toContain('ledger');
-  expect(reviewText(reportOf({ workload: ['ledger'] }), { asked: ['workloads'] }, terminal)).toContain(
-    'payments/Deployment/ledger',
+  expect(reviewText(reportOf({ workload: ['ledger'] }), { asked: ['workloads'] }, terminal)).toMatch(
+    /^payments\/ledger /m,
   );
 });
 

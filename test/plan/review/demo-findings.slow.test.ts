@@ -266,7 +266,7 @@ describe('a request that a limit holds back', () => {
   test('is explained in the report and in the patch', async () => {
     const review = (...flags: string[]) =>
       reviewOutput(cluster, prometheus.url, ['-n', 'shop', '--review.margin=50%', ...flags]);
-    const report = (await review()).replaceAll(/\s+/g, ' ');
+    const report = (await review('--verbose')).replaceAll(/\s+/g, ' ');
     expect(report).toContain('needs a higher limit for a container of shop/Deployment/cart');
     expect(report).not.toContain('frees 0 B');
     expect(await review('--patch', '--include-small')).toMatch(

@@ -244,23 +244,12 @@ describe('the plan for the demo cluster', () => {
     },
   );
 
-  test('is one screen, to which a pipe and options only append', async () => {
+  test('is one screen, to which options only append', async () => {
     const short = (await screen('review')).replace(/\nAdd --verbose .*\n$/, '');
     expect(short).toContain(shortUnits(`That frees ${freed()} and adds ${added()}`));
     const { stdout: narrow } = await run(['review'], { isTerminal: true, columns: 100 });
     expect(narrow.trimEnd().split('\n').length, narrow).toBeLessThanOrEqual(40);
     const wordsOf = (text: string): string => text.split(/\s+/).join(' ');
-    // A pipe starts with the released table of pools instead, which is the only one in it.
-    const piped = await output();
-    expect(piped).toMatch(/^POOL +NODES +ALLOCATABLE +REQUESTED /);
-    expect(piped.match(/^(POOL|general) /gm)).toEqual(['POOL ', 'general ']);
-    expect(wordsOf(piped)).toContain(wordsOf(short.split('\n\n')[0] ?? ''));
-    // It also keeps the released column of peaks in place of the ratios.
-    const withoutColumn = (text: string): string =>
-      wordsOf(text)
-        .replace(/REQUEST (NEW RATIO|PEAK) WHY/, '')
-        .replaceAll(/((?:none|\dMi) (?:→ \d+Mi|stays)) \S+/g, '$1');
-    expect(withoutColumn(piped)).toContain(withoutColumn(short.slice(short.indexOf('\nChange '))));
     expect(wordsOf(await screen('review', '--sort=name')).slice(0, wordsOf(short).length)).toBe(
       wordsOf(short),
     );
@@ -434,7 +423,7 @@ describe('the command and the page agree', () => {
     );
     expect(listed.kills.map(({ cause }) => cause)).toEqual(kills.map(({ cause }) => cause));
     expect(kills[0]?.cause).toBe('limit');
-    const page = await pageWith('#/kills/media/transcoder', 'OOM-KILLED');
+    const page = await pageWith('#/workloads/media/transcoder', 'OOM-KILLED');
     const texts = [
       await screen('media/transcoder'),
       await screen('evictions', 'media/transcoder'),
@@ -446,7 +435,7 @@ describe('the command and the page agree', () => {
   });
 
   test('that growth needs its owner, not a higher limit', async () => {
-    const page = await pageWith('#/kills/search/indexer', 'OOM-KILLED');
+    const page = await pageWith('#/workloads/search/indexer', 'OOM-KILLED');
     const killed = await screen('evictions', 'search/indexer');
     expect(killed).toMatch(/^OOM-KILLED: search\/indexer/);
     for (const text of [
@@ -466,7 +455,7 @@ describe('the command and the page agree', () => {
     );
     const page = await pageWith('#/pods', 'redis-cache');
     for (const text of [
-      (await run(['pods'])).stdout,
+      (await run(['pods', '-o', 'wide'])).stdout,
       (await page.locator('tbody tr > :first-child').allTextContents()).join('\n'),
     ]) {
       const names = text.match(/^\w+\/\S+/gm) ?? [];

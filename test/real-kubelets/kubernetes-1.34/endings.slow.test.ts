@@ -144,7 +144,7 @@ describe('on a running cluster', () => {
   it('lists evictions with permissions in one namespace', async () => {
     const { stdout, stderr } = await session.run('evictions', '-n', 'disk', await cluster(/v1\/\w+$/));
     expect(stdout).toMatch(/00:48:13 +disk\/sizelimit +n4 +own storage limit +status/);
-    expect(stderr).toMatch(/^.*expire after an hour.*\n.*1 OOM kill, of disk\/job.*\n$/);
+    expect(stderr).toMatch(/^.*expire after an hour.*\n(?: .*\n)?.*1 OOM kill, of disk\/job.*\n$/);
   });
 
   it('explains a deleted pod from its events', async () => {

@@ -148,10 +148,10 @@ describe('evictrank message', () => {
     const { stdout } = await elsewhere.run('message', message);
     elsewhere.end();
     expect(stdout).toMatchInlineSnapshot(`
-      "Evicted because the node ran low on memory: 84 MiB available, below the threshold of 100 MiB.
+      "Evicted because the node ran low on memory: 84Mi available, below the threshold of 100Mi.
 
       Why this pod
-        - Container api used 1.4 GiB with a request of 1 GiB.
+        - Container api used 1.4Gi with a request of 1Gi.
         - The pod was probably over its request, and the kubelet evicts such pods first.
 
       What would have helped

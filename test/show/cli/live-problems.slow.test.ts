@@ -8,7 +8,7 @@ import { answerRecorded, startRecordedApi } from './recorded-api.ts';
 import { startSession } from './session.ts';
 
 const environment = { PATH: `${requireTool('kubectl')}/..:${process.env.PATH}` };
-const session = startSession({ environment, columns: 100 });
+const session = startSession({ environment });
 afterAll(session.end);
 
 /** Pauses of `--watch`, which take no time. It ends once none is left. */

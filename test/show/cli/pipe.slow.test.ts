@@ -7,7 +7,7 @@ import { startPrometheusWith, type TestPrometheus } from '../../support/promethe
 import { pipeAndTerminal } from './pipe.ts';
 
 const nowMs = fixedMoment();
-const { expectSameWords, end } = pipeAndTerminal(nowMs);
+const { expectSameWords, expectMoreRows, end } = pipeAndTerminal(nowMs);
 let prometheus: TestPrometheus;
 
 beforeAll(async () => {
@@ -26,3 +26,6 @@ test.each([
 ])('with a Prometheus, a pipe gets the words that a terminal gets: %s', (line) =>
   expectSameWords(...line.split(' '), `--prometheus.url=${prometheus.url}`, '--window.duration=1d'),
 );
+
+test('a pipe gets the complete inputs of check, which a terminal only counts', () =>
+  expectMoreRows('check', `--prometheus.url=${prometheus.url}`));

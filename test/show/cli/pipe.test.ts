@@ -20,7 +20,6 @@ const lines = [
   `evictions --pods=${stored}/pods-evicted.json`,
   `evictions --kills --pods=${stored}/pods-killed.json`,
   `thresholds ${recorded}/inputs/kubelet.yaml`,
-  'message The node was low on resource: memory. Threshold quantity: 100Mi, available: 84Mi.',
   'alerts',
   'options',
   'completion bash',
@@ -30,13 +29,19 @@ test.each(lines)('a pipe gets the words that a terminal gets: %s', (line) =>
   expectSameWords(...line.split(' ')),
 );
 
-test.each(['pods', 'nodes', 'check'])('a pipe gets the rows of %s that a terminal leaves out', (command) =>
+test.each(['pods', 'nodes'])('a pipe gets the rows of %s that a terminal leaves out', (command) =>
   expectMoreRows(command, snapshot),
 );
 
+test('a pipe gets the words that a terminal gets for a message', () =>
+  expectSameWords(
+    'message',
+    'The node was low on resource: memory. Threshold quantity: 100Mi, available: 84Mi.',
+  ));
+
 test('every command that prints an answer is compared', () => {
-  const compared = ['check', ...lines.map((line) => line.split(' ')[0])];
-  // `backtest` needs a Prometheus, so pipe.slow.test.ts has it. The other two print no answer.
+  const compared = ['message', ...lines.map((line) => line.split(' ')[0])];
+  // The first two need a Prometheus, so pipe.slow.test.ts has them. The other two print no answer.
   const others = Object.keys(commands).filter((name) => !compared.includes(name));
-  expect(others).toEqual(['backtest', 'snapshot', 'serve']);
+  expect(others).toEqual(['backtest', 'check', 'snapshot', 'serve']);
 });

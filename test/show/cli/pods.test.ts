@@ -69,8 +69,8 @@ test('sorts by ratio, pods without a request first', async () => {
 test('-o wide adds class, group and history, one word per cell', async () => {
   const { stdout } = await session.run('pods', '-n', 'ingress', '-o', 'wide', ...history);
   expect(stdout).toMatchInlineSnapshot(`
-    "POD                    PRIORITY  NODE         #  DISTANCE  LIMITED BY   USED  REQUEST  QOS        GROUP          PEAK  PEAK/REQUEST  TIME-OVER  PEAK-RANK
-    ingress/ingress-nginx      1000  ip-10-0-1-8  2    1122Mi  node        780Mi    256Mi  Burstable  over-request  780Mi          305%       100%          2
+    "POD                    PRIORITY  NODE         #  EVICTED AFTER  LIMITED BY   USED  REQUEST  QOS        GROUP          PEAK  PEAK/REQUEST  HOURS OVER  PEAK-RANK
+    ingress/ingress-nginx      1000  ip-10-0-1-8  2          1.1Gi  memory      780Mi    256Mi  Burstable  over-request  780Mi          305%        100%          2
     "
   `);
 });
@@ -212,7 +212,9 @@ test('lists every workload in a pipe, with the legend on standard error', async 
   const { workloads } = JSON.parse((await session.run('review', '-o', 'json', ...demo)).stdout);
   const names = stdout.match(/^[\w-]+\/\S+/gm) ?? [];
   expect(workloads.length).toBeGreaterThan(43);
-  for (const { namespace, workload } of workloads) expect(names).toContain(`${namespace}/${workload}`);
+  // Static pods belong to their node, and have no row.
+  for (const { namespace, workload, workloadKind } of workloads)
+    if (workloadKind !== 'Node') expect(names).toContain(`${namespace}/${workload}`);
   expect(stdout).toMatch(/^kube-system\/.* never evicted +-$/m);
   expect(stdout).not.toContain('Rank 1');
   expect(stderr).toContain('Rank 1 is evicted first');

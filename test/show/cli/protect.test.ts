@@ -9,10 +9,10 @@ const files = seedFiles(session);
 test('protect says what it takes to keep the pods of a namespace', async () => {
   const { stdout } = await session.run('protect', '-n', 'ingress', '--loss', '1200Mi', ...files);
   expect(stdout).toMatchInlineSnapshot(`
-    "If a node loses 1.2 GiB, with current use because there is no history, 1 of 1 chosen pod would be
+    "If a node loses 1.2Gi, with current use because there is no history, 1 of 1 chosen pod would be
     evicted.
     Would be evicted: ingress/ingress-nginx.
-    Change 1 workload: then none would be evicted. Cost: 896 MiB more requested.
+    Change 1 workload: then none would be evicted. Cost: 896Mi more requested.
     Evicted instead: batch/batch-import.
 
     WORKLOAD                   PODS  REQUEST  NEW REQUEST  NEW CLASS  ADDED

@@ -11,14 +11,14 @@ test('simulate shows the worked example step by step', async () => {
   expect(stderr).toMatch(/^.*the memory threshold is assumed to be the default, 100Mi, on ip-10-0-1-8/);
   expect(stdout).toMatchInlineSnapshot(`
     "If 2600Mi more is used outside the pods of ip-10-0-1-8:
-    ip-10-0-1-8: headroom -1.2 GiB, limited by the node, hard threshold 100 MiB met
+    ip-10-0-1-8: headroom -1.2Gi, limited by the node, hard threshold 100Mi met
     #  EVICTED                GROUP            BEFORE   AFTER
     1  logging/log-shipper    over request    -1266Mi  -966Mi
     2  ingress/ingress-nginx  over request     -966Mi  -186Mi
     3  batch/batch-import     within request   -186Mi  1414Mi
-    Then the headroom is 1.4 GiB: the pressure is over.
+    Then the headroom is 1.4Gi: the pressure is over.
     3 pods left; prod/api-7d9f would be next.
-    The node would be 1.1 GiB short of memory, so the kernel's OOM killer may act before the kubelet
+    The node would be 1.1Gi short of memory, so the kernel's OOM killer may act before the kubelet
     evicts; it chooses by oom_score_adj and usage, not in this order.
     "
   `);

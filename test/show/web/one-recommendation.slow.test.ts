@@ -254,7 +254,7 @@ describe('a recommendation', () => {
     for (const format of ['wide', 'markdown', 'html']) {
       const flags = [...namespaces, `--output=${format}`];
       reports.push(
-        { report: await reviewOutput(cluster, prometheus.url, flags), isPlanShown: format !== 'wide' },
+        { report: await reviewOutput(cluster, prometheus.url, flags), isPlanShown: true },
         { report: await ofSnapshot(...flags), isPlanShown: false },
       );
     }

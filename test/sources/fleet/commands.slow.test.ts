@@ -53,7 +53,7 @@ describe('with one cluster of a shared store', () => {
 });
 
 describe('with several clusters', () => {
-  it.each(['nodes', 'pods', 'pod shop/api', 'simulate 1Gi', 'backtest'])(
+  it.each(['nodes', 'pods -o wide', 'pod shop/api', 'simulate 1Gi', 'backtest'])(
     '%s never names a node without its cluster',
     async (line) => {
       const { stdout, stderr } = await run(line);
@@ -90,14 +90,14 @@ describe('--context next to a URL', () => {
 
   it('gets a warning for several clusters with pod specs', async () => {
     const { status, stderr } = await run('nodes --context=prod --kubernetes.pod-specs=true --at=-1m');
-    expect(stderr).toContain('north and south: check the cluster of each printed command');
+    expect(stderr).toMatch(/north and south: check the\s+cluster of each printed command/);
     expect(status).toBe(0);
   });
 
   it('is rejected for an answer about several clusters', async () => {
     const { status, stdout, stderr } = await run('nodes --context=prod');
     expect([status, stdout]).toEqual([2, '']);
-    expect(stderr).toMatch(/north and south.*choose a cluster with --prometheus.selector/s);
+    expect(stderr).toMatch(/north and south.*choose a\s+cluster with --prometheus.selector/s);
   });
 });
 

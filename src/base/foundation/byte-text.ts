@@ -47,8 +47,3 @@ export function formatAmount(bytes: number): string {
   const units = bytes / mebibyte;
   return Math.abs(units) < largeMebibytes ? formatMebibytes(bytes) : `${(units / 1024).toFixed(1)}Gi`;
 }
-
-/** Like `formatMebibytes` for a difference, with its sign. */
-export function formatMebibyteDifference(bytes: number): string {
-  return `${bytes > 0 ? '+' : ''}${formatMebibytes(bytes)}`;
-}

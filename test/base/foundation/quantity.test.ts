@@ -1,10 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  formatMebibyteDifference,
-  formatMebibytes,
-  readableBytes,
-} from '../../../src/base/foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../../src/base/foundation/byte-text.ts';
 import { EvictrankError } from '../../../src/base/foundation/errors.ts';
 import {
   compareQuantities,
@@ -157,9 +153,5 @@ describe('formatMebibytes', () => {
     [-448 * mib, '-448Mi'],
   ])('%d is %s', (bytes, text) => {
     expect(formatMebibytes(bytes)).toBe(text);
-  });
-
-  test('differences have a sign, except 0', () => {
-    expect([524 * mib, -124 * mib, 0].map(formatMebibyteDifference)).toEqual(['+524Mi', '-124Mi', '0']);
   });
 });

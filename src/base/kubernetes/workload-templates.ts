@@ -1,9 +1,10 @@
-/** What a pod doesn't show about its workload: which containers the template has, and who owns the workload. */
+/** What a pod doesn't show about its workload: which containers and amounts the template has, and who owns the workload. */
 import { z } from 'zod';
+import type { Resources } from '../kubelet/pod-spec.ts';
 import type { KubernetesApi } from './api.ts';
 import { parseList } from './documents.ts';
 import { pagesOf } from './live-cluster.ts';
-import { list } from './objects.ts';
+import { list, resources } from './objects.ts';
 
 export interface WorkloadTemplate {
   readonly kind: string;
@@ -13,12 +14,15 @@ export interface WorkloadTemplate {
   readonly containers: readonly string[];
   /** Each container's command line and literal environment variables (`NAME=value`), which may set the size of its heap. */
   readonly settings?: ReadonlyMap<string, string>;
+  /** Each container's requests and limits, as the next pod gets them. */
+  readonly resources?: ReadonlyMap<string, Resources | undefined>;
   /** Its controller, such as `Prometheus/main`. */
   readonly owner: string | undefined;
 }
 
 const named = z.object({ name: z.string() });
 const container = named.extend({
+  resources,
   command: list(z.string()),
   args: list(z.string()),
   env: list(named.extend({ value: z.string().nullish() })),
@@ -69,6 +73,7 @@ export async function listTemplates(
             [...command, ...args, ...env.map((one) => `${one.name}=${one.value ?? ''}`)].join(' '),
           ]),
         ),
+        resources: new Map([...containers, ...initContainers].map((one) => [one.name, one.resources])),
         owner: owner && `${owner.kind}/${owner.name}`,
       });
     }

@@ -47,6 +47,8 @@ export const abstentions = {
     'its peak is above its limit of that time or the memory of any node, so its series are wrong',
   too_large_for_nodes: 'the request that it needs does not fit on the nodes that it must run on',
   pod_limit: 'it was OOM-killed at its pod-level limit, which has to be raised by hand',
+  template_changed:
+    'its template already has other amounts than its last pod, so review it after its next run',
   ignored: 'ignored in the settings',
 } as const satisfies Record<Abstention, string>;
 
@@ -97,7 +99,7 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   return fitsNodes(facts, requestBytes) ? proposed : withheld('too_large_for_nodes');
 }
 
-function withheld(abstention: Abstention): Recommendation {
+export function withheld(abstention: Abstention): Recommendation {
   return { requestBytes: undefined, confidence: undefined, abstention };
 }
 

@@ -26,6 +26,7 @@ export function decisionOn(
   choice: Choice,
   killFix: RehearsedKillFix | undefined,
 ): Decision {
+  if (workload.recommendation.abstention === 'template_changed') return { ...choice, entry: undefined };
   const heldKillFixNote =
     killFix?.shortage &&
     missingRoomNote(killFix.change, { shortage: killFix.shortage }, review, '--raise-limits');

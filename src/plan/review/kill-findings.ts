@@ -80,6 +80,7 @@ export function explainKills(workload: SizedWorkload): KillExplanation {
  */
 export function keptLimitText(workload: SizedWorkload): string | undefined {
   const { containers, podLevel, isLimitRaised, areKillsFixed, recommendation, leak, margin } = workload;
+  if (recommendation.abstention === 'template_changed') return undefined;
   const raiseByHand = (bytes: number): string => `raise it to ${formatMebibytes(bytes)} by hand`;
   const byHand = workload.killedContainers?.find((one) => one.byHand && one.limitBytes);
   if (byHand?.limitBytes !== undefined)

@@ -65,7 +65,7 @@ export const workloadFindings = {
         isKept || recommendation.abstention === 'pod_limit' ? 'keep the request' : requestText(subject);
       return {
         numbers: `killed ${timesText(oomKills)}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
-        remedy: `${remedy}${request}`,
+        remedy: recommendation.abstention === 'template_changed' ? request : `${remedy}${request}`,
       };
     },
     explainedBy: ['leak_trend'],
@@ -206,7 +206,7 @@ function requestText(subject: WorkloadSubject, limitBytes?: number): string {
   const question = largeRaise && questionAbout(subject);
   if (question) return sentences(question.otherDays, question.step).join('; ');
   if (abstention === 'too_large_for_nodes') return `${abstentions[abstention]}: use larger nodes`;
-  if (abstention === 'impossible_peak') return abstentions[abstention];
+  if (abstention === 'impossible_peak' || abstention === 'template_changed') return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';
   const leaving = effect?.podsLeavingFirstGroup ?? 0;
   const gain = `; ${count(leaving, 'pod')} will then be within the request`;

@@ -4,6 +4,7 @@ import { listContainers, type PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
+import { hasOtherAmounts, startsPodsLater } from '../../explain/sizing/changed-template.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
 import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing/gate.ts';
@@ -12,7 +13,7 @@ import { type LargeRaise, largeRaiseOf } from '../../explain/sizing/large-raise.
 import type { Margin } from '../../explain/sizing/margin.ts';
 import { memoryOf } from '../../explain/sizing/memory-amount.ts';
 import { type OwnerQuestion, ownerQuestion } from '../../explain/sizing/owner-question.ts';
-import type { Recommendation } from '../../explain/sizing/recommendation.ts';
+import { type Recommendation, withheld } from '../../explain/sizing/recommendation.ts';
 import type { RevisionNotes } from '../../explain/sizing/rollbacks.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { SetterLookup } from '../../rank/cluster/workloads/amount-setters.ts';
@@ -111,10 +112,17 @@ export function sizeWorkload(
   const { workload, requestBytes, rarePeak } = summary;
   const hasMemoryAutoscaler = !settings.includesMemoryAutoscaled && summary.hasMemoryAutoscaler;
   const isHistoryRead = summary.abstention !== 'history_unread';
-  const recommendation = recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
+  const history = facts.historyOf(workload);
+  // A vertical autoscaler gives each pod other amounts than the template has.
+  const isChanged =
+    startsPodsLater(summary) &&
+    facts.setterOf?.(workload)?.kind !== 'autoscaler' &&
+    hasOtherAmounts(facts.templateOf?.(workload), history.lastSpec);
+  const recommendation = isChanged
+    ? withheld('template_changed')
+    : recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);
   const observedHours = summary.hourly?.observedHours ?? 0;
   const { changesLimits } = settings;
-  const history = facts.historyOf(workload);
   const { spec, isBurstable, requestsBytes } = templateOf(summary, pods, facts);
   const killed =
     killedNeedBytes(summary) === undefined

@@ -4,14 +4,16 @@ import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { pageCacheWithLimits } from '../../sources/extras/page-cache.ts';
-import { scaledToZeroPlan } from '../../sources/extras/plan.ts';
+import { workloadPlan } from '../../sources/extras/plan.ts';
+import { policies } from '../../sources/extras/policies.ts';
 import { timeOver } from '../../sources/extras/time-over.ts';
 import { unmeasuredPods } from '../../sources/known-present.ts';
+import { withoutOutdatedAdvice } from '../../sources/review/workload-templates.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { findPendingPods } from './explain-pending.ts';
 import { loadOwnPrometheus } from './load-pods.ts';
-import { load } from './load-source.ts';
+import { load, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { print } from './terminal/output.ts';
 import { scaledToZeroText } from './views/workload-screen.ts';
@@ -35,7 +37,7 @@ export async function explainScaledToZero(
     needsWindow: true,
     subject: { prefixes: [{ namespace, prefix }] },
     isAbout: () => false,
-    extras: [timeOver, pageCacheWithLimits, scaledToZeroPlan],
+    extras: [timeOver, pageCacheWithLimits, policies, workloadPlan],
   };
   const reading =
     source.kind === 'prometheus'
@@ -49,13 +51,15 @@ export async function explainScaledToZero(
   // The workload may have a pod that the snapshot lacks: a Pending pod has no node, and a new pod has no stats yet.
   const [pending] = await findPendingPods({ name, namespace, isOwner: true }, reading, context);
   const hasUnmeasuredPod = unmeasuredPods(kubernetes).some((pod) => pod.startsWith(`${namespace}/${prefix}`));
-  for (const summary of found) {
+  for (const read of found) {
+    const { snapshot: checked } = await withoutOutdatedAdvice(read, reading, sourceContext(context));
+    const summary = checked.scaledToZero?.find(({ workload }) => workload === read.workload) ?? read;
     const hours = history?.ofWorkload(summary.workload, []).measuredHours;
-    const facts = { summary, snapshot, hours, pendingPod: pending?.name, hasUnmeasuredPod };
+    const facts = { summary, snapshot: checked, hours, pendingPod: pending?.name, hasUnmeasuredPod };
     const formats = withClusterHead(summary.workload.cluster, {
       table: (layout) => scaledToZeroText(facts, layout),
     });
-    if (summary !== found[0]) context.terminal.write('\n');
+    if (read !== found[0]) context.terminal.write('\n');
     print(context.terminal, 'table', formats);
   }
   return true;

@@ -3,7 +3,11 @@
 import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
 import { rulesOfKubelet } from '../../base/kubelet/kubelet-version.ts';
 import { closestPodOf, namesWorkload } from '../../explain/advice/names/named-workload.ts';
-import { type KnownWorkload, workloadOfPod } from '../../explain/advice/remedies/covering-request.ts';
+import {
+  type KnownWorkload,
+  summaryOfPod,
+  workloadOfPod,
+} from '../../explain/advice/remedies/covering-request.ts';
 import { tieredReservationEffect } from '../../explain/advice/remedies/side-effects.ts';
 import type { Danger } from '../../explain/dangers/danger.ts';
 import { recentMs } from '../../explain/dangers/danger.ts';
@@ -17,10 +21,11 @@ import { policies } from '../../sources/extras/policies.ts';
 import { timeOver } from '../../sources/extras/time-over.ts';
 import { findEndedPod } from '../../sources/incidents/ended-pod.ts';
 import { replicaNeeds } from '../../sources/pods/replicas.ts';
+import { withoutOutdatedAdvice } from '../../sources/review/workload-templates.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import { type ExplainedPod, explainedPod } from '../answers/pods/pod-explanation.ts';
 import { type CommandContext, choosePod } from './command-context.ts';
-import { historyContext, type LoadedSource, load, readKubeletConfig } from './load-source.ts';
+import { historyContext, type LoadedSource, load, readKubeletConfig, sourceContext } from './load-source.ts';
 import { hasPrometheus, namedDangers, requireWeek, withPresentFacts } from './named-week.ts';
 import { detailOf } from './pod-containers.ts';
 import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
@@ -52,7 +57,9 @@ export function readKnownPod(
     // A name alone was looked up in its whole namespace, and reading the kubelets again would lose what Prometheus has added.
     const isFinal = reused !== undefined && (question.isNameAlone || hasPrometheus(reused));
     const whole = isFinal ? reused : await withReplicas(podName, { source, loaded }, context);
-    const running = withKubeletFacts(podName, { source, loaded: whole }, question);
+    const summary = summaryOfPod(choosePod(whole.snapshot, podName).ranked, whole.snapshot);
+    const checked = await withoutOutdatedAdvice(summary, { source, loaded: whole }, sourceContext(context));
+    const running = withKubeletFacts(podName, { source, loaded: checked }, question);
     const facts = await readFacts(running, question, context);
     return { state: 'running', facts, workload: answeringWorkload(facts, running, question) };
   });

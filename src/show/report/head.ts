@@ -17,7 +17,7 @@ import { reviewTotals, scopeText, shownTotals } from './scope.ts';
 import { exceptionNotes, totalText } from './text.ts';
 import { tradeOffLines } from './trade-off.ts';
 import { trendLines } from './trend.ts';
-import { oversizedJobRemarks } from './unsized-jobs.ts';
+import { unsizedJobRemarks } from './unsized-jobs.ts';
 import { windowSection } from './window-events.ts';
 
 interface ReviewHead {
@@ -79,7 +79,7 @@ export function reviewNotes(report: Report): readonly string[] {
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return sentences(
     ...limitNotes(report),
-    ...oversizedJobRemarks(report),
+    ...unsizedJobRemarks(report),
     workloads.length < matching.length &&
       `--top leaves out ${count(matching.length - workloads.length, 'workload')}. Those shown free ${freed} and add ${added}.`,
     low > 0 &&

@@ -18,6 +18,7 @@ import { isGroup } from '../../rank/cluster/names/role.ts';
 import { type PatchSection, patchFile } from './patch-file.ts';
 import { patchReason } from './patch-reason.ts';
 import { exceptionNotes, sumsOf } from './text.ts';
+import { unsizedJobRemarks } from './unsized-jobs.ts';
 
 /** Strategic merge patches for kustomize, one document per workload. Comments say what is left out. */
 export function reviewPatches(review: ScopedReview): string {
@@ -130,6 +131,7 @@ export function cautionNotes(
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep these limits and their requests, use --raise-limits instead of --limits.`,
     leaks.length > 0 &&
       `Left out, because they keep growing, and a higher request saves no pod or evicts others (see --include-leaks): ${namesOf(leaks)}.`,
+    ...unsizedJobRemarks(review),
     ...exceptionNotes(review.workloads, review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,

@@ -1,8 +1,8 @@
-/** Names the jobs that request far more than they were seen to use, but have too few runs or samples for a cut. */
+/** Names the jobs that get no change, although their last runs suggest one. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
-import { count, sentences } from '../../base/foundation/words.ts';
+import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
@@ -12,7 +12,18 @@ import { listedNameOf, withoutFurtherRuns } from './text.ts';
 
 const maxNamedJobs = 2;
 
-export function oversizedJobRemarks({ workloads }: Pick<Review, 'workloads'>): readonly string[] {
+export function unsizedJobRemarks({ workloads }: Pick<Review, 'workloads'>): readonly string[] {
+  const isChanged = ({ recommendation }: WorkloadReview): boolean =>
+    recommendation.abstention === 'template_changed';
+  const changed = workloads.filter(isChanged).map(listedNameOf);
+  return sentences(
+    changed.length > 0 &&
+      `The template of ${enumerate(changed)} already has other amounts than the last run had. Review again after the next run.`,
+    ...oversizedRemarks(workloads.filter((one) => !isChanged(one))),
+  );
+}
+
+function oversizedRemarks(workloads: readonly WorkloadReview[]): readonly string[] {
   const jobs = sortBy(withoutFurtherRuns(workloads.filter(isFarOversized)), unusedBytes, {
     isDescending: true,
   });

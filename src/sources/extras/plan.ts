@@ -68,12 +68,6 @@ export const plan: SnapshotExtra<MadePlan> = {
 export const previewPlan = withoutRoom((review) => review);
 export const workloadPlan = withoutRoom((review) => ({ ...review, rankedNodes: [] }));
 
-/** A workload without pods gets no patch, so its screen needs no policies. */
-export const scaledToZeroPlan: SnapshotExtra<MadePlan> = {
-  ...workloadPlan,
-  isReady: ({ snapshot }) => isHistoryKnown(snapshot),
-};
-
 function withoutRoom(narrow: (review: Review) => Review): SnapshotExtra<MadePlan> {
   return {
     ...plan,

@@ -1,9 +1,13 @@
 import { EvictrankError } from '../../base/foundation/errors.ts';
 import { listTemplates, templatePaths } from '../../base/kubernetes/workload-templates.ts';
+import { hasOtherAmounts, startsPodsLater } from '../../explain/sizing/changed-template.ts';
 import type { TemplateLookup } from '../../plan/review/patch-reach.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
+import { mapWorkloads } from '../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { withLiveApi } from '../kubernetes.ts';
-import type { Source, SourceContext } from '../source.ts';
+import type { Loaded, Source, SourceContext } from '../source.ts';
 
 /**
  * Reads the templates of workloads in the cluster that a Prometheus was found in. Returns undefined for a URL, which may belong
@@ -13,10 +17,13 @@ import type { Source, SourceContext } from '../source.ts';
 export async function readTemplates(
   source: Source,
   context: SourceContext,
+  onlyKind?: string,
 ): Promise<TemplateLookup | undefined> {
   if (source.kind !== 'prometheus' || source.service === undefined || context.presentMs !== undefined)
     return undefined;
-  const kinds = Object.keys(templatePaths) as (keyof typeof templatePaths)[];
+  const all = Object.keys(templatePaths) as (keyof typeof templatePaths)[];
+  const kinds = all.filter((kind) => kind === (onlyKind ?? kind));
+  if (kinds.length === 0) return undefined;
   const lists = await withLiveApi(source.kubectlFlags ?? [], context, (api) =>
     Promise.all(
       kinds.map((kind) =>
@@ -29,4 +36,25 @@ export async function readTemplates(
   );
   const byName = new Map(lists.flat().map((one) => [joinKey(one.namespace, one.kind, one.name), one]));
   return ({ namespace, kind, name }) => byName.get(joinKey(namespace, kind, name));
+}
+
+/** Withdraws the advice for one workload if its template was changed after its last run, as the review does. */
+export async function withoutOutdatedAdvice(
+  summary: WorkloadSummary | undefined,
+  { source, loaded }: { readonly source: Source; readonly loaded: Loaded },
+  context: SourceContext,
+): Promise<Loaded> {
+  const { snapshot, history } = loaded;
+  if (summary === undefined || !startsPodsLater(summary)) return loaded;
+  const { workload } = summary;
+  const key = workloadKeyText(workload);
+  const entry = snapshot.plan?.get(key);
+  // Amounts that are set elsewhere, as by a vertical autoscaler, never match the template.
+  if (snapshot.plan && (entry === undefined || entry.status === 'set_elsewhere')) return loaded;
+  const templateOf = await readTemplates(source, context, workload.kind);
+  if (!hasOtherAmounts(templateOf?.(workload), history?.ofWorkload(workload, []).lastSpec)) return loaded;
+  const withdrawn = { recommendedRequestBytes: undefined, abstention: 'template_changed' } as const;
+  const revised = mapWorkloads(snapshot, (one) => (one === summary ? { ...one, ...withdrawn } : one));
+  const plan = snapshot.plan && new Map([...snapshot.plan].filter(([other]) => other !== key));
+  return { ...loaded, snapshot: { ...revised, plan } };
 }

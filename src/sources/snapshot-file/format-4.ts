@@ -40,6 +40,7 @@ type Abstention =
   | 'impossible_peak'
   | 'too_large_for_nodes'
   | 'pod_limit'
+  | 'template_changed'
   | 'ignored'
   | 'leak';
 type StoredKillProof =

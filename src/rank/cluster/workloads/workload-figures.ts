@@ -195,6 +195,7 @@ export type Abstention =
   | 'impossible_peak'
   | 'too_large_for_nodes'
   | 'pod_limit'
+  | 'template_changed'
   | 'ignored';
 
 export type Confidence = 'high' | 'medium' | 'low';

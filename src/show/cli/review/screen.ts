@@ -25,7 +25,7 @@ import { bindingText, priceOfRequests } from '../../report/savings.ts';
 import { plannedTotals, reviewTotals } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
-import { oversizedJobRemarks } from '../../report/unsized-jobs.ts';
+import { unsizedJobRemarks } from '../../report/unsized-jobs.ts';
 import { bar, fills } from '../terminal/charts.ts';
 import { type Block, commandField, field } from '../terminal/screen.ts';
 import { type Column, tableParts, textWidth, wrap } from '../terminal/table.ts';
@@ -164,7 +164,7 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
-    ...oversizedJobRemarks(report),
+    ...unsizedJobRemarks(report),
     ...ownerlessRemarks(report),
     ...rolloutRemarks(report),
   );

@@ -83,9 +83,8 @@ export const stepInView = {
   reviewPatch: ofEach(async ({ screen }, row) => {
     const patches = parseAllDocuments(await screen('review --patch')).map((document) => document.toJS());
     const patch = patches.find((one) => `${one?.metadata.namespace}/${one?.metadata.name}` === nameOf(row));
-    return (
-      patch && stepTo(row, mebibytesIn(patch.spec.template.spec.containers[0].resources.requests.memory))
-    );
+    const spec = patch?.spec.jobTemplate?.spec ?? patch?.spec;
+    return spec && stepTo(row, mebibytesIn(spec.template.spec.containers[0].resources.requests.memory));
   }),
   screen: ofEach(async ({ screen }, row) => stepOrKeep(row, await screen(nameOf(row)))),
   preview: ofEach(async ({ screen }, row) => {

@@ -151,6 +151,7 @@ function documentAt(path: string, cluster: SmallCluster, nowMs: number): object 
       'PriorityClass',
       [{ metadata: { name: 'system-node-critical' }, value: 2_000_001_000 }],
     ],
+    cronjobs: ['CronJob', cluster.cronJobs ?? []],
     events: ['Event', []],
   };
   const [kind = '', items = []] = lists[pathname.split('/').at(-1) ?? ''] ?? [];

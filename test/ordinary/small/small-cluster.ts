@@ -31,6 +31,8 @@ export interface SmallCluster extends OrdinaryCluster {
   readonly nodes: readonly SmallNode[];
   readonly pods: readonly SmallPod[];
   readonly incident: Incident;
+  /** The API server lists these objects. */
+  readonly cronJobs?: readonly object[];
 }
 
 /** Amounts are in MiB. */

@@ -9,7 +9,7 @@ import { dayMs, mi } from '../../demo/cluster/units.ts';
 import { type SessionResult, startSession } from '../show/cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import type { ReviewJson } from '../support/review.ts';
-import { throughKubectl } from './answers/reading.ts';
+import { throughKubectl, unwrapped } from './answers/reading.ts';
 import { stepInView } from './answers/request-readers.ts';
 import { openViews, type SmallStore, startSmallStore, type Views } from './answers/views.ts';
 import { killsIn } from './answers/week-readers.ts';
@@ -86,12 +86,14 @@ test('totals count every patch, and the memory of jobs has no price', async () =
 test('an oversized job with too few runs is named with that reason', async () => {
   const screen = await views.screen('review');
   for (const twin of ['busy', 'resting'])
-    expect(screen).toMatch(
+    expect(unwrapped(screen)).toMatch(
       new RegExp(
         `young-${twin} peaked at 750Mi of its 6Gi, but it ran on only 3 days, and a lower request needs 5`,
       ),
     );
-  expect(await views.screen('jobs/young-resting')).toContain('because a lower one needs runs on 5 days');
+  expect(unwrapped(await views.screen('jobs/young-resting'))).toContain(
+    'because a lower one needs runs on 5 days',
+  );
 });
 
 function cronJob(name: string, request: string) {
@@ -146,6 +148,6 @@ test.each(['small-busy', 'small-resting'])('%s gets no patch if its template has
   expect(patch).toContain('already has other amounts');
   expect(patch).not.toContain('memory:');
   const { stdout: screen } = await run('4Gi', `jobs/${name}`);
-  expect(screen).toContain('its template already has other amounts');
+  expect(unwrapped(screen)).toContain('its template already has other amounts');
   expect(screen).not.toContain('2432Mi');
 });

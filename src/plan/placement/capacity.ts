@@ -74,7 +74,9 @@ function* clusterCapacity(
   const spares = areRestrictionsRead(inputs) ? yield* countSpares(pools) : undefined;
   const plannedSpares = spares && planned && (yield* countSpares(pools, planned));
   const waiting = waitingPods && unscheduledPods(pools, waitingPods);
-  const remedies = plannedSpares && (yield* failureRemedies(pools, { spares, plannedSpares, plan, waiting }));
+  const jobs = snapshot.scaledToZero ?? [];
+  const remedies =
+    plannedSpares && (yield* failureRemedies(pools, { spares, plannedSpares, plan, waiting, jobs }));
   const evicted = evictions?.filter((eviction) => eviction.cluster === cluster);
   const open = pools.every(({ isReserved }) => isReserved)
     ? pools

@@ -4,9 +4,10 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { FailureRemedy, UnscheduledPod } from '../../rank/cluster/pools/pool-figures.ts';
-import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
+import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PlanEntry } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { ScaledToZeroWorkload } from '../../rank/ranking/workload-size.ts';
 import type { Pool } from './cluster-pools.ts';
 import { isCordoned } from './node-pools.ts';
 import { type ClusterSpares, countSpares } from './pool-spares.ts';
@@ -43,11 +44,12 @@ interface CountedSpares {
   readonly plannedSpares: ClusterSpares;
   readonly plan: Entries;
   readonly waiting: readonly UnscheduledPod[] | undefined;
+  readonly jobs: readonly ScaledToZeroWorkload[];
 }
 
 export function* failureRemedies(
   pools: readonly Pool[],
-  { spares, plannedSpares, plan, waiting }: CountedSpares,
+  { spares, plannedSpares, plan, waiting, jobs }: CountedSpares,
 ): Steps<ReadonlyMap<Pool, FailureRemedy>> {
   const nodes = pools.flatMap((pool) => pool.nodes);
   const isFullWith = (counts: ClusterSpares, pool: Pool): boolean =>
@@ -95,6 +97,19 @@ export function* failureRemedies(
     const demand = { past: [...inherited, ...past], now, addedBytes: plannedBytes - requestsOf(poolNodes) };
     return spareBySums(poolNodes, demand, largest).count !== 0;
   }
+  /** Sums don't show whose pods filled a pool in the past, so the cut of a job between its runs only may make the room. */
+  function jobsToLower({ nodes: poolNodes, inherited, past, now }: Pool): readonly string[] {
+    const cuts = jobs.flatMap(({ workload, lastNode }) => {
+      const bytes = plan.get(workloadKeyText(workload))?.changeBytes ?? 0;
+      const ranHere = poolNodes.some(
+        ({ node }) => node.name === lastNode && node.cluster === workload.cluster,
+      );
+      return bytes < 0 && ranHere ? { name: `${workload.namespace}/${workload.name}`, bytes } : [];
+    });
+    const demand = { past: [...inherited, ...past], now, addedBytes: total(cuts, ({ bytes }) => bytes) };
+    const isEnough = cuts.length > 0 && spareBySums(poolNodes, demand).count !== 0;
+    return isEnough ? sortBy(cuts, ({ bytes }) => bytes).map(({ name }) => name) : [];
+  }
   function remedyFor(pool: Pool): FailureRemedy {
     const { now, always } = plannedSpares.ofPools.get(pool) ?? plannedSpares;
     if (always.count !== 0) return { kind: 'plan' };
@@ -109,6 +124,8 @@ export function* failureRemedies(
       return { kind: 'lower_requests', flags: [...new Set(flags)].sort(compareText) };
     }
     if (!isFullWith(answered, pool)) return { kind: 'decide', names: awaitedNames(pool) };
+    const jobNames = now.count ? jobsToLower(pool) : [];
+    if (jobNames.length > 0) return { kind: 'lower_requests', flags: [], jobNames };
     if (pool.nodes.some(isCordoned)) return { kind: 'uncordon' };
     return { kind: always.limit.kind !== 'overload' && isOneNodeEnough(pool) ? 'add_node' : 'add_nodes' };
   }

@@ -8,14 +8,14 @@ import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { belowRequestThresholds } from '../../plan/review/excess.ts';
 import type { Review, WorkloadReview } from '../../plan/review/review.ts';
-import { listedNameOf, withoutFurtherRuns } from './text.ts';
+import { shortNameOf, withoutFurtherRuns } from './text.ts';
 
 const maxNamedJobs = 2;
 
 export function unsizedJobRemarks({ workloads }: Pick<Review, 'workloads'>): readonly string[] {
   const isChanged = ({ recommendation }: WorkloadReview): boolean =>
     recommendation.abstention === 'template_changed';
-  const changed = workloads.filter(isChanged).map(listedNameOf);
+  const changed = workloads.filter(isChanged).map(shortNameOf);
   return sentences(
     changed.length > 0 &&
       `The template of ${enumerate(changed)} already has other amounts than the last run had. Review again after the next run.`,
@@ -33,7 +33,7 @@ function oversizedRemarks(workloads: readonly WorkloadReview[]): readonly string
     const [peak, request] = [job.hourly?.peakBytes ?? 0, job.requestBytes ?? 0].map((bytes) =>
       readableBytes(bytes),
     );
-    return `${listedNameOf(job)} peaked at ${peak} of its ${request}, but ${reason}.`;
+    return `${shortNameOf(job)} peaked at ${peak} of its ${request}, but ${reason}.`;
   });
   const rest = remarks.length - maxNamedJobs;
   return sentences(

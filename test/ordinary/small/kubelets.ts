@@ -67,6 +67,13 @@ function podObject(pod: SmallPod, nowMs: number): object {
   };
 }
 
+function jobOf({ namespace, owner, workload }: SmallPod): readonly object[] {
+  if (owner?.kind !== 'Job') return [];
+  return [
+    { metadata: { namespace, name: owner.name, ownerReferences: [{ ...workload, controller: true }] } },
+  ];
+}
+
 function nodeObject(node: SmallNode, { platform }: SmallCluster): object {
   const { name, pool, gpus, cpuCores } = node;
   const size = (memoryBytes: number): object => ({
@@ -151,6 +158,7 @@ function documentAt(path: string, cluster: SmallCluster, nowMs: number): object 
       'PriorityClass',
       [{ metadata: { name: 'system-node-critical' }, value: 2_000_001_000 }],
     ],
+    jobs: ['Job', pods.flatMap(jobOf)],
     cronjobs: ['CronJob', cluster.cronJobs ?? []],
     events: ['Event', []],
   };

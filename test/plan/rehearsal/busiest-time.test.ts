@@ -11,7 +11,7 @@ import { applyExtrasOnce } from '../../../src/sources/extras/snapshot-extra.ts';
 import { todaysRequests } from '../../../src/sources/extras/todays-requests.ts';
 import { pools } from '../../../src/sources/pools/capacity-extras.ts';
 import { plainScope } from '../../support/plain-scope.ts';
-import { busier, nodesOf, type Past, sample } from './sample-pools.ts';
+import { busier, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };
 const nodes = nodesOf(4, { pods: [api] });
@@ -163,6 +163,52 @@ test.each([
   const byDay = nodesOf(8, { pods: [{ ...api, request: 0.75 }] });
   const past = busier({ memory: gi(0.25 * pods), pods });
   expect(sample(byDay, past, { scaledToZero }).pool?.removableNodes).toHaveLength(wantRemovable);
+});
+
+/** Returns a job whose last run began two days ago. */
+function restingJob(pod: Omit<SamplePod, 'name'>) {
+  const { workloads, evaluatedAtMs } = sample(
+    nodesOf(1, { pods: [{ name: 'etl', kind: 'CronJob', ...pod }] }),
+  ).snapshot;
+  const lastRun = { replicas: 0, lastHour: hourAt(evaluatedAtMs) - 48, lastNode: 'n0' };
+  return { scaledToZero: workloads.map((job) => ({ ...job, ...lastRun })) };
+}
+
+test.each([
+  { pods: 1, status: 'ready' },
+  { pods: 8, status: 'unsafe' },
+])('the raise of a resting job needs room for the $pods pods of its last run', ({ pods, status }) => {
+  const byDay = nodesOf(3, { pods: [{ ...api, request: 4 }] });
+  const { snapshot } = sample(
+    byDay,
+    busier({ memory: gi(0.5 * pods), pods }),
+    restingJob({ request: 0.5, peak: 3 }),
+  );
+  expect([...snapshot.plan.values()]).toMatchObject([{ status }]);
+});
+
+test('a removal leaves room for a large raise that the owner of a resting job may agree to', () => {
+  const byDay = nodesOf(6, { pods: [{ ...api, request: 2 }] });
+  const removable = (job: Omit<SamplePod, 'name'>): number | undefined =>
+    sample(byDay, busier({ memory: gi(1), pods: 1 }), restingJob(job)).pool?.removableNodes.length;
+  expect(removable({ request: 1, peak: 7, isUnbounded: true })).toBeLessThan(removable({ request: 1 }) ?? 0);
+});
+
+test("a job's cut removes no node, because other pods may have requested that memory", () => {
+  const byDay = nodesOf(6, { pods: [{ ...api, request: 2 }] });
+  const { snapshot, pool } = sample(
+    byDay,
+    busier({ memory: gi(8), pods: 1 }),
+    restingJob({ request: 8, peak: 0.5 }),
+  );
+  expect([...snapshot.plan.values()]).toMatchObject([{ status: 'ready', requestBytes: gi(0.5) }]);
+  expect(pool?.removableNodesAfterPlan).toEqual(pool?.removableNodes);
+});
+
+test('a pool that only an oversized job fills is told to lower that job before it adds a node', () => {
+  const byDay = nodesOf(2, { pods: [{ ...api, request: 3 }] });
+  const { pool } = sample(byDay, busier({ memory: gi(6), pods: 1 }), restingJob({ request: 6, peak: 0.5 }));
+  expect(JSON.stringify(pool)).toContain('Before you add a node, lower shop/etl');
 });
 
 test('a small job does not explain a large pod of the past', () => {

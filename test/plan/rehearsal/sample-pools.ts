@@ -128,6 +128,9 @@ export function sample(nodes: SampleNode[], past: Past = (today) => today, more:
       ...noFacts,
       source: 'prometheus',
       gaps: [],
+      scaledToZeroWorkloads: snapshot.scaledToZero?.map(({ workload }) => workload) ?? [],
+      lastSpecOf: (key) =>
+        app((snapshot.scaledToZero?.find(({ workload }) => workload === key)?.requestBytes ?? 0) / 2 ** 20),
       historyOf: () => ({ facts: {}, isStartSeen: true }),
       specOf({ workload }) {
         const { request = 0, limit } = specs.get(workload.name) ?? {};

@@ -242,7 +242,11 @@ export type FailureRemedy =
    * `flags` are the options that the review needs to lower the requests. The list is empty if no patch can
    * change those requests.
    */
-  | { readonly kind: 'lower_requests'; readonly flags: readonly string[] };
+  | {
+      readonly kind: 'lower_requests';
+      readonly flags: readonly string[];
+      readonly jobNames?: readonly string[];
+    };
 
 export interface FullNode {
   readonly name: string;

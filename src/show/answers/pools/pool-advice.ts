@@ -179,6 +179,8 @@ function remedyText(remedy: FailureRemedy): string {
     case 'repair':
       return 'To survive a failure, reduce what those system services use.';
     case 'lower_requests':
+      if (remedy.jobNames)
+        return `Before you add a node, lower ${enumerate(remedy.jobNames, 2)}, whose runs may fill the pool at that time.`;
       return remedy.flags.length > 0
         ? `To survive a failure, lower its requests with review ${remedy.flags.join(' and with ')}.`
         : 'To survive a failure, lower the requests that are set elsewhere.';

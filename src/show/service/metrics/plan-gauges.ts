@@ -5,6 +5,7 @@ import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { podTotalNote } from '../../../explain/sizing/container-text.ts';
+import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../../explain/sizing/start-check.ts';
@@ -49,9 +50,12 @@ function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined
 
 /** The note's amounts change only a few times a week, so they can be in a label. */
 function cutNote(planned: PlannedWorkload): string | undefined {
-  const { peakBytes, requestBytes = 0, replicas, confidence } = planned.summary;
+  const { peakBytes, requestBytes = 0, confidence } = planned.summary;
   const advisedBytes = advisedRequest(planned) ?? requestBytes;
-  if (peakBytes === undefined || (requestBytes - advisedBytes) * replicas < minUnusedMib * mebibyte)
+  if (
+    peakBytes === undefined ||
+    (requestBytes - advisedBytes) * countedPods(planned.summary) < minUnusedMib * mebibyte
+  )
     return undefined;
   const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
   const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;

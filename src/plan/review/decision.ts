@@ -27,18 +27,33 @@ export function decisionOn(
   killFix: RehearsedKillFix | undefined,
 ): Decision {
   if (workload.recommendation.abstention === 'template_changed') return { ...choice, entry: undefined };
+  // An edit by hand needs no flag, so its owner is told the change that ends the kills, if that has room.
+  const isFixByHand =
+    killFix && !killFix.change.patch && !killFix.shortage && (choice.obstacle?.kind ?? 'small') === 'small';
+  const entry = isFixByHand
+    ? entryFor(workload, review, { ...choice, change: killFix.change, obstacle: undefined }, undefined)
+    : entryFor(workload, review, choice, killFix);
+  return { ...choice, entry };
+}
+
+function entryFor(
+  workload: WorkloadReview,
+  review: Review,
+  choice: Choice,
+  killFix: RehearsedKillFix | undefined,
+): PlanEntry | undefined {
   const heldKillFixNote =
     killFix?.shortage &&
     missingRoomNote(killFix.change, { shortage: killFix.shortage }, review, '--raise-limits');
   const verdict = verdictOn(workload, { ...choice, heldKillFixNote });
-  if (verdict === undefined) return { ...choice, entry: undefined };
+  if (verdict === undefined) return undefined;
   const { change, obstacle } = choice;
   const advised = advisedPatchOf(choice);
   const containers = advised && containerRequestsOf(advised);
   const made = obstacle === undefined && change?.patch !== undefined ? change : undefined;
   const isRefused = !made && (obstacle?.kind === 'refused' || isBelowMinimum(workload, review));
-  const fix = verdict.status === 'needs_decision' ? killFix : undefined;
-  const entry: PlanEntry = {
+  const fix = verdict.status === 'needs_decision' && killFix?.change.patch ? killFix : undefined;
+  return {
     ...verdict,
     requestBytes: made?.patchedBytes,
     changeBytes: made?.patchedChangeBytes ?? 0,
@@ -50,7 +65,6 @@ export function decisionOn(
     ...(outgrowsAutoscaler(workload) && { sizingFlag: autoscaledFlag }),
     ...(fix && heldKillFixNote && { heldRaiseNote: heldKillFixNote }),
   };
-  return { ...choice, entry };
 }
 
 /** Returns the change whose amount people are shown: the patch, a raise by hand, a cut with a flag, or a cut by hand. */

@@ -5,6 +5,7 @@ import { podTotalNote } from '../../explain/sizing/container-text.ts';
 import { growthAdvice } from '../../explain/sizing/growth-text.ts';
 import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
 import { nearLimitText } from '../../explain/sizing/limit-peak.ts';
+import { limitToRaise } from '../../explain/sizing/limit-to-raise.ts';
 import {
   type OwnerQuestion,
   ownerQuestion,
@@ -22,6 +23,7 @@ import { fewPodsText } from '../../explain/sizing/pod-peaks.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import type { LastingShare } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
+import { advisedRequest } from './advised-request.ts';
 
 export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefined): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
@@ -33,6 +35,7 @@ export function excessNote(summary: WorkloadSummary, entry: PlanEntry | undefine
   return (
     sentences(
       total && noteSentence(total),
+      needsHigherLimit(summary, entry) && 'Raise the limit too.',
       entry && raiseNote(ordinaryEntry(entry)),
       nearLimitText(summary),
       question ? questionText(question, question.stepAfterChange) : causeNote(summary),
@@ -51,9 +54,15 @@ function largeRaiseNote(
   return sentences(...facts.map(noteSentence), stepText(question), place).join(' ');
 }
 
+/** Kubernetes refuses a request above the limit. */
+function needsHigherLimit(summary: WorkloadSummary, entry: PlanEntry | undefined): boolean {
+  const recommendedRequestBytes = advisedRequest(summary, entry);
+  return entry?.killFix !== undefined || limitToRaise({ ...summary, recommendedRequestBytes }) !== undefined;
+}
+
 /** Says why the plan holds a raise back, or what must come with it. */
 function raiseNote({ status, note, killFix, rolloutNotes = [] }: PlanEntry): string | undefined {
-  if (killFix !== undefined) return 'Raise the limit too.';
+  if (killFix !== undefined) return undefined;
   // In these cases the alert advises no request, so the note has the amount.
   const isHeld = status === 'unsafe' || status === 'set_elsewhere';
   const notes = isHeld ? sentences(note) : rolloutNotes;

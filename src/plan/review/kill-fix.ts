@@ -23,7 +23,7 @@ export function planKillFix(workload: WorkloadReview, review: Review): ReviewPat
   if (raised === undefined) return undefined;
   if (!keepsKillingLimit(workload) || keepsKillingLimit(raised)) return undefined;
   const change = planReviewPatch({ ...workload, ...raised });
-  if (change?.patchedBytes === undefined || !fitsNodes(workload, highestBytes(change))) return undefined;
+  if (change === undefined || !fitsNodes(workload, highestBytes(change))) return undefined;
   return findRefused([change], review).has(change) ? undefined : change;
 }
 

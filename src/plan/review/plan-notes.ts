@@ -28,11 +28,11 @@ export function placeNote(
   { workload, reach, family }: WorkloadReview,
   change?: ReviewPatch,
 ): string | undefined {
-  if (family !== undefined) return 'each run is created anew: set the request in the template of the runs';
+  if (family !== undefined) return 'each run is created anew: set this in the template of the runs';
   if (isGroup(workload.name))
-    return 'these pods have no template in the cluster: set the request where they are created';
+    return 'these pods have no template in the cluster: set this where they are created';
   if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
-  if (workload.kind === 'Pod') return 'it has no template: set the request where the pod is created';
+  if (workload.kind === 'Pod') return 'it has no template: set this where the pod is created';
   if (workload.kind === 'Job') return "a Job can't be changed: change it at its source";
   if (!isPatchable(workload))
     return `evictrank has no patch for its kind: edit the ${workload.kind}, or what creates it`;

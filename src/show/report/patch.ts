@@ -233,7 +233,11 @@ function notesOf(change: ReviewPatch, needs: RolloutNeeds | undefined): readonly
     place !== undefined &&
     (!isPatchable(workload) || isGroup(workload.name) || own.length + injected.length === 0)
   )
-    return [title, place];
+    return [
+      title,
+      ...[...own, ...injected].filter((part) => limitChangeOf(part) > 0).map(containerNote),
+      place,
+    ];
   if (own.length === 0 && injected.length === 0)
     return [
       title,

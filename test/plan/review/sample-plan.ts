@@ -15,6 +15,8 @@ export interface SampleWorkload {
   readonly request: number;
   readonly peak: number;
   readonly limit?: number;
+  /** The default is that of `podOf`. */
+  readonly kind?: string;
   readonly qosClass?: QosClass;
   readonly facts?: Partial<WorkloadSummary>;
   readonly hourly?: Partial<NonNullable<WorkloadSummary['hourly']>>;
@@ -50,8 +52,15 @@ export function samplePlan(
   flags: Partial<SizingSettings> = {},
   allocatable = 128_000,
 ): SamplePlan {
-  const pods = Object.entries(given).map(([name, { request, peak, qosClass = 'Burstable' }]) =>
-    podOf({ namespace: 'shop', name, qosClass, requestBytes: mi(request), usageBytes: mi(peak) }),
+  const pods = Object.entries(given).map(([name, { request, peak, qosClass = 'Burstable', kind }]) =>
+    podOf({
+      namespace: 'shop',
+      name,
+      qosClass,
+      ...(kind && { workload: { kind, name } }),
+      requestBytes: mi(request),
+      usageBytes: mi(peak),
+    }),
   );
   const usedBytes = pods.reduce((sum, { usageBytes = 0 }) => sum + usageBytes, 0);
   const memory = {

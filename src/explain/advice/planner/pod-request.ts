@@ -60,7 +60,9 @@ export function planRequest(
   if (!needsRequest(ranked)) return undefined;
   const summary = summaryOfPod(ranked, snapshot);
   if (leaksWithoutLimit(summary)) return { obstacle: 'leak' };
-  const plannedBytes = plannedRaise(found, snapshot)?.requestBytes;
+  const { entry, requestBytes: plannedBytes } = plannedRaise(found, snapshot) ?? {};
+  // A request alone leaves the limit that kills the pod, so it is offered only against a danger of its node.
+  if (entry?.limitsByHand && !isDanger(node.signals['memory.available'].state)) return undefined;
   const requestBytes = Math.min(plannedBytes ?? coveringRequestOfPod(ranked, snapshot), mostBytes);
   // The plan's raise is for the ordinary days, so it need not cover a rare peak.
   if (summary?.rarePeak && plannedBytes !== undefined) return undefined;

@@ -231,7 +231,7 @@ export interface PlanEntry {
    */
   readonly placeNote?: string | undefined;
   /** After a rare peak, these are the status and note of the change for the ordinary days. */
-  readonly ordinary?: Pick<PlanEntry, 'status' | 'note' | 'placeNote'>;
+  readonly ordinary?: Pick<PlanEntry, 'status' | 'note' | 'placeNote' | 'limitsByHand'>;
   /** The request of one pod with the patch, or undefined without a patch. */
   readonly requestBytes: number | undefined;
   /** What the patch adds for all pods; negative = freed, 0 without a patch. */
@@ -254,6 +254,8 @@ export interface PlanEntry {
   readonly reachNotes?: readonly string[];
   /** The higher request of one pod, if it must be set by hand. */
   readonly raiseByHandBytes?: number;
+  /** The limits to raise by hand, each with its current and its new amount. */
+  readonly limitsByHand?: readonly ContainerRequest[];
   /** The request of one pod if its owner agrees to a large raise. */
   readonly largeRaiseBytes?: number;
   /**

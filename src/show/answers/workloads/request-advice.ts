@@ -11,6 +11,7 @@ import { spanText } from '../../../explain/dangers/wording.ts';
 import { containerChangesText, podTotalText } from '../../../explain/sizing/container-text.ts';
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
+import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import {
   type OwnerQuestion,
   ownerQuestion,
@@ -178,6 +179,7 @@ function changeAdviceOf(
     };
   const isPlanned = snapshot.plan !== undefined && !snapshot.unplanned?.has(key);
   if (isPlanned && entry === undefined) return undefined;
+  if (entry?.limitsByHand) return limitAdviceOf(entry, summary, snapshot, name);
   const bytes = amountOf(summary, entry);
   const note = entry && notesOf(entry, bytes, snapshot);
   const { requestBytes: nowBytes } = summary;
@@ -188,7 +190,8 @@ function changeAdviceOf(
   const fewPods = fewPodsNote(summary, bytes);
   const why =
     sentences(whyAmount(bytes, summary, snapshot), fewPods && noteSentence(fewPods)).join(' ') || undefined;
-  const limit = entry?.killFix ? ', and the limit with it' : '';
+  const isAboveLimit = limitToRaise({ ...summary, recommendedRequestBytes: bytes }) !== undefined;
+  const limit = entry?.killFix || isAboveLimit ? ', and the limit with it' : '';
   const isOpen = entry !== undefined && isUndecided(entry, bytes < nowBytes);
   const containers = entry && advisedChange(entry).containers;
   if (containers !== undefined) {
@@ -202,10 +205,29 @@ function changeAdviceOf(
       ? `Set a request of ${to}${forName}`
       : `${bytes > nowBytes ? 'Raise' : 'Lower'} the request${ofName} from ${from} to ${to}`;
   return {
-    step: isOpen ? decisionStep(bytes, summary, name) : `${step}${limit}`,
+    step: isOpen
+      ? `${decisionStep(bytes, summary, name)}${limit && ', and to raise the limit with it'}`
+      : `${step}${limit}`,
     requestBytes: bytes,
     why,
     note,
+  };
+}
+
+/** No patch shows these limits, so the step names each container. It names a request only if that has room. */
+function limitAdviceOf(
+  { limitsByHand = [], raiseByHandBytes: bytes, placeNote = '' }: PlanEntry,
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name: string | undefined,
+): AdviceInWords {
+  const request = bytes ? `, and the pod's request to ${formatMebibytes(bytes)}` : '';
+  const step = `Raise the limit of ${containerChangesText(limitsByHand)}${request}`;
+  return {
+    step: name && bytes ? `${name}: ${step}` : step,
+    requestBytes: bytes,
+    why: bytes === undefined ? undefined : whyAmount(bytes, summary, snapshot),
+    note: noteFor(placeNote, snapshot),
   };
 }
 

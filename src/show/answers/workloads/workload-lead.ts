@@ -1,7 +1,7 @@
 /** What the command and the page say first about a workload. */
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
+import { isEnoughForCut, minRunDays } from '../../../explain/sizing/hourly-peaks.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import type { WorkloadRow } from './workloads.ts';
 
@@ -14,13 +14,15 @@ export function noStepText({
   recommendedRequestBytes,
   noRecommendation,
   observedHours,
+  runDays,
 }: LeadFigures): string {
   if (isPlanPending) return 'There is no plan for it yet';
   if (typeof recommendedRequestBytes !== 'number' || typeof requestBytes !== 'number')
     return `No recommendation: ${noRecommendation ?? 'its request is unknown'}`;
   const isTooEarly =
-    recommendedRequestBytes < requestBytes && !coversDay({ observedHours: observedHours ?? 0 });
-  const reason = isTooEarly ? ', because a lower one needs 24 hours of data' : '';
+    recommendedRequestBytes < requestBytes && !isEnoughForCut({ observedHours: observedHours ?? 0, runDays });
+  const needed = runDays === undefined ? '24 hours of data' : `runs on ${minRunDays} days`;
+  const reason = isTooEarly ? `, because a lower one needs ${needed}` : '';
   return `No change is planned for its request of ${formatMebibytes(requestBytes)}${reason}`;
 }
 

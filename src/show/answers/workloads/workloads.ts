@@ -90,6 +90,7 @@ const workloadRow = z.object({
     .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
   higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
   ...standingRow.shape,
+  runDays: z.int().optional().describe('Days with a run, only for a job with less than 24 hours of data.'),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -304,6 +305,7 @@ export function workloadFigures(
     timeOverRequestRatio: hourly?.timeOverRequestRatio,
     ...(hourly?.uncoveredRatio !== undefined && { hadOtherRequests: true }),
     observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
+    ...(hourly?.runDays !== undefined && { runDays: hourly.runDays }),
     oomKills: summary.oomKills,
     noRecommendation:
       abstention === 'history_unread'

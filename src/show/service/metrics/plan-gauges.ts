@@ -6,10 +6,9 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { podTotalNote } from '../../../explain/sizing/container-text.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
-import { largeRaiseOf } from '../../../explain/sizing/large-raise.ts';
 import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../../explain/sizing/start-check.ts';
-import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
+import { advisedRequest } from '../../../plan/review/advised-request.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { allWorkloads, type Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -34,24 +33,10 @@ export function plannedWorkloads(snapshot: Snapshot): readonly PlannedWorkload[]
   });
 }
 
-/**
- * Returns the request that alerts advise. It is undefined if the workload leaks, or if its change is a large raise, is unsafe or
- * must be made elsewhere.
- */
-function advisedRequest({ summary, entry }: PlannedWorkload): number | undefined {
-  if (entry?.needsOtherRaise || largeRaiseOf(summary)) return undefined;
-  const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
-  if (entry === undefined || (isOpen && entry.isRefused)) {
-    // Advise only a raise here. A lower request needs a plan that finds it safe, and that the API server would admit.
-    return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
-  }
-  return isOpen ? (advisedTotalBytes(entry) ?? summary.recommendedRequestBytes) : undefined;
-}
-
 /** The note's amounts change only a few times a week, so they can be in a label. */
 function cutNote(planned: PlannedWorkload): string | undefined {
   const { peakBytes, requestBytes = 0, confidence } = planned.summary;
-  const advisedBytes = advisedRequest(planned) ?? requestBytes;
+  const advisedBytes = advisedRequest(planned.summary, planned.entry) ?? requestBytes;
   if (
     peakBytes === undefined ||
     (requestBytes - advisedBytes) * countedPods(planned.summary) < minUnusedMib * mebibyte
@@ -125,7 +110,7 @@ export const planGauges = {
     name: 'evictrank_workload_advised_request_bytes',
     help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision, except for a large raise without a limit. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
     samples(planned, add) {
-      const bytes = advisedRequest(planned);
+      const bytes = advisedRequest(planned.summary, planned.entry);
       if (bytes !== planned.summary.requestBytes) add(bytes);
     },
   }),

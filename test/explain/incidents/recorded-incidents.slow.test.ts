@@ -41,7 +41,7 @@ it.each(['leak/api', 'leak/cache'])('blames the leak for %s, not a pod that had 
 
 it('finds a service that grew after the last scrape, and does not count deleted pods', async () => {
   const { memory, remedies, replay } = await explain('spike/one');
-  expect(memory.cause).toMatch(/^System services used 67\d MiB; up 67\d MiB/);
+  expect(memory.cause).toMatch(/^System services used 2\.\d MiB at the last .* and 67\d MiB just after/);
   expect(remedies).toEqual([expect.stringMatching(/^Find and limit the system service/)]);
   expect(replay.join()).toMatch(/at least 5[01]Mi less/);
   expect(replay.join()).toMatch(/up to 67\d MiB more memory in use/);

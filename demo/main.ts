@@ -85,7 +85,6 @@ async function runDemo(): Promise<void> {
 Web UI        ${service.url}/
 Metrics       ${service.url}/metrics
 Prometheus    ${alertsPage}
-
 Paste this into another terminal, then try: node dist/main.js pods
 export ${variables.join(' ')}
 `);

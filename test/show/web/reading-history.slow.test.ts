@@ -37,6 +37,8 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   expect([...reasons]).toContainEqual(expect.stringMatching(/^reading history, \d+%$/));
   expect(reasons).not.toContain('less than six hours of data');
 
+  expect((await service.get('/api/v1/pools')).body).not.toContain('history of the nodes is missing');
+
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const { page } = await openPage(browser, `${service.url}/#/workloads`);
@@ -48,4 +50,10 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   await service.statusWhen((status) => status.data?.windowCoverageRatio === 1);
   expect((await service.get('/metrics')).body.match(ofPeaks)?.length).toBeGreaterThan(100);
   await tooMuch.filter({ hasText: /\d/ }).waitFor();
+
+  // An outage of Prometheus leaves the last data, which says nothing about the present.
+  await page.goto(`${service.url}/#/data`);
+  proxy.refuse(422);
+  await page.getByText(/^failed after/).waitFor();
+  expect(await page.locator('main').textContent()).not.toMatch(/No (data gaps|problems)/);
 });

@@ -206,6 +206,12 @@ describe('a node', () => {
     expect(await page.locator('del').count()).toBe(0);
   });
 
+  it('links to its own evictions in the history', async () => {
+    const page = await open(`#/nodes/${caseNodes.underPressure}`, 'evicted in the last hour');
+    await page.getByRole('link', { name: /evicted in the last hour/ }).click();
+    await expect.poll(() => page.getByRole('searchbox').inputValue()).toBe(caseNodes.underPressure);
+  });
+
   it('can be shown as it was an hour ago, with its pods, and then as it is now', async () => {
     const page = await open(seedNode, 'Evicted after');
     await page.getByRole('combobox', { name: 'Time' }).selectOption('1 hour ago…');

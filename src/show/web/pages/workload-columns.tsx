@@ -26,7 +26,7 @@ function Findings({ row }: { readonly row: WorkloadRow }) {
   } = row;
   const [first, ...others] = findings;
   const doubt = noRecommendation ?? (confidence === 'low' ? 'recommended after a short history' : '');
-  if (first === undefined) return doubt === '' ? null : <span class="small">{doubt}</span>;
+  if (first === undefined) return doubt === '' ? null : <span class="small">{sentence(doubt)}</span>;
   const rest = others.map((other) => ` Also ${findingName(other)}.`).join('');
   return (
     <details class="finding">

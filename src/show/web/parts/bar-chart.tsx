@@ -111,7 +111,7 @@ export function BarChart({
           (mark, step) =>
             // A label at the end would not fit.
             mark !== undefined &&
-            step < 0.9 * marks.length && (
+            step < (1 - 0.034 * mark.length) * marks.length && (
               <span
                 key={mark}
                 class="chart__mark"

@@ -41,7 +41,8 @@ export function WorkloadLink({
   return (
     <a href={formatAddress(['workloads', namespace, workload], { kind, cluster })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/<strong>{workload}</strong>
+      {namespace}/<wbr />
+      <strong>{workload}</strong>
     </a>
   );
 }
@@ -55,7 +56,8 @@ export function PodLink({ namespace, pod, cluster, at }: Scope & PodName) {
   return (
     <a href={formatAddress(['pods', namespace, pod], { cluster, at })}>
       <ClusterTag cluster={cluster} isPrefix />
-      {namespace}/<strong>{pod}</strong>
+      {namespace}/<wbr />
+      <strong>{pod}</strong>
     </a>
   );
 }

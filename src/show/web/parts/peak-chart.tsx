@@ -48,7 +48,7 @@ export function PeakChart({
         within_request: hours.map(({ peakBytes }) => [0, within(peakBytes)]),
         exceeds_request: hours.map(({ peakBytes }) => [within(peakBytes), peakBytes ?? 0]),
       }}
-      line={requestBytes === null ? undefined : { bytes: requestBytes, text: 'request' }}
+      line={requestBytes ? { bytes: requestBytes, text: 'request' } : undefined}
       limitBytes={limitBytes}
       advisedBytes={advisedBytes}
       marks={hours.map(({ endsAt }) =>

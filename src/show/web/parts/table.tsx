@@ -43,7 +43,7 @@ interface Sorting {
 }
 
 /** The room that a column without a width in pixels needs. */
-const leastPx = { name: 200, long: 180, number: 70, other: 100 } as const;
+const leastPx = { name: 200, long: 180, number: 76, other: 100 } as const;
 
 function leastWidthPx<Row>(columns: readonly Column<Row>[]): number {
   return columns.reduce(

@@ -8,7 +8,6 @@ import type { ClusterCapacity } from '../../rank/cluster/pools/pool-figures.ts';
 import { failureText } from '../../rank/cluster/problems/extra-problems.ts';
 import { details } from '../../rank/inputs/refresh/extra-inputs.ts';
 import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
-import { hasResult } from '../../rank/inputs/refresh/extras.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
@@ -42,9 +41,7 @@ export interface KnownEvictions {
 function historyFailureOf(runner: ExtraRunner): string | undefined {
   const names = [poolNames.name, poolWeek.name, todaysRequests.name];
   const failed = runner.states().find(({ name, error }) => names.includes(name) && error !== undefined);
-  if (failed !== undefined) return failureText(failed);
-  const isRead = hasResult(runner.states(), poolWeek.name);
-  return isRead ? undefined : 'The history of the nodes has not been read yet.';
+  return failed && failureText(failed);
 }
 
 export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & Pick<CoreFacts, 'phase'>> = {

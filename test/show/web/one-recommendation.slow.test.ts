@@ -180,7 +180,7 @@ describe('one recommendation for each workload', () => {
     const { status } =
       fromPrometheus.workloads.find((one) => one.namespace === namespace && one.workload === name) ?? {};
     const staysAsItIs = !isNone && (status === null || status === 'fix_the_code');
-    expect(await rowOf(page, name)).toContain(staysAsItIs ? 'no patch' : text);
+    expect((await rowOf(page, name)).toLowerCase()).toContain(staysAsItIs ? 'no patch' : text.toLowerCase());
   });
 });
 

@@ -5,6 +5,7 @@ import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import { hasInputDoubt } from '../../rank/cluster/problems/order-doubts.ts';
 import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
 import type { Pool } from './cluster-pools.ts';
 import type { PoolSnapshot } from './pool-model.ts';
@@ -18,6 +19,11 @@ const longGapMs = 3 * hourMs;
 const isMeasured = ({ requests, measuredBytes, allocatableBytes }: Moment): boolean =>
   requests !== undefined && measuredBytes >= enoughRatio * allocatableBytes;
 
+/** Pod-level resources hide only the memory request of one pod. Any other unknown request means that the series are missing. */
+const lacksRequests = ({ node, pods }: RankedNode): boolean =>
+  !node.orderDoubts?.includes('pod_level_resources') &&
+  pods.some(({ pod }) => pod.requestBytes === undefined);
+
 export function missingEvidence(
   { nodes, past, withRaises, now, tookOver }: Pool,
   { poolWeek: week, plan, inputs, waitingPods, constraints }: PoolSnapshot,
@@ -27,6 +33,7 @@ export function missingEvidence(
     (ranked) =>
       !hasInputDoubt(ranked.node) &&
       !hasUnknownPods(ranked) &&
+      !lacksRequests(ranked) &&
       (ranked.node.notReady !== undefined ||
         (ranked.node.hasUsageData && ranked.node.allocatableBytes !== undefined)) &&
       (!hasCpu || ranked.scheduling?.allocatable?.cpu !== undefined),

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Taint } from '../../../base/kubernetes/scheduling-rules.ts';
+import { statePrefix } from '../../../base/kubernetes/scheduling-rules.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { CpuSamples } from '../../inputs/catalogue/scheduling-inputs.ts';
 import type { CollectedInput, CollectedInputs } from '../../inputs/refresh/collect.ts';
@@ -39,9 +40,13 @@ export function restrictionLookup({
   if (maxPods.size + cordons.size + taints.size === 0) return () => undefined;
   return (cluster, node) => {
     const key = joinKey(cluster, node);
+    // Azure keeps only the taint that Kubernetes adds to a cordoned node.
+    const hasCordonTaint = taints
+      .get(key)
+      ?.some(({ labels }) => labels.key === `${statePrefix}unschedulable`);
     return {
       maxPods: maxPods.get(key)?.[0]?.value,
-      isCordoned: cordons.get(key)?.some(({ value }) => value > 0),
+      isCordoned: cordons.get(key)?.some(({ value }) => value > 0) ?? (hasCordonTaint || undefined),
       taints: withTaints.has(cluster) ? taintsOf(taints.get(key)) : undefined,
     };
   };

@@ -9,7 +9,7 @@ import type { Collected } from '../../inputs/refresh/collect.ts';
 import { clusterOf, joinKey } from '../names/keys.ts';
 import type { Node } from '../nodes/cluster.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
-import { workloadKeyText } from './workload.ts';
+import { likelyOwnerOf, workloadKeyText } from './workload.ts';
 
 export interface AmountSetter {
   readonly kind: 'operator' | 'autoscaler' | 'provider';
@@ -36,7 +36,8 @@ export function settersFromSeries({
     const place = `VerticalPodAutoscaler/${sample.labels.verticalpodautoscaler}`;
     setters.set(key, { kind: 'autoscaler', place });
   }
-  return (workload) => setters.get(workloadKeyText(workload));
+  return (workload) =>
+    setters.get(workloadKeyText(workload)) ?? setters.get(workloadKeyText(likelyOwnerOf(workload)));
 }
 
 type ProviderSigns = Pick<Node, 'cluster' | 'distribution' | 'kubeletVersion'>;

@@ -5,6 +5,7 @@ import type { Sample } from '../../../base/prometheus/client.ts';
 import type { LabelKeys } from '../../inputs/queries/scope.ts';
 import { clusterOf, joinKey } from '../names/keys.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
+import { likelyOwnerOf } from './workload.ts';
 
 /** It is `maybe` if an autoscaler's metrics are unknown, or if only its name points at the workload. */
 export type MemoryScaling = boolean | 'maybe';
@@ -44,11 +45,12 @@ export function scalingLookup(
       possible.add(keyOf(undefined, name)).add(keyOf(undefined, name.replace(affixes, '')));
     }
   }
-  return ({ cluster, namespace, kind, name }) => {
+  const scalingOf: ScalingLookup = ({ cluster, namespace, kind, name }) => {
     const key = joinKey(cluster, namespace, kind, name);
     if (onMemory.has(key)) return true;
     const hasNamesake =
       !withoutReplicas.has(kind) && possible.has(joinKey(cluster, namespace, undefined, name));
     return (hasNamesake || possible.has(key)) && 'maybe';
   };
+  return (workload) => scalingOf(workload) || scalingOf(likelyOwnerOf(workload));
 }

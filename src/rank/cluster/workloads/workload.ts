@@ -13,6 +13,12 @@ export function workloadKeyText({ cluster, namespace, kind, name }: WorkloadKey)
   return joinKey(cluster, namespace, kind, name);
 }
 
+/** A ReplicaSet whose owner is unknown probably belongs to the Deployment that it is named after. */
+export function likelyOwnerOf(workload: WorkloadKey): WorkloadKey {
+  if (workload.kind !== 'ReplicaSet') return workload;
+  return { ...workload, kind: 'Deployment', name: workload.name.replace(/-[^-]+$/, '') };
+}
+
 /** `workloadKeyText` of a pod's workload. */
 export function ownerKeyText({ cluster, namespace, workload }: Omit<OwnedPod, 'name'>): string {
   return workloadKeyText({ cluster, namespace, kind: workload.kind, name: workload.name });

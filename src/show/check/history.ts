@@ -23,6 +23,12 @@ const reviewMetrics = [
     expectedWith: 'kube_pod_container_status_restarts_total',
     cost: 'Containers that restarted after an OOM kill are not found.',
   },
+  {
+    subject: 'oom_kills',
+    metric: 'kube_pod_init_container_status_last_terminated_reason',
+    expectedWith: 'kube_pod_init_container_status_restarts_total',
+    cost: 'Sidecars that restarted after an OOM kill are not found.',
+  },
   ...['info', 'spec_target_metric'].map((name) => ({
     subject: 'autoscalers',
     metric: `kube_horizontalpodautoscaler_${name}`,

@@ -3,7 +3,8 @@ import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList } from '../../../base/prometheus/promql.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
-import { labelNames, series } from '../queries/scope.ts';
+import { labelNames, type QueryScope, series } from '../queries/scope.ts';
+import { ofContainer } from '../queries/source.ts';
 
 /**
  * OOM kills that don't end a container. If the kernel kills a child process, the container keeps running, and
@@ -20,13 +21,23 @@ export const oomEventsMetric = 'container_oom_events_total';
 export async function askAreKillsExported(question: Question, windowMs: number): Promise<boolean> {
   const reasons = series(question.scope, 'kube_pod_container_status_last_terminated_reason');
   const restarts = series(question.scope, 'kube_pod_container_status_restarts_total');
-  const exported = `count(${reasons}) and count(${restarts}) or max(${restarts}) == 0`;
+  const ofMain = `count(${reasons}) and count(${restarts}) or max(${restarts}) == 0`;
+  const exported = `(${ofMain}) unless (${unexplainedSidecars(question.scope)})`;
   const [now] = await askSamples('termination_reasons', exported, question);
   if (now?.value !== 0) return now !== undefined;
   const inWindow = (selector: string): string =>
     `max(max_over_time(${selector}[${formatDuration(windowMs)}]))`;
   const explained = `${inWindow(reasons)} or ${inWindow(restarts)} == 0`;
   return (await askSamples('no_restarts', explained, question)).length > 0;
+}
+
+/** Returns a row if a sidecar has restarted, and no init container has a reason. Collectors list those series separately. */
+function unexplainedSidecars(scope: QueryScope): string {
+  const of = (name: string, ...matchers: string[]): string =>
+    series(scope, `kube_pod_init_container_${name}`, ...matchers);
+  const container = labelList(labelNames(scope.labels.ksm, ofContainer));
+  const restarted = `${of('status_restarts_total')} > 0 and on (${container}) ${of('info', 'restart_policy="Always"')}`;
+  return `count(${restarted}) unless count(${of('status_last_terminated_reason')})`;
 }
 
 /**

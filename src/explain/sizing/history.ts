@@ -25,6 +25,8 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   /** Containers that were killed at a limit come first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
   readonly rolloutKills?: RolloutKills | undefined;
+  /** Runs that failed for a reason that isn't exported. Undefined if there were none. */
+  readonly failedRuns?: number | undefined;
   /** The changes of the workload's request in the window, if any. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Whether a HorizontalPodAutoscaler scales the workload by memory. */

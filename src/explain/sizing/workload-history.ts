@@ -5,11 +5,13 @@
  * lowered. A workload without pods is judged by its last template.
  */
 
+import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
-import { lastingKinds } from '../../rank/cluster/names/role.ts';
-import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { lastingKinds, ownerNameOf } from '../../rank/cluster/names/role.ts';
+import type { OwnedPod, Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { ExistenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscalers.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { changedRequests } from '../../rank/ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
@@ -60,6 +62,7 @@ interface IndexedLedger extends Circumstances {
   readonly wasMeasured: MeasuredHours;
   readonly ledger: Ledger;
   readonly index: WorkloadIndex;
+  failedRunsOf(workload: WorkloadKey): number | undefined;
   readonly kills: ReadonlyMap<Template | undefined, readonly KillStep[]>;
 }
 
@@ -72,6 +75,7 @@ export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<H
     ledger,
     index,
     kills: withSharedKills(kills, index),
+    failedRunsOf: failureCounter(ledger.failures?.runs ?? [], index),
     wasMeasured: measuredHours(ledger),
     unattributed: unattributedPeaks(ledger, kills, window),
   };
@@ -84,6 +88,19 @@ export function readLedger(ledger: Ledger, circumstances: Circumstances): Omit<H
     families: () => index.families.map(({ key }) => key).filter(({ kind }) => !lastingKinds.has(kind)),
     familyOf: (workload) => (lastingKinds.has(workload.kind) ? undefined : index.familyOf(workload)?.key),
   };
+}
+
+/** Failures count for a whole family, and for all roles of an owner, because a past pod doesn't always show its role. */
+function failureCounter(
+  runs: readonly OwnedPod[],
+  { familyOf }: WorkloadIndex,
+): IndexedLedger['failedRunsOf'] {
+  const keyOf = (workload: WorkloadKey): string =>
+    workloadKeyText(familyOf(workload)?.key ?? { ...workload, name: ownerNameOf(workload.name) });
+  const byOwner = groupBy(runs, ({ cluster, namespace, workload }) =>
+    keyOf({ cluster, namespace, ...workload }),
+  );
+  return (workload) => (byOwner.size === 0 ? undefined : byOwner.get(keyOf(workload))?.length);
 }
 
 /** Moves the kills of runs with generated names to their family, so that all runs share them, and each kill counts once. */
@@ -111,6 +128,7 @@ function versionOf(
     lives.map((life) => life && firstHourOf(life)).sort(),
     running.reduce((sum, { requestBytes = 0 }) => sum + requestBytes, 0),
     reading.areKillsKnown,
+    reading.failedRunsOf(workload),
     reading.isLate(workload.cluster),
     reading.unattributed(workload),
     reading.hasMemoryAutoscaler(workload),
@@ -174,6 +192,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   );
   const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
   const oomKills = all.flatMap(killsOf).reduce((sum, { count }) => sum + count, 0);
+  const failedRuns = reading.failedRunsOf(workload);
   const fixedAtMs = (window.first + fix.at - 1) * hourMs;
   const killed =
     oomKills === 0
@@ -190,7 +209,8 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     );
   return {
     facts: {
-      oomKills: oomKills > 0 || reading.areKillsKnown ? oomKills : undefined,
+      oomKills: oomKills > 0 || (reading.areKillsKnown && !failedRuns) ? oomKills : undefined,
+      ...(failedRuns && { failedRuns }),
       ...(killed && judge(killed, [])),
       rolloutKills:
         killed && reading.areKillsKnown ? findRolloutKills(templates, killsOf, window) : undefined,
@@ -277,6 +297,7 @@ function doubtAbout(
   reading: IndexedLedger,
 ): MissingEvidence | undefined {
   if (reading.isLate(workload.cluster)) return 'history_late';
+  if (reading.failedRunsOf(workload)) return 'history_late';
   const bytes = reading.unattributed(workload);
   return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
 }

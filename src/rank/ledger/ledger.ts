@@ -8,7 +8,7 @@
 import { valueAt } from '../../base/foundation/maps.ts';
 import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
-import type { WorkloadRef } from '../cluster/pods/pod.ts';
+import type { OwnedPod, WorkloadRef } from '../cluster/pods/pod.ts';
 import type { TotalName } from '../inputs/incidents/hour-totals.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { createRowPool, type HourRow, type RowPool } from './hour-rows.ts';
@@ -131,6 +131,11 @@ interface UnlistedPod {
   readonly peakBytes: number;
 }
 
+/** A pod that failed for a reason that isn't exported, and so may have been OOM-killed. */
+export interface FailedRun extends OwnedPod {
+  readonly hour: number;
+}
+
 export interface Ledger {
   readonly rows: RowPool;
   readonly nodeWeek: NodeWeek;
@@ -155,6 +160,8 @@ export interface Ledger {
   readonly summaryHours: Set<number>;
   /** Hours of `usage` that lack the peaks of containers or a column, because that query failed. They are stored as unread. */
   readonly partialHours: Set<number>;
+  /** The window's failed runs, and the last complete hour that was searched in each namespace. Never stored. */
+  failures?: { readonly runs: readonly FailedRun[]; readonly searchedHours: ReadonlyMap<string, number> };
 }
 
 export function createLedger(windowMs: number): Ledger {
@@ -199,7 +206,7 @@ export function lastCompleteHour(sampledUntilMs: number): number {
 /** How many hours before the window are searched for the revision that a release was rolled back to. */
 export const earlierHours = 72;
 
-const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
+export const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
 
 /** Whether its pods are meant to keep running. Others may do all their work in a short run. */
 export function isService({ spec }: Template): boolean {

@@ -53,6 +53,8 @@ interface WeekDetails {
   readonly killedContainers?: readonly KilledContainer[] | undefined;
   /** Set if its OOM kills began after its last rollout. */
   readonly rolloutKills?: RolloutKills | undefined;
+  /** Runs that failed for a reason that isn't exported. Undefined if there were none. */
+  readonly failedRuns?: number | undefined;
   /** Set if the workload's request changed in the window. */
   readonly changedRequests?: readonly ChangedRequest[] | undefined;
   /** Only if it has a request, and peaked over it. */

@@ -1,10 +1,20 @@
 /** Finds OOM kills in Prometheus and in the status of pods, as far as the source has each. */
 
-import { sentences } from '../../base/foundation/words.ts';
+import { describeError } from '../../base/foundation/errors.ts';
+import { hourAt } from '../../base/foundation/time.ts';
+import { enumerate, sentences } from '../../base/foundation/words.ts';
+import { PrometheusError } from '../../base/prometheus/failures.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { labelMatcher } from '../../base/prometheus/promql.ts';
+import { failedRunsText } from '../../explain/advice/words/kill-wording.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
+import { askLacksEndReasons, endReasonMetric } from '../../rank/inputs/incidents/failed-runs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { narrow } from '../../rank/inputs/queries/scope.ts';
+import type { FailedRun } from '../../rank/ledger/ledger.ts';
 import { withPrometheus } from '../backend.ts';
+import { findFailedRuns } from '../ledger/failed-runs.ts';
 import { createShortageReader } from '../outlook/shortages.ts';
 import type { PrometheusSource, SourceWithoutHistory } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';
@@ -35,7 +45,7 @@ export async function listKills(
       const reported = await readObjectsBehind(prometheus, search, context);
       const found = await findKills(backend, search, { reported: reported.kills });
       if (found.kills.length === 0) await requireStoredPods(backend, search);
-      return found;
+      return withFailedRuns(found, backend, search);
     });
   if (source.kind === 'prometheus') return fromBoth(source);
   const both = await ifPrometheusIsFound(source, context, fromBoth);
@@ -86,6 +96,50 @@ export async function findKills(
     ),
     isComplete: true,
   };
+}
+
+/**
+ * Adds a caveat about the runs that failed for an unknown reason, because the list may lack their kills.
+ * @param known if the ledger has the failed runs, only those of its window count.
+ */
+export async function withFailedRuns(
+  found: FoundKills,
+  backend: Backend,
+  search: EndSearch & { readonly cluster?: string | undefined },
+  known?: KnownKills,
+): Promise<FoundKills> {
+  const { namespace, name, cluster, sinceMs } = search;
+  const withCaveat = (caveat: string): FoundKills => ({ ...found, caveats: [...found.caveats, caveat] });
+  const pathOf = (pod: Pick<Kill, 'namespace' | 'name'>): string => `${pod.namespace}/${pod.name}`;
+  const killed = new Set(found.kills.map(pathOf));
+  try {
+    const paths = (known?.failedRuns ?? (await searchFailedRuns(backend, search)))
+      .filter(
+        (run) => run.cluster === (cluster ?? run.cluster) && run.namespace === (namespace ?? run.namespace),
+      )
+      .filter((run) => run.hour >= hourAt(sinceMs) && (name === undefined || podOrWorkloadMatcher(name)(run)))
+      .map(pathOf)
+      .filter((path) => !killed.has(path));
+    if (paths.length === 0) return found;
+    return withCaveat(
+      `${failedRunsText(paths.length)}: ${enumerate(paths, 3)}. To see OOM kills among such runs, collect ${endReasonMetric}.`,
+    );
+  } catch (error) {
+    if (!(error instanceof PrometheusError)) throw error;
+    return withCaveat(
+      `The search for runs that failed for an unknown reason did not finish: ${describeError(error)}`,
+    );
+  }
+}
+
+async function searchFailedRuns(
+  { client, scope }: Backend,
+  { namespace, sinceMs, nowMs }: EndSearch,
+): Promise<readonly FailedRun[]> {
+  const hours = { first: hourAt(sinceMs), last: hourAt(nowMs) };
+  const question = { client: forHistory(client), scope, timeMs: nowMs, hours };
+  const ofPods = narrow(scope, namespace ? [labelMatcher(scope.labels.ksm.namespace, '=', namespace)] : []);
+  return (await askLacksEndReasons(question)) ? findFailedRuns(question, ofPods) : [];
 }
 
 async function scrapedKills(backend: Backend, search: EndSearch, known?: KnownKills): Promise<ScrapedKill[]> {

@@ -3,6 +3,7 @@
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { ScrapedKill } from '../../explain/incidents/kills.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
+import type { FailedRun } from '../../rank/ledger/ledger.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 
 export interface KnownKills {
@@ -10,6 +11,8 @@ export interface KnownKills {
   readonly afterMs: number;
   /** Newest first. */
   readonly kills: readonly ScrapedKill[];
+  /** Undefined until they have been read. */
+  readonly failedRuns?: readonly FailedRun[] | undefined;
 }
 
 /** A ledger that is further behind would hide new kills. */
@@ -17,12 +20,12 @@ const maxLagMs = 3 * 60_000;
 
 /** Returns undefined unless the ledger is current, and has read the part of the range that is in its window. */
 export function knownKillsOf(
-  ledger: Pick<LedgerReader, 'killsSince' | 'killsKnownUntilMs'>,
+  ledger: Pick<LedgerReader, 'killsSince' | 'killsKnownUntilMs' | 'failedRuns'>,
   windowMs: number,
   { sinceMs, nowMs }: SearchRange,
 ): KnownKills | undefined {
   if ((ledger.killsKnownUntilMs() ?? 0) < nowMs - maxLagMs) return undefined;
   const afterMs = Math.max(sinceMs, hourAt(nowMs - windowMs) * hourMs);
   const kills = ledger.killsSince(afterMs);
-  return kills && { afterMs, kills };
+  return kills && { afterMs, kills, failedRuns: ledger.failedRuns() };
 }

@@ -29,6 +29,7 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { ExtraState } from '../../rank/inputs/refresh/extras.ts';
 import { schedule } from '../../rank/inputs/refresh/schedule.ts';
 import { discardAfter } from '../../rank/ledger/forget.ts';
+import type { FailedRun } from '../../rank/ledger/ledger.ts';
 import { createLedger, lastCompleteHour, windowAt } from '../../rank/ledger/ledger.ts';
 import type { NodeWeek } from '../../rank/ledger/node-week.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
@@ -92,6 +93,8 @@ export interface LedgerReader {
   killsSince(afterMs: number): readonly ScrapedKill[] | undefined;
   /** The time of the store's newest samples at the last search for kills; undefined before the first. */
   killsKnownUntilMs(): number | undefined;
+  /** The window's runs that failed for an unknown reason. Undefined until they have been read. */
+  failedRuns(): readonly FailedRun[] | undefined;
   /** Returns the history of nodes once the window file is loaded. The extras for pools fill it. */
   nodeWeek(): Promise<NodeWeek>;
   /** Writes the window file. A failure is logged, not thrown. */
@@ -282,6 +285,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
       return describeKills(ledger, afterMs);
     },
     killsKnownUntilMs: () => reading.backlog.sampledUntilMs.kills,
+    failedRuns: () => reading.ledger.failures?.runs,
     podHours(pod) {
       const window = windowAt(reading.ledger, readAtMs);
       return hoursOfPod(reading.ledger, pod, window)?.map((bytes, i) => ({

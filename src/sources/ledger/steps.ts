@@ -8,6 +8,7 @@ import { readPastNodes } from '../nodes/lives.ts';
 import { checkTasks } from './check-steps.ts';
 import type { LedgerTask, Step } from './lane.ts';
 import { readChangedPods, readKilledPods } from './read-changed-pods.ts';
+import { readFailedRuns } from './read-failed-runs.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
@@ -125,6 +126,12 @@ export const ledgerTasks = {
     what: 'autoscalers on memory and termination reasons',
     steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
       timer.isDue(timeMs) ? [() => readSettings(reading, timeMs)] : [],
+  },
+  failedRuns: {
+    what: 'failed runs',
+    followsHours: true,
+    steps: (reading, target, timer) =>
+      timer.isDue(target.evaluatedAtMs) ? [() => readFailedRuns(reading, target)] : [],
   },
   nodeLives: {
     what: 'earlier nodes',

@@ -33,7 +33,10 @@ import type { AlertFacts } from './recent-ends.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
 export interface Refresher extends Pick<Pipeline, 'pastParts'> {
-  readonly ledger: Pick<LedgerReader, 'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'save'>;
+  readonly ledger: Pick<
+    LedgerReader,
+    'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'failedRuns' | 'save'
+  >;
   readonly runner: ExtraRunner;
   /** Resolves as soon as one of the first results that the last refresh lacked is available. Undefined if it lacked none. */
   firstReading(): Promise<void> | undefined;

@@ -59,6 +59,7 @@ export const extraQueries: readonly string[] = [
   'earlier_instances',
   'evicted_pods',
   'evictions',
+  'failed_runs',
   'history_check',
   'limit_maxima',
   'memory_autoscalers',

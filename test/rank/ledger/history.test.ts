@@ -53,7 +53,7 @@ describe('the history', () => {
       .filter(({ rangeMs }) => rangeMs === hourMs)
       .map(({ timesMs }) => timesMs.at(-1));
     expect(ends).toEqual([1, 24, 48].map((hours) => noonMs - hours * hourMs));
-    expect(progress).toEqual(Array.from({ length: 11 }, (_, done) => [done, 10]));
+    expect(progress).toEqual(Array.from({ length: 12 }, (_, done) => [done, 11]));
   });
 
   it('is read in smaller parts if the backend reports too many samples', async () => {

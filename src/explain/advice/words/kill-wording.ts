@@ -1,7 +1,7 @@
 /** What every output says about the cause of an OOM kill. */
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { hourMs } from '../../../base/foundation/time.ts';
-import { periodText } from '../../../base/foundation/words.ts';
+import { count, periodText } from '../../../base/foundation/words.ts';
 import { type KillCause, type KillEvidence, killProof } from '../../../base/kubelet/kill-cause.ts';
 import type { RolloutKills, WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 
@@ -82,4 +82,9 @@ function causeSentence(evidence: KillEvidence): string {
         ? 'It has no memory limit of its own. It reached a pod-level limit, or the node ran out of memory.'
         : `It reached ${limit}, or the node ran out of memory.${used && ` Its highest sample just before was ${used}.`}`;
   }
+}
+
+/** Stands in for a number of OOM kills if the reasons of terminated containers aren't exported. */
+export function failedRunsText(runs: number): string {
+  return `${count(runs, 'run')} failed, reason unknown`;
 }

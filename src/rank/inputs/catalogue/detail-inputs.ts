@@ -138,6 +138,10 @@ export const stagedInputs = {
       'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, container_oom_events_total',
     cost: 'OOM kills are unknown: they raise no request, and no limit is lowered.',
   },
+  failed_runs: {
+    metric: 'kube_pod_status_phase',
+    cost: 'If the reasons of terminated containers are missing too, a job that was OOM-killed can get a lower request.',
+  },
   kill_causes: {
     metric:
       'container_memory_max_usage_bytes, container_memory_failcnt, container_memory_events_max_total, container_spec_memory_limit_bytes',

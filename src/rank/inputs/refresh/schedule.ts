@@ -117,6 +117,11 @@ export const schedule = {
     intervalMs: 15 * minuteMs,
     retry: 'back_off',
   },
+  failedRuns: {
+    reads: 'Runs that failed, if their reasons may not be exported',
+    intervalMs: 15 * minuteMs,
+    retry: 'back_off',
+  },
   lastingOwners: {
     reads: 'Which workloads exist without pods',
     intervalMs: 15 * minuteMs,

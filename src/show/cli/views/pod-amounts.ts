@@ -6,6 +6,7 @@ import { count, sentences } from '../../../base/foundation/words.ts';
 import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { kubectl } from '../../../explain/advice/remedies/commands.ts';
 import { highestUsage } from '../../../explain/advice/remedies/covering-request.ts';
+import { failedRunsText } from '../../../explain/advice/words/kill-wording.ts';
 import { hoursText, requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
@@ -94,13 +95,14 @@ export function weekLines(
   if (summary?.hourly === undefined) return [];
   const { peakBytes } = summary.hourly;
   const over = timeOverText(summary.hourly);
-  const { leak, oomKills } = summary;
+  const { leak, oomKills, failedRuns } = summary;
   const ofWeek = sentences(
     `peak ${readableBytes(peakBytes)}`,
     leak === undefined && !!over && `over its request ${over}`,
     oomKills !== undefined &&
       verdict.state !== 'oom_killed' &&
       count(oomKills, 'OOM kill').replace(/^0/, 'no'),
+    failedRuns !== undefined && failedRunsText(failedRuns),
   ).join(', ');
   const week = spanText(1000 * snapshot.windowSeconds);
   // Scaled to a high limit, a daily swing would be a flat line.

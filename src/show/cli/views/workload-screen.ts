@@ -5,7 +5,7 @@ import { hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { killsStep, reviewStep } from '../../../explain/advice/remedies/review-step.ts';
-import { killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
+import { failedRunsText, killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
 import { uncertainRankText } from '../../../explain/advice/words/uncertain-rank.ts';
 import type { PodVerdict } from '../../../explain/dangers/pod-verdict.ts';
 import { runawayOf } from '../../../explain/dangers/steps.ts';
@@ -146,11 +146,12 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
 }
 
 function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
-  const { requestBytes, limitBytes, oomKills } = summary;
+  const { requestBytes, limitBytes, oomKills, failedRuns } = summary;
   const amounts = sentences(
     requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request'),
     limitBytes !== undefined && `limit ${formatAmount(limitBytes)}`,
     oomKills !== undefined && (oomKills > 0 ? count(oomKills, 'OOM kill') : 'no OOM kills'),
+    failedRuns !== undefined && failedRunsText(failedRuns),
   ).join(', ');
   const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
   return field(spanText(1000 * snapshot.windowSeconds), text, layout);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { sizingOfKill } from '../../../explain/incidents/kill-sizing.ts';
 import type { Kill } from '../../../explain/incidents/kills.ts';
-import { findKills } from '../../../sources/incidents/kill-list.ts';
+import { findKills, withFailedRuns } from '../../../sources/incidents/kill-list.ts';
 import { killLeadOf } from '../../answers/incidents/kill-lead.ts';
 import { killList, killListOf } from '../../answers/incidents/kills.ts';
 import { sinceOf } from '../../answers/incidents/past.ts';
@@ -28,9 +28,11 @@ export const listKills = operation({
     const isWanted = (kill: Kill): boolean =>
       (cluster ?? kill.cluster) === kill.cluster && (node ?? kill.node) === kill.node;
     const question = JSON.stringify([since, cluster, namespace, node, name, Math.floor(nowMs / 60_000)]);
-    const found = await past.ask(`kills ${question}`, (backend) =>
-      findKills(backend, search, { isWanted, known: knownKills?.(search) }),
-    );
+    const found = await past.ask(`kills ${question}`, async (backend) => {
+      const known = knownKills?.(search);
+      const kills = await findKills(backend, search, { isWanted, known });
+      return withFailedRuns(kills, backend, { ...search, cluster }, known);
+    });
     const list = killListOf(found.kills, found.caveats);
     const [last] = found.kills;
     if (name === undefined || last === undefined) return list;

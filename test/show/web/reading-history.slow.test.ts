@@ -43,7 +43,7 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   onTestFinished(() => browser.close());
   const { page } = await openPage(browser, `${service.url}/#/workloads`);
   const tooMuch = page.locator('.figure', { hasText: /requested too much|freed by the patches/ });
-  const notice = page.getByText(/^Reading history/);
+  const notice = page.locator('.notice').getByText(/^Reading history/);
   expect(await notice.textContent()).toMatch(/^Reading history, \d+%$/);
   expect(await tooMuch.textContent()).toContain('unknown');
   proxy.release();

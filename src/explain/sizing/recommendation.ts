@@ -36,6 +36,7 @@ export const abstentions = {
   container_unseen: 'one of its containers was never seen running, so nothing is lowered',
   unattributed_peak:
     'a pod of unknown owner that may be its own used more or was killed, so nothing is lowered',
+  failed_runs: 'a run failed for an unknown reason, which may be an OOM kill, so nothing is lowered',
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
   memory_autoscaler:

@@ -297,7 +297,7 @@ function doubtAbout(
   reading: IndexedLedger,
 ): MissingEvidence | undefined {
   if (reading.isLate(workload.cluster)) return 'history_late';
-  if (reading.failedRunsOf(workload)) return 'history_late';
+  if (reading.failedRunsOf(workload)) return 'failed_runs';
   const bytes = reading.unattributed(workload);
   return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
 }

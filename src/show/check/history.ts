@@ -1,6 +1,7 @@
 import { usualClusterLabels } from '../../base/config/cluster-selector.ts';
 import { gapTexts } from '../../explain/incidents/history-wording.ts';
 import { counterMetric, findHistoryGaps, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
+import { endReasonMetric } from '../../rank/inputs/incidents/failed-runs.ts';
 import { oomEventsMetric } from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { cgroupLimitMetric, mappedMetric, workingSetMetric } from '../../rank/inputs/queries/memory-kinds.ts';
@@ -9,8 +10,17 @@ import type { Collector } from './collectors.ts';
 import type { Finding, Probing } from './findings.ts';
 import { notChecked } from './not-checked.ts';
 
+interface ExpectedMetric {
+  readonly subject: string;
+  readonly metric: string;
+  readonly expectedWith: string;
+  /** Narrows `expectedWith`. */
+  readonly matcher?: string;
+  readonly cost: string;
+}
+
 /** Each `metric` counts as missing if it has no series although its `expectedWith` metric has a value above 0. */
-const reviewMetrics = [
+const reviewMetrics: readonly ExpectedMetric[] = [
   {
     subject: 'oom_events',
     metric: oomEventsMetric,
@@ -28,6 +38,13 @@ const reviewMetrics = [
     metric: 'kube_pod_init_container_status_last_terminated_reason',
     expectedWith: 'kube_pod_init_container_status_restarts_total',
     cost: 'Sidecars that restarted after an OOM kill are not found.',
+  },
+  {
+    subject: 'oom_kills',
+    metric: endReasonMetric,
+    expectedWith: 'kube_pod_status_phase',
+    matcher: 'phase="Succeeded"',
+    cost: 'OOM kills that end a pod, as in a Job, are not found. A job with a failed run gets no lower request.',
   },
   ...['info', 'spec_target_metric'].map((name) => ({
     subject: 'autoscalers',
@@ -91,8 +108,8 @@ async function reviewGaps(
 ): Promise<Finding[]> {
   const dropped = droppedMetrics.filter(({ metric }) => collector?.leavesOut.test(metric));
   const found = [...reviewMetrics, ...dropped].map(
-    async ({ subject, metric, expectedWith, cost }): Promise<Finding[]> => {
-      const query = `max(${series(scope, expectedWith)}) > 0 unless group(${series(scope, metric)})`;
+    async ({ subject, metric, expectedWith, matcher, cost }: ExpectedMetric): Promise<Finding[]> => {
+      const query = `max(${series(scope, expectedWith, ...(matcher ? [matcher] : []))}) > 0 unless group(${series(scope, metric)})`;
       if ((await askSamples('check', query, { client, scope, timeMs })).length === 0) return [];
       return [
         {

@@ -27,7 +27,13 @@ type Doubt =
   | 'clusters_mixed'
   | 'backend_warning';
 type MissingEvidence =
-  'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';
+  | 'history_late'
+  | 'crashing'
+  | 'few_samples'
+  | 'short_lives'
+  | 'container_unseen'
+  | 'unattributed_peak'
+  | 'failed_runs';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'

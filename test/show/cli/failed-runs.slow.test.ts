@@ -114,3 +114,7 @@ test('the service keeps earlier failures, and finds new ones', async () => {
   expect(failures(await until(ago(0.9)))).toEqual(['twice 2']);
   expect(failures(await until(nowMs))).toEqual(['once 1', 'twice 2']);
 });
+
+test('check names the missing metric', async () => {
+  expect((await run('check')).stdout).toContain(`no series of ${reasonMetric}`);
+});

@@ -111,7 +111,13 @@ export interface FewPods {
 
 /** Why samples may understate what a workload needs. Each value is also an `Abstention`, a reason to recommend nothing. */
 export type MissingEvidence =
-  'history_late' | 'crashing' | 'few_samples' | 'short_lives' | 'container_unseen' | 'unattributed_peak';
+  | 'history_late'
+  | 'crashing'
+  | 'few_samples'
+  | 'short_lives'
+  | 'container_unseen'
+  | 'unattributed_peak'
+  | 'failed_runs';
 
 /**
  * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.

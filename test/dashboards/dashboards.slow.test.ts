@@ -425,7 +425,9 @@ describe('on a real Prometheus with the demo cluster', () => {
         const row = rows.find(
           (one) => one.Namespace === workload.namespace && one.Workload === workload.name,
         );
-        const ranks = pods.flatMap(({ now }) => now.rank ?? []);
+        // Next to a pod of unknown priority, only rank 1 is known to be the earliest.
+        const isOpen = pods.some(({ pod, now }) => pod.priority === undefined && now.rank === undefined);
+        const ranks = pods.flatMap(({ now }) => (isOpen && now.rank !== 1 ? [] : (now.rank ?? [])));
         const ratio = requestBytes
           ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%`
           : 'No request';

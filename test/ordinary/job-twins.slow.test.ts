@@ -91,9 +91,7 @@ test('an oversized job with too few runs is named with that reason', async () =>
         `young-${twin} peaked at 750Mi of its 6Gi, but it ran on only 3 days, and a lower request needs 5`,
       ),
     );
-  expect(unwrapped(await views.screen('jobs/young-resting'))).toContain(
-    'because a lower one needs runs on 5 days',
-  );
+  expect(await views.screen('jobs/young-resting')).toMatch(/because a lower one needs runs\s+on 5 days/);
 });
 
 function cronJob(name: string, request: string) {

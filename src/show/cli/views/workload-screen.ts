@@ -54,7 +54,8 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
   const advice = adviceOf(facts);
   const [podVerdict = [], podAmounts = []] = podBlocks(facts, layout);
   const isUrgent = isBeingEnded(verdict);
-  const endsKills = snapshot.plan?.get(workloadKeyText(summary.workload))?.killFix !== undefined;
+  const { killFix, limitsByHand } = snapshot.plan?.get(workloadKeyText(summary.workload)) ?? {};
+  const endsKills = (killFix ?? limitsByHand) !== undefined;
   const needsPodStep =
     summary.leak !== undefined ||
     (isUrgent &&
@@ -66,13 +67,17 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
     leadLines(facts, advice, layout),
     [
       ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
-      ...reasonLines(facts, endsKills && advice ? { ...advice, note: undefined } : advice, layout),
+      ...reasonLines(facts, killFix && advice ? { ...advice, note: undefined } : advice, layout),
       ...field('pods', podsText(workload.replicas, facts), layout),
       ...field('danger', !isUrgent && dangerText(facts), layout),
       ...(isUrgent ? [] : otherDangerLines(facts, layout)),
       ...field(
         'node',
-        isUrgent && !needsPodStep && !questionOf(facts) && facts.explained.explanation.whyNoRequest,
+        isUrgent &&
+          !needsPodStep &&
+          !limitsByHand &&
+          !questionOf(facts) &&
+          facts.explained.explanation.whyNoRequest,
         layout,
       ),
       ...evictionLines(facts, layout),

@@ -286,7 +286,7 @@ describe('the plan for the demo cluster', () => {
     expect(words).toBe('-n media transcoder');
     const patch = await output(...words.split(' '), flag, '--patch');
     expect(patch).toContain(`request 384Mi → ${amount}, limit 512Mi → ${amount}`);
-    await pageWith('#/workloads?search=transcoder', `→ ${amount}`);
+    await pageWith('#/workloads?search=transcoder', `it needs ${amount} per pod`);
   });
 
   test('has the same table of namespaces in Markdown and on the Capacity tab', async () => {

@@ -15,12 +15,14 @@ export function containerChangesText(containers: readonly ContainerRequest[]): s
   );
 }
 
-/** Returns the note for a row of a table that shows the pod's new request. */
-export function containerShareNote(containers: readonly ContainerRequest[]): string {
+/** Returns the note for a row of a table that shows the pod's new request, or false if the pod has only one container. */
+export function containerShareNote(parts: readonly ContainerRequest[]): string | false {
+  const containers = parts.filter(({ isOverhead }) => !isOverhead);
+  if (containers.length < 2) return false;
   const [only, ...others] = containers.filter(isChanged);
   return only && others.length === 0
     ? `${only.name} gets ${formatMebibytes(only.toBytes)} of the pod's total`
-    : `the amount is the total of ${containers.filter(({ isOverhead }) => !isOverhead).length} containers`;
+    : `the amount is the total of ${containers.length} containers`;
 }
 
 /** Returns a sentence on the pod's total request, without its period. */

@@ -40,6 +40,18 @@ test.each([
   expect(JSON.stringify(await json('lose-node', 'web-0'))).toContain('the pods that Prometheus lacks');
 });
 
+test('memory outside the measured cgroup of all pods is not taken for unknown pods', async () => {
+  const ofSystem = onEach('db-a1', [200], 12).map((pod) => ({ ...pod, namespace: 'bank' }));
+  const api = onEach('api-a1', [200], 0.5);
+  const isOfNode = ({ labels }: WrittenSeries) => labels.id === '/';
+  const { json } = await store([
+    ...weekOf(nodes, api, 26).filter((one) => !isOfNode(one)),
+    ...weekOf(nodes, [...api, ...ofSystem], 26).filter(isOfNode),
+  ]);
+  const [{ summary }] = (await json('review', window)).capacity;
+  expect(summary[0]).toContain('Enough memory');
+});
+
 test.each([
   ['a raise', 6, 0, undefined],
   ['no change', 1, 2, 2],

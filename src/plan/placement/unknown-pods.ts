@@ -20,10 +20,9 @@ export function hasUnknownPods(ranked: RankedNode): boolean {
  * A team's Prometheus may have no series at all of other pods, nor the cgroup of all pods. Only the node's own working set shows
  * them then. If that cgroup is measured, the rest belongs to system services.
  */
-function isMostlyUnexplained({ node, pods }: RankedNode): boolean {
+function isMostlyUnexplained({ node }: RankedNode): boolean {
   const { workingSetBytes = 0, capacityBytes = Infinity, withheldBytes = 0, activeCacheBytes = 0 } = node;
-  const { podsWorkingSetBytes = Infinity, platform } = node;
-  const restBytes = workingSetBytes - podsWorkingSetBytes - withheldBytes - activeCacheBytes;
-  if (platform || restBytes <= Math.max(minSystemBytes, maxSystemRatio * capacityBytes)) return false;
-  return podsWorkingSetBytes === pods.reduce((sum, { pod }) => sum + (pod.usageBytes ?? 0), 0);
+  if (node.platform || !node.lacksPodsCgroup || node.podsWorkingSetBytes === undefined) return false;
+  const restBytes = workingSetBytes - node.podsWorkingSetBytes - withheldBytes - activeCacheBytes;
+  return restBytes > Math.max(minSystemBytes, maxSystemRatio * capacityBytes);
 }

@@ -47,6 +47,7 @@ export const sameFields = {
     'availableBytes',
     'podsWorkingSetBytes',
     'podsLimitBytes',
+    'lacksPodsCgroup',
     'activeCacheBytes',
     'memoryWaitRatio',
     'platform',

@@ -182,6 +182,7 @@ export interface StoredNode {
   readonly availableBytes: Amount;
   readonly podsWorkingSetBytes: Amount;
   readonly podsLimitBytes: Amount;
+  readonly lacksPodsCgroup?: true | undefined;
   readonly activeCacheBytes?: number | undefined;
   readonly memoryWaitRatio?: number | undefined;
   readonly platform?: 'windows' | 'virtual' | undefined;

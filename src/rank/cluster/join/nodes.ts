@@ -90,6 +90,7 @@ export function* buildNodes(
         (isOfLargerNode ? undefined : podsWorkingSets.get(key)) ??
         (hasUsageData ? pods.reduce((sum, { usageBytes = 0 }) => sum + usageBytes, 0) : undefined),
       podsLimitBytes: undefined,
+      lacksPodsCgroup: !podsWorkingSets.has(key) || undefined,
       activeCacheBytes: activeCaches.get(key),
       memoryWaitRatio: memoryWaits.get(key),
       kubeletVersion,

@@ -57,6 +57,8 @@ export interface Node extends NodeMemory {
   readonly activeCacheBytes?: number | undefined;
   /** Share of the last five minutes in which a process waited for memory. */
   readonly memoryWaitRatio?: number | undefined;
+  /** Prometheus lacks the cgroup of all pods, so `podsWorkingSetBytes` is the sum of the known pods. */
+  readonly lacksPodsCgroup?: true | undefined;
   /** Undefined for a Linux kubelet. */
   readonly platform?: Platform | undefined;
   /** Decides which disk thresholds are assumed; undefined = the kubelet's defaults. */

@@ -9,7 +9,7 @@ import {
   readWorkloadName,
   workloadMatcher,
 } from '../../../rank/cluster/names/workload-name.ts';
-import type { Pod, WorkloadRef } from '../../../rank/cluster/pods/pod.ts';
+import { type Pod, type PodChoice, podFilter, type WorkloadRef } from '../../../rank/cluster/pods/pod.ts';
 import { possibleFamilyOf } from '../../../rank/cluster/workloads/run-family.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -43,6 +43,15 @@ export function requireWorkload(
         ? 'there are no pods'
         : `did you mean ${paths.get(closest(readWorkloadName(wanted).name, [...paths.keys()]))}?`,
   });
+}
+
+/** Like `podFilter`, but a workload's name means runs only if no workload has that name. It chooses the pods to change. */
+export function chosenPods({ nodes }: Snapshot, { workload, ...choice }: PodChoice): (pod: Pod) => boolean {
+  const isChosen = podFilter(choice);
+  if (workload === undefined) return isChosen;
+  const pods = nodes.flatMap((node) => node.pods.map(({ pod }) => pod)).filter(isChosen);
+  const named = new Set(ofNamedWorkload(pods, workload));
+  return (pod) => named.has(pod);
 }
 
 /** Whether `jobs/report` means a Job, and not a pod in a namespace called jobs. */

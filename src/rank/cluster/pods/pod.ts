@@ -71,7 +71,7 @@ export function comparePods(a: Pod, b: Pod): number {
   return compareText(a.namespace, b.namespace) || compareText(a.name, b.name);
 }
 
-interface PodChoice {
+export interface PodChoice {
   readonly namespace?: string | undefined;
   /** A workload name in any form that workload-name.ts accepts. */
   readonly workload?: string | undefined;

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { readSize } from '../../../base/foundation/amount.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { readSelector } from '../../../base/kubernetes/label-selector.ts';
-import { requireWorkload } from '../../../explain/advice/names/named-workload.ts';
+import { chosenPods, requireWorkload } from '../../../explain/advice/names/named-workload.ts';
 import { planProtection } from '../../../explain/advice/planner/protection.ts';
 import { asUsage } from '../../../explain/advice/simulation/scenario.ts';
 import {
@@ -11,7 +11,6 @@ import {
   protectionPatches,
 } from '../../../plan/review/protection-rollout.ts';
 import { type BoundsLookup, noBounds } from '../../../rank/cluster/pods/namespace-bounds.ts';
-import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import { readObjectBounds } from '../../../sources/namespaces/namespace-bounds.ts';
 import { objectLabels } from '../../../sources/pods/object-labels.ts';
@@ -78,7 +77,7 @@ free by moving to other nodes. The simulator checks the result. Nothing protects
     await requireNamespace(given.namespace, workloadsIn(snapshot), source, context);
     if (workload !== undefined) requireWorkload(snapshot, workload, namespace);
     const hasLabels = await labelFilter(labels, { source, context, labelsOf });
-    const isNamed = podFilter({ namespace, workload, minPriority });
+    const isNamed = chosenPods(snapshot, { namespace, workload, minPriority });
     const planned = planProtection(snapshot, (pod) => isNamed(pod) && hasLabels(pod), lossBytes);
     const raisedIn = planned.changes.flatMap((one) =>
       one.newRequestBytes === undefined ? [] : one.namespace,

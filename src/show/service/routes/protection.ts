@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
+import { chosenPods } from '../../../explain/advice/names/named-workload.ts';
 import { planInSteps } from '../../../explain/advice/planner/protection.ts';
-import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { protection } from '../../answers/protection.ts';
 import { bytesInput, name } from '../../answers/schema.ts';
 import { operation, snapshotOf } from './operation.ts';
@@ -38,7 +38,7 @@ export const getProtection = operation({
     };
     if (cluster !== undefined && snapshot.nodes.length === 0)
       throw new NotFoundError(`cluster ${cluster} not found`);
-    const isChosen = podFilter({ namespace, workload, minPriority });
+    const isChosen = chosenPods(snapshot, { namespace, workload, minPriority });
     const concerned = snapshot.nodes.filter(({ pods }) => pods.some(({ pod }) => isChosen(pod)));
     if (concerned.reduce((sum, { pods }) => sum + pods.length, 0) > maxPods) {
       const remedy = 'choose fewer pods, or run evictrank protect';

@@ -5,7 +5,6 @@ import { requestText } from '../../../src/base/foundation/words.ts';
 import { findCounterfactuals } from '../../../src/explain/advice/remedies/counterfactuals.ts';
 import { buildSnapshot } from '../../../src/plan/review/sized-snapshot.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
-import { problem } from '../../../src/rank/cluster/problems/problem.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import { nodeOf, podOf, settings, snapshotOf, windowOf } from '../../rank/ranking/sample-snapshot.ts';
@@ -153,14 +152,20 @@ describe('the counterfactuals of one pod', () => {
 
 describe('a class with an unknown value', () => {
   test('is not suggested, because its effect is unknown', () => {
-    const pods = [podOf({ name: 'it', priority: 5 }), podOf({ name: 'odd', priorityClass: 'odd' })];
-    const snapshot = snapshotOf([nodeOf({ pods })]);
-    const problems = [problem('priority_class_unmapped', { subject: 'odd', message: 'm', remedy: 'r' })];
-    const [node] = snapshot.nodes;
-    const ranked = node?.pods.find(({ pod }) => pod.name === 'it');
-    if (node === undefined || ranked === undefined) throw new Error('no pod');
-    expect(findCounterfactuals(ranked, node, snapshot)).toMatchObject([{ priorityClass: 'odd' }]);
-    expect(findCounterfactuals(ranked, node, { ...snapshot, problems })).toEqual([]);
+    const suggestedWith = (priority: number | undefined) => {
+      const odd = { ...podOf({ name: 'odd', priorityClass: 'odd' }), priority };
+      const nodes = [
+        nodeOf({ pods: [podOf({ name: 'it', priority: 5 })] }),
+        nodeOf({ name: 'n2', pods: [odd] }),
+      ];
+      const snapshot = snapshotOf(nodes);
+      const [node] = snapshot.nodes;
+      const [ranked] = node?.pods ?? [];
+      if (node === undefined || ranked === undefined) throw new Error('no pod');
+      return findCounterfactuals(ranked, node, snapshot);
+    };
+    expect(suggestedWith(0)).toMatchObject([{ priorityClass: 'odd' }]);
+    expect(suggestedWith(undefined)).toEqual([]);
   });
 });
 

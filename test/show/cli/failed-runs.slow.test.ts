@@ -98,6 +98,12 @@ test('the review lowers no job that may have been killed in the window', async (
   });
 });
 
+test('the review does not call a namespace empty while its jobs rest', async () => {
+  const { stdout, stderr } = await run('review -n billing');
+  expect(stdout).toContain('billing/healthy');
+  expect(stderr).not.toContain('no pods found');
+});
+
 test('the list of kills names the runs that it may lack', async () => {
   const { stderr } = await run('evictions --kills billing/once');
   expect(stderr).toContain(`1 run failed, reason unknown: billing/${podName('once', 2)}.`);

@@ -178,7 +178,9 @@ More options:
       );
     if (given.output === 'csv')
       for (const name of review.unusedExceptions) context.note(unusedExceptionText(name));
-    for (const namespace of choice.namespaces) noteNamespace(snapshot, { namespace }, context);
+    for (const namespace of choice.namespaces)
+      if (!scaledToZero.some((one) => one.namespace === namespace))
+        noteNamespace(snapshot, { namespace }, context);
     const nodes = nodesOfNamespaces(snapshot, choice.namespaces);
     noteProblems({ snapshot, source, nodes, isOfWorkloads: true }, context);
   });

@@ -265,7 +265,7 @@ export const podInputs = inputTable(aboutPods, {
   job_owner: {
     reread: 'pod',
     identity: ['namespace'],
-    cost: 'Workloads are shown as Jobs instead of CronJobs.',
+    cost: 'CronJobs are shown as Jobs, and get no patch.',
     sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],
   },
 });

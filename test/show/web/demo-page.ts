@@ -14,21 +14,24 @@ import { openPage, startBrowser } from './browser.ts';
  * The built service on a small demo cluster in a real Prometheus: all case nodes, few ordinary pods, the last hours.
  * It refreshes once, so that the data stays the same during the tests.
  */
-async function startDemoService(cluster: DemoCluster): Promise<{
+async function startDemoService(
+  cluster: DemoCluster,
+  droppedMetrics: readonly string[],
+): Promise<{
   readonly service: TestService;
   readonly sourceFlags: readonly string[];
   stop(): Promise<void>;
 }> {
   const classes = Object.entries(cluster.priorityClasses).map(([name, value]) => `${name}=${value}`);
   const { nowMs } = cluster;
-  const prometheus = await startPrometheusWith(
-    // Includes samples of the next minutes, because containers are queried when a pod is opened.
-    seriesOf(cluster, {
-      startMs: nowMs - 3 * hourMs,
-      endMs: nowMs + 20 * minuteMs,
-      usageStepMs: 2 * minuteMs,
-    }),
-  ).then(remembering);
+  // Includes samples of the next minutes, because containers are queried when a pod is opened.
+  const series = seriesOf(cluster, {
+    startMs: nowMs - 3 * hourMs,
+    endMs: nowMs + 20 * minuteMs,
+    usageStepMs: 2 * minuteMs,
+  });
+  const kept = [...series].filter(({ labels }) => !droppedMetrics.includes(labels.__name__ ?? ''));
+  const prometheus = await startPrometheusWith(kept).then(remembering);
   try {
     const settings = [`--priority-classes=${classes.join(',')}`, '--window.duration=2h'];
     const service = await startServiceAt(nowMs, prometheus.url, [...settings, '--refresh.interval=30m']);
@@ -49,10 +52,11 @@ async function startDemoService(cluster: DemoCluster): Promise<{
 /** The page of that service, in a browser. */
 export async function startDemoPage(
   cluster = buildDemoCluster({ nowMs: fixedMoment(), nodes: 16, pods: 1 }),
+  droppedMetrics: readonly string[] = [],
 ) {
   const [browser, { service, sourceFlags, stop }] = await Promise.all([
     startBrowser(),
-    startDemoService(cluster),
+    startDemoService(cluster, droppedMetrics),
   ]);
   return {
     service,

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { count, sentences } from '../../../base/foundation/words.ts';
-import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import { hasRole, ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import type { KillLead } from '../../answers/incidents/kill-lead.ts';
 import type { KillList } from '../../answers/incidents/kills.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
@@ -56,11 +56,13 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
         }}
       </Answer>
       {killed === undefined && <Absent error={error} what="OOM kills" />}
-      {killed?.lead && (
+      {killed?.lead ? (
         <Card title="Kills of the last 7 days">
           <KillTable kills={killed.kills} />
           <Sentences sentences={killed.caveats} />
         </Card>
+      ) : (
+        <Sentences title="OOM kills may be missing" sentences={killed?.caveats ?? []} />
       )}
     </>
   );
@@ -82,6 +84,8 @@ function Workload({
   const { data: list, error } = useResource<PodList>(
     apiPath(['pods'], { ...podFilter, sort: 'danger', limit: String(maxPods) }),
   );
+  // The pods of a family belong to its runs, so its own row counts none. The filter of pods can't tell its sizes apart.
+  const podCount = row.replicas || (hasRole(row.workload) ? 0 : (list?.total ?? 0));
   const first = list?.pods[0]?.pod;
   const explained = useResource<PodExplanation>(
     killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
@@ -136,8 +140,8 @@ function Workload({
           )}
         </Answer>
       </Card>
-      {row.replicas > 0 && (
-        <Card title={`${count(row.replicas, 'pod')}${row.team === null ? '' : ` of team ${row.team}`}`}>
+      {podCount > 0 && (
+        <Card title={`${count(podCount, 'pod')}${row.team === null ? '' : ` of team ${row.team}`}`}>
           {list ? (
             <Table label="Pods" columns={replicaColumns} rows={list.pods} />
           ) : (

@@ -61,7 +61,7 @@ const startOf = (templates: readonly Template[]): number =>
   Math.min(...templates.map(({ firstHour }) => firstHour));
 
 /** A finished pod can stay listed for days, so a run ends with its usage. */
-const endOf = (templates: readonly Template[]): number =>
+export const endOf = (templates: readonly Template[]): number =>
   Math.max(...templates.map(({ podPeaks, firstHour }) => podPeaks?.lastHour ?? firstHour));
 
 interface Run extends SizedRun, OwnerTemplates {

@@ -5,7 +5,7 @@ import type { HourRange } from '../../base/foundation/time.ts';
 import { lastingKinds, rolesOfSiblings } from '../cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
 import { workloadKeyText } from '../cluster/workloads/workload.ts';
-import { type Families, findFamilies } from './families.ts';
+import { endOf, type Families, findFamilies } from './families.ts';
 import { listHours } from './hour-rows.ts';
 import { findLife, type Ledger, type Life, type Template } from './ledger.ts';
 import { keyOfPod } from './pod-peaks.ts';
@@ -68,7 +68,7 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
 
 function lastOf(templates: readonly Template[]): Template[] {
   const read = templates.filter(({ spec }) => spec.isSummary === undefined);
-  return read.sort((a, b) => a.lastHour - b.lastHour || a.firstHour - b.firstHour).slice(-1);
+  return read.sort((a, b) => endOf([a]) - endOf([b]) || a.firstHour - b.firstHour).slice(-1);
 }
 
 /** A rollout may touch two hours. */

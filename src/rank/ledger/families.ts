@@ -6,8 +6,9 @@
  * generated name and be short-lived, and one must have ended before another began. Sizes that alternate are separate families.
  * The larger ones have their request as a role, such as `task:8gi`.
  *
- * An owner of Jobs, such as KEDA's ScaledJob, is the family of the Jobs that have its name but no known owner. If its Jobs recur,
- * it is a family even without those, and so it stays between its runs. Only a CronJob has a series that shows whether it exists.
+ * An owner of Jobs, such as KEDA's ScaledJob, is the family of the Jobs that have its name and containers but no known owner. If
+ * its Jobs recur, it is a family even without those, and so it stays between its runs. Only a CronJob has a series that shows
+ * whether it exists.
  *
  * A family takes its team from its last runs. The review lists its current runs, or the family while it has none.
  */
@@ -122,11 +123,14 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
     return [...groupBy(templates, amountsText).values()].map((parts) => merge(parts, rows));
   };
   const jobOwners = [...owners.values()].filter(ownsJobs);
-  for (const { owner } of jobOwners) {
+  for (const { owner, templates } of jobOwners) {
     const text = workloadKeyText({ ...owner, kind: 'Job' });
-    const runs = candidates.get(text)?.members;
-    if (runs === undefined) continue;
-    candidates.delete(text);
+    const named = candidates.get(text);
+    const own = new Set(templates.map(containersText));
+    const isRun = (job: OwnerTemplates): boolean => job.templates.some((one) => own.has(containersText(one)));
+    const runs = named?.members.filter(isRun) ?? [];
+    if (named === undefined || runs.length === 0) continue;
+    named.members = named.members.filter((job) => !isRun(job));
     const family = { key: owner, templates: mergeRuns(runs) };
     for (const one of [owner, ...runs.map((run) => run.owner)]) byMember.set(workloadKeyText(one), family);
     withOneSize.set(text, family);
@@ -161,6 +165,10 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
       return withOneSize.get(workloadKeyText(possibleFamilyOf(workload) ?? workload));
     },
   };
+}
+
+function containersText({ spec }: Template): string {
+  return spec.containers.flatMap(({ name, kind }) => (kind === 'container' ? name : [])).join();
 }
 
 function amountsText({ spec }: Template): string {

@@ -37,3 +37,15 @@ test('the last template of a job is that of its last run, although an older pod 
   const { current } = indexWorkloads(ledger, window).templatesOf({ ...place, ...cronJob }, []);
   expect(current.map(({ spec }) => spec)).toEqual([last.spec]);
 });
+
+test('a Job without a known owner joins the owner of its name only if it has the same containers', () => {
+  const ledger = createLedger(86_400_000);
+  const job = (name: string): typeof cronJob => ({ kind: 'Job', name });
+  addRun(ledger, { hour: 1002, creator: job('report-x7k2p') });
+  addRun(ledger, { hour: 1008, creator: job('report-b7n4d'), container: 'backfill', requestBytes: gi(8) });
+  addRun(ledger, { hour: 1014 });
+  const index = indexWorkloads(ledger, window);
+  const { all } = index.templatesOf({ ...place, ...cronJob }, []);
+  expect(all.map(({ spec }) => spec.creator.name)).toEqual(['report', 'report-x7k2p']);
+  expect(index.owners().map(({ name }) => name)).toEqual(['report-b7n4d', 'report']);
+});

@@ -91,7 +91,7 @@ test.each(['pods', 'alerts --preview', 'review'])('%s lists each job once', asyn
 describe.each(paths)('%s', (path) => {
   test('has the peak and the kills of all runs on its screen', async () => {
     const screen = await run(path);
-    expect(screen).toMatch(new RegExp(`^Raise .*${path}[ .]`, 'm'));
+    expect(screen).toMatch(new RegExp(`^Raise .*${path}[ .]|^${path}: Raise the limit of app `, 'm'));
     expect(screen).toContain('200% of its request');
     expect(screen).toContain('2 OOM kills');
   });

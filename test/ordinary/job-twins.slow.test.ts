@@ -131,8 +131,11 @@ describe('the advice for a resting job is followed', () => {
   });
 });
 
-test.each(['small-busy', 'small-resting'])('%s gets no patch if its template has changed', async (name) => {
-  async function run(request: string, ...args: readonly string[]): Promise<SessionResult> {
+/** Runs commands through kubectl, with this request in the job's template. */
+function withTemplateOf(
+  name: string,
+): (request: string, ...args: readonly string[]) => Promise<SessionResult> {
+  return async (request, ...args) => {
     const files = startSession();
     onTestFinished(files.end);
     const cluster = { ...store.cluster, cronJobs: [cronJob(name, request)] };
@@ -140,7 +143,24 @@ test.each(['small-busy', 'small-resting'])('%s gets no patch if its template has
     const session = startSession({ nowMs, environment, columns: 240 });
     onTestFinished(session.end);
     return session.run(...args);
-  }
+  };
+}
+
+test.each(['small-busy', 'small-resting'])(
+  'a changed template of %s keeps the nodes of its pool',
+  async (name) => {
+    const poolWith = async (request: string): Promise<unknown> =>
+      JSON.parse((await withTemplateOf(name)(request, 'review', '-o', 'json')).stdout).capacity[0].pools[0];
+    expect(await poolWith('800Mi')).toMatchObject({ removableNodes: [expect.anything()] });
+    expect(await poolWith('4Gi')).toMatchObject({
+      removableNodes: null,
+      removalLimit: { kind: 'changed_template' },
+    });
+  },
+);
+
+test.each(['small-busy', 'small-resting'])('%s gets no patch if its template has changed', async (name) => {
+  const run = withTemplateOf(name);
   expect((await run('800Mi', 'review', name, '--patch')).stdout).toContain('memory: 2432Mi');
   const { stdout: patch } = await run('4Gi', 'review', name, '--patch');
   expect(patch).toContain('already has other amounts');

@@ -1,12 +1,14 @@
 /** Decides whether a pool's data shows its busiest time well enough to remove nodes. */
 
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
 import { hasInputDoubt } from '../../rank/cluster/problems/order-doubts.ts';
 import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { enoughRatio } from '../../rank/ranking/window-coverage.ts';
+import type { ScaledToZeroWorkload, WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import type { Pool } from './cluster-pools.ts';
 import type { PoolSnapshot } from './pool-model.ts';
 import { isUnbroken, type Moment, requestedOf, toleratedRatio } from './pool-moments.ts';
@@ -59,6 +61,22 @@ function hasGrown(past: readonly Moment[], now: Moment): boolean {
     return ageMs >= dayMs && ageMs % dayMs <= 2 * hourMs;
   });
   return requestedOf(now) > Math.max(...sameTime.map(requestedOf)) + toleratedRatio * now.allocatableBytes;
+}
+
+/** The next run of such a workload may need more room than any run in the pool's history. */
+export function changedTemplate(
+  { name, nodes }: Pool,
+  { workloads = [], scaledToZero = [], poolWeek: week }: PoolSnapshot,
+): RemovalLimit | undefined {
+  const isChanged = ({ abstention }: WorkloadSummary): boolean => abstention === 'template_changed';
+  const keyOf = ownerTextLookup();
+  const runsHere = ({ workload }: WorkloadSummary): boolean =>
+    nodes.some(({ pods }) => pods.some(({ pod }) => keyOf(pod) === workloadKeyText(workload)));
+  const ranHere = ({ workload, lastNode }: ScaledToZeroWorkload): boolean =>
+    week?.poolOfNode.get(joinKey(workload.cluster, lastNode)) === name;
+  const { workload } =
+    workloads.filter(isChanged).find(runsHere) ?? scaledToZero.filter(isChanged).find(ranHere) ?? {};
+  return workload && { kind: 'changed_template', holder: `${workload.namespace}/${workload.name}` };
 }
 
 /** While samples are late, the plan lowers no request, so it is unknown what lower requests would free. */

@@ -2,9 +2,10 @@ import { EvictrankError } from '../../base/foundation/errors.ts';
 import { listTemplates, templatePaths } from '../../base/kubernetes/workload-templates.ts';
 import { hasOtherAmounts, startsPodsLater } from '../../explain/sizing/changed-template.ts';
 import type { TemplateLookup } from '../../plan/review/patch-reach.ts';
+import type { Review } from '../../plan/review/review.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
-import { mapWorkloads } from '../../rank/ranking/snapshot.ts';
+import { mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { withLiveApi } from '../kubernetes.ts';
 import type { Loaded, Source, SourceContext } from '../source.ts';
@@ -38,6 +39,20 @@ export async function readTemplates(
   return ({ namespace, kind, name }) => byName.get(joinKey(namespace, kind, name));
 }
 
+const withdrawn = { recommendedRequestBytes: undefined, abstention: 'template_changed' } as const;
+
+/** Marks the workloads whose template the review found changed, so that their pools give up no node. */
+export function withChangedTemplates(snapshot: Snapshot, { all, workloads }: Review): Snapshot {
+  const changed = new Set(
+    (all ?? workloads)
+      .filter(({ recommendation }) => recommendation.abstention === 'template_changed')
+      .map(({ workload }) => workloadKeyText(workload)),
+  );
+  return mapWorkloads(snapshot, (one) =>
+    changed.has(workloadKeyText(one.workload)) ? { ...one, ...withdrawn } : one,
+  );
+}
+
 /** Withdraws the advice for one workload if its template was changed after its last run, as the review does. */
 export async function withoutOutdatedAdvice(
   summary: WorkloadSummary | undefined,
@@ -53,7 +68,6 @@ export async function withoutOutdatedAdvice(
   if (snapshot.plan && (entry === undefined || entry.status === 'set_elsewhere')) return loaded;
   const templateOf = await readTemplates(source, context, workload.kind);
   if (!hasOtherAmounts(templateOf?.(workload), history?.ofWorkload(workload, []).lastSpec)) return loaded;
-  const withdrawn = { recommendedRequestBytes: undefined, abstention: 'template_changed' } as const;
   const revised = mapWorkloads(snapshot, (one) => (one === summary ? { ...one, ...withdrawn } : one));
   const plan = snapshot.plan && new Map([...snapshot.plan].filter(([other]) => other !== key));
   return { ...loaded, snapshot: { ...revised, plan } };

@@ -136,6 +136,7 @@ export const removalLimitKinds = [
   'unknown_zones',
   'unknown_volume_node',
   'unknown_driver',
+  'changed_template',
   'late_samples',
   'missing_data',
 ] as const;

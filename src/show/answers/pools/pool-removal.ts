@@ -161,6 +161,7 @@ export function keepReason({
     unknown_zones: `the volume of ${holder} is in an unknown zone`,
     unknown_volume_node: `the volume ${holder} may have data on any node`,
     unknown_driver: `the storage ${drivers.length > 1 ? 'drivers' : 'driver'} ${enumerate(drivers)} may keep data on any node`,
+    changed_template: `the template of ${holder} has amounts that no pod has run with yet`,
     late_samples: 'the newest samples are late, and no request is lowered until they arrive',
     missing_data: 'data about its nodes or pods is missing',
   };

@@ -13,6 +13,7 @@ import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import type { ReportWeek } from '../../../sources/review/report-week.ts';
+import { withChangedTemplates } from '../../../sources/review/workload-templates.ts';
 import type { Source, SourceWithoutHistory } from '../../../sources/source.ts';
 import { readTeams } from '../../../sources/workloads/owner-labels.ts';
 import { type Price, parsePrice } from '../../report/price.ts';
@@ -99,7 +100,11 @@ export async function loadReport(
     source.kind === 'snapshot'
       ? undefined
       : await withBackend(source, context, (backend) =>
-          readReportFacts({ ...snapshot, plan: planEntries(planOf(review)) }, backend, week),
+          readReportFacts(
+            { ...withChangedTemplates(snapshot, review), plan: planEntries(planOf(review)) },
+            backend,
+            week,
+          ),
         );
   return {
     ...review,

@@ -70,6 +70,13 @@ test('a job that may be Guaranteed is not made Burstable', async () => {
   expect(await views.screen('review --patch --keep-limits')).not.toContain('name: guaranteed');
 });
 
+test('a limit is lowered only during a run, which can show its high-water mark', async () => {
+  const patches = await views.screen('review --patch --limits');
+  expect(patches).toContain('name: guaranteed-busy');
+  expect(patches).not.toContain('name: guaranteed-resting');
+  expect(patches).toContain('guaranteed-resting stays: no running pod started in the window');
+});
+
 test('totals count every patch, and the memory of jobs has no price', async () => {
   const { plan, workloads } = views.review;
   const changes = workloads.map(({ plannedChangeBytes }) => Number(plannedChangeBytes));

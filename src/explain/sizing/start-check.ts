@@ -65,7 +65,9 @@ function doubtAbout(
   if (isFlat && heaps.length === 0) return 'its steady usage suggests a heap that is sized by the limit';
   const mark = markOf(name);
   if (mark === undefined)
-    return isStartSeen ? undefined : 'it did not start in the window, and its high-water mark is unknown';
+    return isStartSeen
+      ? undefined
+      : 'no running pod started in the window, and its high-water mark is unknown';
   if ((isStartSeen ? mark.withoutCacheBytes : mark.bytes) <= newLimitBytes) return undefined;
   const when = isStartSeen ? 'between two scrapes' : 'perhaps at its start before the window';
   return `it once held ${readableBytes(mark.bytes)}, ${when}`;

@@ -261,8 +261,9 @@ function podTemplates(
 }
 
 /**
- * Whether a pod of today's template started in an hour with data. A pod in the first such hour may have started long before, unless
- * the store has data on other pods of the cluster for the hour before.
+ * Whether a running pod started in an hour with data. A pod in the first such hour may have started long before, unless the store
+ * has data on other pods of the cluster for the hour before. Pods that have ended don't count, because their high-water marks
+ * are not read.
  */
 function isStartSeen(
   { lives, current }: WorkloadTemplates,
@@ -270,21 +271,13 @@ function isStartSeen(
   { window, wasMeasured }: IndexedLedger,
 ): boolean {
   const firstHour = window.first + hours.findIndex((bytes) => !Number.isNaN(bytes));
-  const starts =
-    lives.length > 0
-      ? lives.flatMap((life) => (life?.specs.length ? firstHourOf(life) : []))
-      : current.flatMap((template) => startHoursOf(template, window));
+  const starts = lives.flatMap((life) => (life?.specs.length ? firstHourOf(life) : []));
   if (starts.some((hour) => hour > firstHour)) return true;
   return (
     firstHour > window.first &&
     starts.includes(firstHour) &&
     wasMeasured(current[0]?.spec.cluster, firstHour - 1)
   );
-}
-
-/** Returns the hours in which all of a template's pods were new. */
-function startHoursOf({ columns }: Template, window: HourRange): number[] {
-  return listHours(columns.get('age'), window).flatMap((age, i) => (age === 0 ? window.first + i : []));
 }
 
 /** A peak of unknown owner is ignored up to this factor above the workload's own, because any margin covers it. */

@@ -227,7 +227,7 @@ describe('the review of the demo cluster', () => {
     expect(careful).toMatch(/transcoder.*\n#.*limit 512Mi → /);
     expect(careful).toContain('# Not lowered, because the scheduler would add pods');
     expect(all).toContain('name: coredns');
-    expect(all).toContain('payments/Deployment/authorizer stays: it did not start in the window');
+    expect(all).toContain('payments/Deployment/authorizer stays: no running pod started in the window');
   });
 
   test('has no patches that lower a request after little history', async () => {

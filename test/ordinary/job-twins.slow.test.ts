@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { stringify } from 'yaml';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { dayMs, mi } from '../../demo/cluster/units.ts';
+import { sendJson, startWireServer } from '../base/prometheus/wire-server.ts';
 import { type SessionResult, startSession } from '../show/cli/session.ts';
 import { fixedMoment } from '../support/moment.ts';
 import type { ReviewJson } from '../support/review.ts';
@@ -99,6 +100,23 @@ test('an oversized job with too few runs is named with that reason', async () =>
       ),
     );
   expect(await views.screen('jobs/young-resting')).toMatch(/because a lower one needs runs\s+on 5 days/);
+});
+
+test('neither twin gets advice if the backend warns about its answers', async () => {
+  const proxy = await startWireServer((response, { path = '', form }) => {
+    const warnings = form.get('query')?.includes('kube_pod_info') ? ['zone b is left out'] : [];
+    fetch(store.url + path, { method: 'POST', body: form })
+      .then(async (answer) => sendJson(response, { ...((await answer.json()) as object), warnings }))
+      .catch(() => response.destroy());
+  });
+  const session = startSession({ nowMs, columns: 240 });
+  onTestFinished(session.end);
+  const run = async (...args: readonly string[]): Promise<string> =>
+    (await session.run(...args, `--prometheus.url=${proxy.url}`)).stdout;
+  const review: ReviewJson = JSON.parse(await run('review', '-o', 'json'));
+  for (const name of ['oversized-busy', 'oversized-resting'])
+    expect(rowOf(name, review)).toMatchObject({ recommendedRequestBytes: null, plannedRequestBytes: null });
+  expect(unwrapped(await run('jobs/oversized-resting'))).toContain('its series are incomplete');
 });
 
 function cronJob(name: string, request: string) {

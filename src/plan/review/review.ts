@@ -12,6 +12,7 @@ import { fullName } from '../../rank/cluster/names/names.ts';
 import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { largestLike } from '../../rank/cluster/pools/node-supply.ts';
+import { areAllSeriesDoubted } from '../../rank/cluster/problems/order-doubts.ts';
 import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
@@ -130,9 +131,9 @@ export function* reviewInSteps(
   const outliversOf = outlivers(nodes);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
-  const isMixed = problems.some(({ kind }) => kind === 'clusters_mixed');
+  const isDoubted = areAllSeriesDoubted(nodes);
   const scaledToZero = summarizeScaledToZero(snapshot, facts).map((one) =>
-    isMixed ? { ...one, isDoubted: true } : one,
+    isDoubted ? { ...one, isDoubted } : one,
   );
   const exceptionOf = exceptionLookup(exceptions);
   const reviewed = yield* mapInSteps([...workloads, ...scaledToZero], reviewedAtOnce, (known) => {

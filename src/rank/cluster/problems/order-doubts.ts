@@ -37,6 +37,15 @@ export function hasInputDoubt({
   return doubts?.some((doubt) => doubt in inputDoubts) ?? false;
 }
 
+/** Whether a doubt concerns all series, and so also the workloads that have no pod now. */
+export function areAllSeriesDoubted(
+  nodes: readonly { readonly node: { readonly orderDoubts?: readonly OrderDoubt[] | undefined } }[],
+): boolean {
+  return nodes.some(({ node }) =>
+    node.orderDoubts?.some((doubt) => doubt === 'clusters_mixed' || doubt === 'backend_warning'),
+  );
+}
+
 export type OrderDoubt = keyof typeof orderDoubts;
 
 export const orderDoubtKinds = Object.keys(orderDoubts) as readonly OrderDoubt[];

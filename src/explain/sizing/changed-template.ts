@@ -6,7 +6,7 @@
 import type { WorkloadTemplate } from '../../base/kubernetes/workload-templates.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
-import { memoryOf } from './memory-amount.ts';
+import { isSameAmount, memoryOf } from './memory-amount.ts';
 
 /** Whether a change of the workload's template can be missing from its pods for long. */
 export function startsPodsLater({
@@ -16,14 +16,24 @@ export function startsPodsLater({
   return workload.kind === 'CronJob' || replicas === 0;
 }
 
-/** An amount that the template lacks is no difference, because a LimitRange may have added it to the pod. */
+/**
+ * An amount that the template lacks is no difference, because a LimitRange may have added it to the pod.
+ * @param areLimitsKnown false if a container without a known limit may have had one.
+ */
 export function hasOtherAmounts(
   template: WorkloadTemplate | undefined,
   last: TemplateSpec | undefined,
+  areLimitsKnown: boolean,
 ): boolean {
-  return (last?.containers ?? []).some(({ name, requestBytes = 0, limitBytes = 0 }) => {
-    const { requests, limits } = template?.resources?.get(name) ?? {};
-    const [request, limit] = [memoryOf(requests) ?? memoryOf(limits), memoryOf(limits)];
-    return (request ?? requestBytes) !== requestBytes || (limit ?? limitBytes) !== limitBytes;
-  });
+  return (last?.containers ?? []).some(
+    ({ name, requestBytes = 0, limitBytes = areLimitsKnown ? 0 : undefined }) => {
+      const { requests, limits } = template?.resources?.get(name) ?? {};
+      const [request, limit] = [memoryOf(requests) ?? memoryOf(limits), memoryOf(limits)];
+      return differ(request, requestBytes) || differ(limit, limitBytes);
+    },
+  );
+}
+
+function differ(bytes: number | undefined, lastBytes: number | undefined): boolean {
+  return bytes !== undefined && lastBytes !== undefined && !isSameAmount(bytes, lastBytes);
 }

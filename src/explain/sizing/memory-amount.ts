@@ -6,6 +6,11 @@ export function memoryOf(list: ContainerSpec['requests']): number | undefined {
   return list?.memory === undefined ? undefined : quantityToNumber(list.memory);
 }
 
+/** A quantity such as 1.1Gi is no whole number of bytes, and some versions of kube-state-metrics round it up. */
+export function isSameAmount(bytes: number, otherBytes: number): boolean {
+  return Math.abs(bytes - otherBytes) < 1024;
+}
+
 export function roundUp(bytes: number): number {
   return Math.ceil(bytes / mebibyte) * mebibyte;
 }

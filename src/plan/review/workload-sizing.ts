@@ -116,8 +116,9 @@ export function sizeWorkload(
   // A vertical autoscaler gives each pod other amounts than the template has.
   const isChanged =
     startsPodsLater(summary) &&
+    facts.templateOf !== undefined &&
     facts.setterOf?.(workload)?.kind !== 'autoscaler' &&
-    hasOtherAmounts(facts.templateOf?.(workload), history.lastSpec);
+    hasOtherAmounts(facts.templateOf(workload), history.lastSpec, facts.lastSpecOf(workload) !== undefined);
   const recommendation = isChanged
     ? withheld('template_changed')
     : recommendForWorkload({ ...summary, hasMemoryAutoscaler }, settings, isHistoryRead);

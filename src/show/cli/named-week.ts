@@ -10,6 +10,7 @@ import { recentKillsOf } from '../../explain/dangers/end-dangers.ts';
 import { findDangers } from '../../explain/dangers/list.ts';
 import { mergeKills } from '../../explain/incidents/kills.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
+import { isSameAmount } from '../../explain/sizing/memory-amount.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -123,7 +124,8 @@ function changedLimits(
   const bytes = Math.min(
     ...replicas.map((containers) => containers.reduce((sum, one) => sum + limitOf(one), 0)),
   );
-  if (scrapedBytes === undefined || replicas.length === 0 || bytes === scrapedBytes) return undefined;
+  if (scrapedBytes === undefined || replicas.length === 0 || isSameAmount(bytes, scrapedBytes))
+    return undefined;
   const killed = killedContainers?.map((one) => {
     const own = replicas.flat().filter(({ name }) => name === one.name);
     return {

@@ -67,7 +67,10 @@ export async function withoutOutdatedAdvice(
   // Amounts that are set elsewhere, as by a vertical autoscaler, never match the template.
   if (snapshot.plan && (entry === undefined || entry.status === 'set_elsewhere')) return loaded;
   const templateOf = await readTemplates(source, context, workload.kind);
-  if (!hasOtherAmounts(templateOf?.(workload), history?.ofWorkload(workload, []).lastSpec)) return loaded;
+  // The plan names containers only if it knows their limits.
+  const areLimitsKnown = entry?.containers !== undefined;
+  if (!hasOtherAmounts(templateOf?.(workload), history?.ofWorkload(workload, []).lastSpec, areLimitsKnown))
+    return loaded;
   const revised = mapWorkloads(snapshot, (one) => (one === summary ? { ...one, ...withdrawn } : one));
   const plan = snapshot.plan && new Map([...snapshot.plan].filter(([other]) => other !== key));
   return { ...loaded, snapshot: { ...revised, plan } };

@@ -50,3 +50,9 @@ it('shows the new limit just after a raise, and advises no other amount', async 
   expect(stdout).toContain('No recommendation: its latest kills and peaks are not known yet');
   expect(stdout).not.toMatch(/512Mi|--raise-limits/);
 });
+
+it('takes a limit that differs from the scraped one by a fraction of a byte for the same', async () => {
+  const { stdout } = await (await withPod('mail', { limitMi: 512 - 2 ** -21 }))('shop/mail');
+  expect(stdout).toContain('limit 512Mi');
+  expect(stdout).not.toContain('its latest kills and peaks are not known yet');
+});

@@ -40,10 +40,11 @@ describe('both twins get the same answer', () => {
     killsInApi: killsIn.api,
   };
 
-  test.each(Object.entries(readers))('in %s', async (_view, read) => {
+  test.each(Object.entries(readers))('in %s', async (view, read) => {
     const answers = await read(views);
-    const of = (twin: string): unknown[] =>
-      Object.keys(twinJobs).map((job) => answers[`jobs/${job}-${twin}`]);
+    // This table shows what `--limits` would do, and that flag lowers a limit only during a run.
+    const jobs = Object.keys(twinJobs).filter((job) => view !== 'reviewTable' || job !== 'guaranteed');
+    const of = (twin: string): unknown[] => jobs.map((job) => answers[`jobs/${job}-${twin}`]);
     expect(of('resting')).toEqual(of('busy'));
     expect(of('resting').filter((answer) => answer !== undefined)).not.toEqual([]);
   });
@@ -104,7 +105,8 @@ test('an oversized job with too few runs is named with that reason', async () =>
 
 test('neither twin gets advice if the backend warns about its answers', async () => {
   const proxy = await startWireServer((response, { path = '', form }) => {
-    const warnings = form.get('query')?.includes('kube_pod_info') ? ['zone b is left out'] : [];
+    const isOfPresentPods = /^(?!.*_over_time).*kube_pod_info/s.test(form.get('query') ?? '');
+    const warnings = isOfPresentPods ? ['zone b is left out'] : [];
     fetch(store.url + path, { method: 'POST', body: form })
       .then(async (answer) => sendJson(response, { ...((await answer.json()) as object), warnings }))
       .catch(() => response.destroy());
@@ -178,7 +180,7 @@ test.each(['small-busy', 'small-resting'])(
       JSON.parse((await withTemplateOf(name)(request, 'review', '-o', 'json')).stdout).capacity[0].pools[0];
     expect(await poolWith('800Mi')).toMatchObject({ removableNodes: [expect.anything()] });
     expect(await poolWith('4Gi')).toMatchObject({
-      removableNodes: null,
+      removableNodes: [],
       removalLimit: { kind: 'changed_template' },
     });
   },

@@ -193,9 +193,6 @@ const unnoticed: Readonly<Record<string, readonly string[]>> = {
   kube_deployment_owner: ['lowers operated'],
   kube_limitrange: ['lowers bounded'],
   kube_node_labels: moreNodes,
-  kube_pod_container_status_last_terminated_reason: ['lowers killed'],
-  kube_pod_container_status_restarts_total: ['lowers killed'],
-  kube_pod_init_container_status_last_terminated_reason: ['lowers sidecar'],
   kube_pod_init_container_resource_requests: ['lowers migrating'],
   kube_pod_init_container_status_restarts_total: ['lowers sidecar', 'no kills of sidecar'],
   kube_poddisruptionbudget_status_pod_disruptions_allowed: moreNodes,
@@ -205,3 +202,11 @@ test.each(metrics)('without %s, the review has no better news', async (metric) =
   const review = await reviewAt(await storeWithout(metric));
   expect(review ? betterNews(review) : []).toEqual(unnoticed[metric] ?? []);
 });
+
+test.each(['last_terminated_reason', 'restarts_total'])(
+  'without %s, a workload that never restarted keeps its cut',
+  async (name) => {
+    const review = await reviewAt(await storeWithout(`kube_pod_container_status_${name}`));
+    expect(review?.workloads.filter(isCut).map(stemOf)).toEqual(['large']);
+  },
+);

@@ -52,6 +52,8 @@ interface Circumstances {
   readonly hasUsageOfNow: boolean;
   /** The leak of each pod, by the pod's key. */
   readonly leaks: ReadonlyMap<string, LeakTrend>;
+  /** The keys of the pods with a restart that may have been an OOM kill. */
+  readonly unexplainedRestarts?: ReadonlySet<string> | undefined;
   /** Returns whether a workload still exists. It is undefined if that was not read. */
   readonly stillExists?: ExistenceLookup | undefined;
   hasMemoryAutoscaler(workload: WorkloadKey): MemoryScaling | undefined;
@@ -129,6 +131,7 @@ function versionOf(
     running.reduce((sum, { requestBytes = 0 }) => sum + requestBytes, 0),
     reading.areKillsKnown,
     reading.failedRunsOf(workload),
+    hasUnexplainedRestart(running, reading),
     reading.isLate(workload.cluster),
     reading.unattributed(workload),
     reading.hasMemoryAutoscaler(workload),
@@ -217,7 +220,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
       missingEvidence:
-        doubtAbout(workload, hours, reading) ??
+        doubtAbout(workload, running, hours, reading) ??
         missingEvidence(counted, current, { neededHours: hours, window }),
       changedRequests: changedRequests(templates, running, window),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
@@ -286,13 +289,19 @@ const unattributedRatio = 1.05;
 /** Why the ledger may lack a peak or a kill of this workload. */
 function doubtAbout(
   workload: WorkloadKey,
+  running: readonly Pod[],
   hours: readonly number[],
   reading: IndexedLedger,
 ): MissingEvidence | undefined {
   if (reading.isLate(workload.cluster)) return 'history_late';
   if (reading.failedRunsOf(workload)) return 'failed_runs';
+  if (hasUnexplainedRestart(running, reading)) return 'unexplained_restart';
   const bytes = reading.unattributed(workload);
   return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
+}
+
+function hasUnexplainedRestart(running: readonly Pod[], { unexplainedRestarts }: IndexedLedger): boolean {
+  return !!unexplainedRestarts?.size && running.some((pod) => unexplainedRestarts.has(keyOfPod(pod)));
 }
 
 /** Current usage above the peak counts for the running hour, before the ledger has read it. */

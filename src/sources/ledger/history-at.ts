@@ -104,6 +104,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
       isLate: (cluster) =>
         isLate || backlog.returned.has(cluster ?? '') || (lag !== undefined && isLagging(lag, cluster)),
       hasUsageOfNow: usage.untilMs === timeMs,
+      unexplainedRestarts: facts.unexplainedRestarts,
       stillExists: facts.stillExists,
       leaks: facts.leaks ?? new Map(),
       hasMemoryAutoscaler: (workload) => facts.scalingOf?.(workload),

@@ -1,9 +1,13 @@
 /** Reads what sizing needs in addition to the hours of the window. */
 
-import { clusterOf } from '../../rank/cluster/names/keys.ts';
+import { clusterOf, podKey } from '../../rank/cluster/names/keys.ts';
 import { existenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import { isFullyKnown, scalingLookup } from '../../rank/cluster/workloads/memory-autoscalers.ts';
-import { askAreKillsExported, askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
+import {
+  askAreKillsExported,
+  askMemoryAutoscalers,
+  askUnexplainedRestarts,
+} from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { forget } from '../../rank/ledger/forget.ts';
 import { earlierHours, windowAt } from '../../rank/ledger/ledger.ts';
@@ -23,7 +27,9 @@ export async function readSettings(reading: LedgerReading, timeMs: number): Prom
     askMemoryAutoscalers({ ...reading, timeMs }),
     askAreKillsExported({ ...reading, timeMs }, windowMs),
   ]);
+  const restarted = areKillsExported ? [] : await askUnexplainedRestarts({ ...reading, timeMs }, windowMs);
   facts.areKillsExported = areKillsExported;
+  facts.unexplainedRestarts = new Set(restarted.flatMap((sample) => podKey(sample, keys) ?? []));
   // The API is that of one cluster.
   const isOneCluster = new Set(targets.map((sample) => clusterOf(sample, keys))).size === 1;
   const listed = isOneCluster && !targets.every(isFullyKnown) ? await reading.listAutoscalers?.() : undefined;

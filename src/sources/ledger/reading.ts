@@ -44,6 +44,8 @@ interface SideFacts {
   scalingOf?: ScalingLookup;
   stillExists?: ExistenceLookup;
   areKillsExported?: boolean;
+  /** The pods with a restart that may have been an OOM kill, by `podKey`. */
+  unexplainedRestarts?: ReadonlySet<string>;
   /** The leaking pods, by `podKey`. */
   leaks?: ReadonlyMap<string, LeakTrend>;
   pastNodesOf?: PastNodesLookup;

@@ -33,7 +33,8 @@ type MissingEvidence =
   | 'short_lives'
   | 'container_unseen'
   | 'unattributed_peak'
-  | 'failed_runs';
+  | 'failed_runs'
+  | 'unexplained_restart';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'

@@ -86,6 +86,7 @@ export const extraQueries: readonly string[] = [
   'silent_node',
   'termination_reasons',
   'time_over',
+  'unexplained_restarts',
   'vertical_autoscalers',
   'volumes',
   'waiting_pods',

@@ -1,7 +1,10 @@
 import { afterAll, expect, test } from 'vitest';
 import { hourMs, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
-import { askAreKillsExported } from '../../../src/rank/inputs/ledger/sizing-inputs.ts';
+import {
+  askAreKillsExported,
+  askUnexplainedRestarts,
+} from '../../../src/rank/inputs/ledger/sizing-inputs.ts';
 import { narrow } from '../../../src/rank/inputs/queries/scope.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
 import { fixedMoment } from '../../support/moment.ts';
@@ -22,18 +25,28 @@ const cases = [
   { namespace: 'restarted-pod-is-gone', restarts: 1, hasReason: true, want: true },
   { namespace: 'reasons-are-dropped', restarts: 1, hasReason: false, want: false },
 ];
-const { url, stop } = await startPrometheusWith(
-  cases.flatMap(({ namespace, restarts, hasReason }) => [
+const { url, stop } = await startPrometheusWith([
+  ...cases.flatMap(({ namespace, restarts, hasReason }) => [
     status('restarts_total', { namespace, pod: 'old' }, restarts, 10),
     ...(hasReason
       ? [status('last_terminated_reason', { namespace, pod: 'old', reason: 'OOMKilled' }, 1, 10)]
       : []),
     status('restarts_total', { namespace, pod: 'new' }, 0, 0),
   ]),
-);
+  ...Object.entries({ settled: 2, restarting: 3 }).flatMap(([pod, restarts]) => [
+    status('restarts_total', { namespace: 'long-lived', pod }, 2, 24),
+    status('restarts_total', { namespace: 'long-lived', pod }, restarts, 0),
+  ]),
+]);
 afterAll(() => stop());
 
 test.each(cases)('OOM kills are known in $namespace: $want', async ({ namespace, want }) => {
   const scope = narrow(plainScope, [`namespace="${namespace}"`]);
   expect(await askAreKillsExported({ client: clientFor(url), scope, timeMs: nowMs }, 24 * hourMs)).toBe(want);
+});
+
+test('a restart without a reason counts only if it was in the window', async () => {
+  const scope = narrow(plainScope, ['namespace="long-lived"']);
+  const pods = await askUnexplainedRestarts({ client: clientFor(url), scope, timeMs: nowMs }, 24 * hourMs);
+  expect(pods.map(({ labels }) => labels.pod)).toEqual(['restarting']);
 });

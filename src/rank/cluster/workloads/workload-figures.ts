@@ -117,7 +117,8 @@ export type MissingEvidence =
   | 'short_lives'
   | 'container_unseen'
   | 'unattributed_peak'
-  | 'failed_runs';
+  | 'failed_runs'
+  | 'unexplained_restart';
 
 /**
  * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.

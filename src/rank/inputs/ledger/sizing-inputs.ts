@@ -1,7 +1,7 @@
 /** Queries the present facts that recommended requests depend on. The past is in the ledger. */
 import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
-import { groupBy, labelList } from '../../../base/prometheus/promql.ts';
+import { groupBy, labelList, maxBy } from '../../../base/prometheus/promql.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { labelNames, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
@@ -38,6 +38,30 @@ function unexplainedSidecars(scope: QueryScope): string {
   const container = labelList(labelNames(scope.labels.ksm, ofContainer));
   const restarted = `${of('status_restarts_total')} > 0 and on (${container}) ${of('info', 'restart_policy="Always"')}`;
   return `count(${restarted}) unless count(${of('status_last_terminated_reason')})`;
+}
+
+/**
+ * The pods that may have had an OOM kill that can't be counted. Their container or sidecar restarted in the window and has no
+ * reason, or it has that reason and no count of restarts.
+ * @throws PrometheusError
+ */
+export function askUnexplainedRestarts(question: Question, windowMs: number): Promise<readonly Sample[]> {
+  const { scope } = question;
+  const container = labelNames(scope.labels.ksm, ofContainer);
+  const on = `on (${labelList(container)})`;
+  function unexplained(kind: string): string {
+    const restarts = series(scope, `kube_pod_${kind}_status_restarts_total`);
+    const reasons = (...matchers: string[]): string =>
+      series(scope, `kube_pod_${kind}_status_last_terminated_reason`, ...matchers);
+    const now = maxBy(container, restarts);
+    const before = maxBy(container, `${restarts} offset ${formatDuration(windowMs)}`);
+    const withoutReason = `${now} > 0 unless ${now} == ${before} unless ${on} ${reasons()}`;
+    return `(${withoutReason}) or (${reasons('reason="OOMKilled"')} unless ${on} ${restarts})`;
+  }
+  const sidecars = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"');
+  const both = `${unexplained('container')} or ((${unexplained('init_container')}) and ${on} ${sidecars})`;
+  const pod = labelNames(scope.labels.ksm, ['cluster', 'namespace', 'pod']);
+  return askSamples('unexplained_restarts', groupBy(pod, both), question);
 }
 
 /**

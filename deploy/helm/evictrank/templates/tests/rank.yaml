@@ -20,6 +20,6 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   restartPolicy: Never
-  {{- include "evictrank.pod" (list . "rank") | nindent 2 }}
+  {{- include "evictrank.pod" (list . "node") | nindent 2 }}
 {{- end }}
 {{- end }}

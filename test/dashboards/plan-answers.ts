@@ -196,9 +196,7 @@ export function planAnswers(storeOf: () => Store): void {
     const job = review.workloads.find(({ workload }) => workload === 'hourly-etl');
     const amount = `${Number(job?.recommendedRequestBytes) / mebibyte} Mi`;
     expect(job?.replicas).toBe(0);
-    expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual([
-      'Needs a decision',
-    ]);
+    expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
     expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
     expect(await rowsAt(storeOf(), { file, title: workloadTableTitle })).toContainEqual(
       expect.objectContaining({

@@ -73,8 +73,8 @@ describe.skipIf(needsBuild !== '')(
 
     it.each([
       ['demo', 'evictrank', 'log-shipper'],
-      // Without the values of PriorityClasses, only the excess over the request counts.
-      ['real', 'evictrank-real', 'ingress-nginx'],
+      // The values of PriorityClasses are unknown, so the pod without a class has the earliest rank that it can have.
+      ['real', 'evictrank-real', 'log-shipper'],
     ] as const)('%s: %s ranks the seed node, %s first', async (profile, service, pod) => {
       const response = await fetch(`${project(profile).url(service)}/api/v1/nodes/${caseNodes.seed}`);
       expect(await response.json()).toMatchObject({

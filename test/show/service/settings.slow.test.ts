@@ -14,7 +14,7 @@ function send(port: number, head: string) {
   const socket = connect(port, '127.0.0.1');
   const chunks: unknown[] = [];
   socket.on('data', (chunk) => chunks.push(chunk)).on('error', () => undefined);
-  socket.write(`${head}\r\nHost: a\r\n\r\n`);
+  socket.write(`${head}\r\nHost: localhost\r\n\r\n`);
   return { socket, reply: new Promise((resolve) => socket.on('close', () => resolve(chunks.join('')))) };
 }
 

@@ -251,8 +251,10 @@ describe('the nearest danger', () => {
   });
 
   it('is the same in the commands', async () => {
-    expect(podsThatDiffer(dangersInTable((await run(['pods'])).stdout, 'DISTANCE'))).toEqual([]);
-    expect(nodesThatDiffer(dangersInTable((await run(['nodes'])).stdout, 'HEADROOM'))).toEqual([]);
+    expect(podsThatDiffer(dangersInTable((await run(['pods', '-owide'])).stdout, 'EVICTED AFTER'))).toEqual(
+      [],
+    );
+    expect(nodesThatDiffer(dangersInTable((await run(['nodes', '-owide'])).stdout, 'HEADROOM'))).toEqual([]);
     const listed = JSON.parse((await run(['pods', '-ojson'])).stdout).pods;
     expect(listed).toEqual(
       expect.arrayContaining(pods.map(({ pod, danger }) => expect.objectContaining({ pod, danger }))),
@@ -288,16 +290,17 @@ describe('the nearest danger', () => {
     expect(await page.getByRole('region', { name: 'Now' }).isVisible()).toBe(false);
   });
 
-  it('is all that a terminal shows, and piped output is complete', async () => {
+  it('is all that a terminal shows, and --verbose has memory too', async () => {
     const terminal = { isTerminal: true, columns: 100 };
     for (const words of [
       ['pod', 'batch/report-scratch'],
       ['node', diskNode],
     ]) {
-      const [folded, piped] = [(await run(words, terminal)).stdout, (await run(words)).stdout];
+      const folded = (await run(words, terminal)).stdout;
+      const whole = (await run([...words, '--verbose'])).stdout;
       expect(folded).toMatch(/has a full disk\.\n(pod .*\n)?cause +accounts\/audit-spool holds/);
       expect(folded).not.toMatch(/Eviction for memory|: memory,/);
-      expect(piped.indexOf('imagefs.available')).toBeLessThan(piped.search(/Eviction for memory|: memory,/));
+      expect(whole.indexOf('imagefs.available')).toBeLessThan(whole.search(/Eviction for memory|: memory,/));
     }
     const { stdout, stderr } = await run(['pods'], terminal);
     expect(stdout).toMatch(/^ip-\S+ .*in danger\. Eviction order:/);

@@ -75,7 +75,7 @@ function recommendedSeries(metricsText: string): ReadonlyMap<string, number> {
 
 type Recommended = Pick<WorkloadRow, 'recommendedRequestBytes' | 'noRecommendation'>;
 
-/** Recommendations of any output, by namespace/kind/name. Only workloads with living pods, as in the service. */
+/** Recommendations of any output, by namespace/kind/name. Only workloads with living pods, as in a snapshot. */
 function recommendations(
   rows: readonly (Recommended & Pick<WorkloadRow, 'namespace' | 'workloadKind' | 'workload' | 'replicas'>)[],
 ): Readonly<Record<string, Recommended>> {
@@ -147,16 +147,16 @@ describe('one recommendation for each workload', () => {
   });
 
   test('is in the metrics, without series for workloads that have none', () => {
-    const expected = Object.entries(recommendations(fromPrometheus.workloads)).flatMap(
-      ([name, { recommendedRequestBytes }]) =>
-        recommendedRequestBytes === null ? [] : [[name, recommendedRequestBytes]],
+    const expected = fromPrometheus.workloads.flatMap(
+      ({ namespace, workloadKind, workload, recommendedRequestBytes: bytes }) =>
+        bytes === null ? [] : [[`${namespace}/${workloadKind}/${workload}`, bytes]],
     );
     expect(Object.fromEntries(exported)).toEqual(Object.fromEntries(expected));
   });
 
   test('is the same in the API, as JSON and as CSV', async () => {
     const { workloads, totals } = await service.json<{ workloads: WorkloadRow[]; totals: object }>(
-      '/api/v1/workloads',
+      '/api/v1/workloads?include=idle',
     );
     expect(fromPrometheus).toHaveProperty('totals', totals);
     expect(recommendations(workloads)).toEqual(recommendations(fromPrometheus.workloads));
@@ -305,7 +305,11 @@ describe('the review of a snapshot', () => {
     const { nodesNeeded, findings, ...sums } = fromSnapshot.cluster;
     expect(nodesNeeded).toBeNull();
     expect(fromPrometheus.cluster.nodesNeeded).not.toBeNull();
-    expect(fromPrometheus.cluster).toMatchObject(sums);
+    // A snapshot has no workloads without pods.
+    const restingBytes = fromPrometheus.workloads
+      .filter(({ replicas }) => replicas === 0)
+      .reduce((sum, { changeBytes }) => sum + Math.max(0, -(changeBytes ?? 0)), 0);
+    expect(fromPrometheus.cluster).toMatchObject({ ...sums, freedBytes: sums.freedBytes + restingBytes });
     expect(fromPrometheus.cluster.findings).toEqual(expect.arrayContaining([...findings]));
     expect(fromSnapshot.nodes).toEqual(fromPrometheus.nodes);
   });

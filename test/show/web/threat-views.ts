@@ -32,7 +32,7 @@ export function dangersInTable(text: string, amountTitle: string): ReadonlyMap<s
   return new Map(
     rows.map((cells) => {
       const [limit = ''] = (cells[titles.indexOf('LIMITED BY')] ?? '').split(' ');
-      const cause = limit === 'node' || limit === 'pods' ? 'memory.available' : limit.replace('-', '_');
+      const cause = limit === 'memory' ? 'memory.available' : limit.replace('-', '_');
       return [cells[0] ?? '', { cause, bytes: bytesIn(cells[titles.indexOf(amountTitle)] ?? '') }];
     }),
   );

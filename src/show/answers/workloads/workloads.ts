@@ -115,9 +115,7 @@ export const workloadList = z
       .nullable()
       .describe('A similar name, if the given namespace has no workloads.'),
     nodeFindings: z.array(z.object({ cluster, node: z.string(), ...findingFields })),
-    unusedExceptions: z
-      .array(z.string())
-      .describe('Entries of review.exception that apply to no workload with pods.'),
+    unusedExceptions: z.array(z.string()).describe('Entries of review.exception that apply to no workload.'),
     evaluatedAt: time,
     nearLimit: z
       .string()
@@ -151,10 +149,9 @@ export function workloadListOf(
   conditionOf?: ConditionLookup,
 ): Unwritten<WorkloadList> {
   const { cluster, namespace } = filter;
-  const { workloads: reviewed, nodes, unusedExceptions } = reviewOf(snapshot);
-  // An alert can link to a workload without pods, so a request by name finds one too. Totals count only workloads with pods.
-  const idle = (snapshot.scaledToZero ?? []).filter(({ workload }) => include || workload.name === name);
-  const all = [...reviewed, ...idle.map((summary) => ({ summary, findings: [] }))];
+  const { workloads: reviewed, idle, nodes, unusedExceptions } = reviewOf(snapshot);
+  // An alert can link to a workload without pods, so a request by name finds one too.
+  const all = [...reviewed, ...idle.filter(({ summary }) => include || summary.workload.name === name)];
   const isChosen = workloadFilter(filter);
   const inScope = (include ? withFamilies(all) : all).filter(({ summary: { workload } }) =>
     isChosen(workload, teamOf(snapshot, workload)),
@@ -223,7 +220,7 @@ function withFamilies(all: readonly Reviewed[]): readonly Reviewed[] {
     const family = members.find(({ summary }) => !isRunOfFamily(summary));
     if (family === undefined || members.every(({ summary }) => !summary.family)) return members;
     const { pods, requestedBytes, addedBytes, freedBytes } = totalsOf(
-      members.flatMap(({ amounts }) => amounts ?? []),
+      members.flatMap((member) => (member === family ? [] : (member.amounts ?? []))),
     );
     const changeBytes = addedBytes === null ? null : addedBytes - (freedBytes ?? 0);
     return {
@@ -245,7 +242,9 @@ function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
 }
 
 function reviewSnapshot(snapshot: Snapshot) {
-  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, noFacts, {
+  const { scaledToZero = [] } = snapshot;
+  const facts = { ...noFacts, scaledToZeroWorkloads: scaledToZero.map(({ workload }) => workload) };
+  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, facts, {
     margin: snapshot.requestMargin,
     changesLimits: false,
   });
@@ -259,7 +258,13 @@ function reviewSnapshot(snapshot: Snapshot) {
       danger: review && dangerOf(review),
     };
   });
+  const resting = workloads.slice(reviewed.length);
+  const changes = new Map(resting.map((one) => [workloadKeyText(one.workload), one.effect?.changeBytes]));
   return {
+    idle: scaledToZero.map((summary): Reviewed => {
+      const changeBytes = changes.get(workloadKeyText(summary.workload));
+      return { summary, findings: [], amounts: { replicas: 0, changeBytes } };
+    }),
     workloads: sortBy(reviewed, ({ danger }) => danger, { isDescending: true }),
     nodes,
     unusedExceptions,

@@ -130,7 +130,7 @@ test.each<{ wantWords: string; change: Change }>([
       largestDecrease: { ...workload, changeBytes: -7 * gibibyte },
     },
   },
-  { wantWords: "The plan doesn't close that gap", change: underRequested },
+  { wantWords: "The changes to running pods don't close that gap", change: underRequested },
   { wantWords: 'The plan raises their requests', change: { ...underRequested, plannedBytes: 75 * gibibyte } },
 ])('gives the reason: $wantWords', ({ wantWords, change }) => {
   expect(answerFor(change)[0]?.pools[0]?.advice).toContain(wantWords);

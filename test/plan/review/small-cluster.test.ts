@@ -74,7 +74,7 @@ test.each([true, false])(
       cluster,
     );
     expect(advice).toContain(
-      `The plan doesn't close that gap${isStatic ? ', because static pods get no patch' : ''}.`,
+      `The changes to running pods don't close that gap${isStatic ? ', because static pods get no patch' : ''}.`,
     );
   },
 );

@@ -155,7 +155,7 @@ function requestsText(pool: PoolCapacity): string | undefined {
     // If the plan closes little of the gap, its raises would only seem to be the remedy.
     const step =
       addedBytes < gapBytes / 2
-        ? `The plan doesn't close that gap${pool.hasStaticControlPlane ? ', because static pods get no patch' : ''}.`
+        ? `The changes to running pods don't close that gap${pool.hasStaticControlPlane ? ', because static pods get no patch' : ''}.`
         : raise && 'The plan raises their requests.';
     return sentences(
       `Pods used ${over ? `up to ${size(gapBytes)} ` : ''}more than they requested.`,

@@ -9,6 +9,7 @@ import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { formatMebibytes } from '../../src/base/foundation/byte-text.ts';
+import { isRankOpen } from '../../src/base/kubelet/unknown-priority.ts';
 import type { PodList } from '../../src/show/answers/pods/pods.ts';
 import type { WorkloadList } from '../../src/show/answers/workloads/workloads.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
@@ -150,7 +151,7 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
           figureIn(row.Rank),
         ],
       ]);
-    const known = pods.filter(({ rank, peakRequestRatio }) => rank !== null || peakRequestRatio !== null);
+    const known = pods.filter((pod) => pod.rank !== null || pod.peakRequestRatio !== null || isRankOpen(pod));
     expect(shown).toHaveLength(known.length);
     expect(Object.fromEntries(shown)).toEqual(expected(known));
   });

@@ -67,7 +67,7 @@ describe('shared memory', () => {
     ['53:20', 'deploy/spool'],
     ['54:45', 'postgres-0'],
   ])('leaves a few MiB at %s, seconds before the kill of %s', async (time, pod) => {
-    expect(await text(time, `pod -n shop ${pod}`)).toMatch(/ 9\d% +9\d% +[1-5]\.\dMi\n/);
+    expect(await text(time, `pod -n shop ${pod} --verbose`)).toMatch(/ 9\d% +9\d% +[1-5]\.\dMi\n/);
   });
 
   it('is announced when it leaks, unlike page cache and a steady JVM', async () => {
@@ -105,16 +105,18 @@ describe('shared memory', () => {
     expect(await fromFiles('limits', 'pod -n shop deploy/spool')).toMatch(
       /AT RISK: it has 5.4Mi to 10.1Mi left/,
     );
-    expect(await fromFiles('limits', 'pod shop/postgres-0')).toMatch(/ 1?\d(\.\d)?Mi–\d\d(\.\d)?Mi\n/);
+    expect(await fromFiles('limits', 'pod shop/postgres-0 --verbose')).toMatch(
+      / 1?\d(\.\d)?Mi–\d\d(\.\d)?Mi\n/,
+    );
   });
 
   it('makes PostgreSQL a victim of the kernel', async () => {
-    expect(await text('38:50', 'node kernel')).toContain('killed data/orders-0 or data/search-');
-    expect(await fromFiles('kernel', 'node kernel')).toContain('or data/orders-0 first');
+    expect(await text('38:50', 'node kernel --verbose')).toContain('killed data/orders-0 or data/search-');
+    expect(await fromFiles('kernel', 'node kernel --verbose')).toContain('or data/orders-0 first');
   });
 
   it('is freed by an eviction', async () => {
-    expect(await fromFiles('evict', 'node evict')).toContain('kubectl delete pod -n web queue-');
+    expect(await fromFiles('evict', 'node evict --verbose')).toContain('kubectl delete pod -n web queue-');
   });
 });
 

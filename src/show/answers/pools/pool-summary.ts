@@ -102,7 +102,7 @@ function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], s
   if (figures === undefined && historyFailure)
     return `Whether there is enough memory is unknown. ${historyFailure}`;
   if (figures === undefined)
-    return 'Whether there is enough memory is unknown, because no history of the nodes has been read yet.';
+    return 'Whether there is enough memory is unknown, because evictrank has no history of the nodes.';
   if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
   if (nodesWithUnknownPods)
     return `Whether there is enough memory is unknown, because Prometheus seems to lack pods of ${count(nodesWithUnknownPods, 'node')}. As far as is known, ${figures}`;

@@ -152,7 +152,9 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
         ],
       ]);
     const known = pods.filter((pod) => pod.rank !== null || pod.peakRequestRatio !== null || isRankOpen(pod));
-    expect(shown).toHaveLength(known.length);
+    // A pod of unknown priority is among the ratios, and the second table says why it has no rank.
+    const twice = known.filter((pod) => isRankOpen(pod) && pod.peakRequestRatio !== null);
+    expect(shown).toHaveLength(known.length + twice.length);
     expect(Object.fromEntries(shown)).toEqual(expected(known));
   });
 });

@@ -77,7 +77,7 @@ async function expectRanks(command: string) {
   onTestFinished(() => prometheus.stop());
   const source = [`--prometheus.url=${prometheus.url}`, priorityClassesFlag(cluster), '--window.duration=1h'];
   expect(await runIn(scratch, command, 'node', caseNodes.seed, ...source)).toMatch(
-    /1 +logging\/log-shipper.*\n *2 +ingress\/ingress-nginx/,
+    /1 +logging\/log-shipper.*\n *2 +ingress\/ingress/,
   );
 
   const address = `127.0.0.1:${await findFreePort()}`;

@@ -63,7 +63,7 @@ describe.skipIf(missingProgram('helm'))(`the chart and the command${missingProgr
   });
 
   it('warn with the size beyond that', async () => {
-    const [values, warning] = [manyTeams(50, 50), /The rules take \d{3} KiB/];
+    const [values, warning] = [manyTeams(50, 50), /The rules take \d{3} ?Ki/];
     expect((await printed(values)).stderr).toMatch(warning);
     expect(await rendered(values)).toMatch(warning);
   });

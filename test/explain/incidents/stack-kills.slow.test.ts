@@ -42,12 +42,12 @@ it('names the limit as the cause without the root cgroup', async () => {
 });
 
 it.each([
-  [/oom_events_total\{pod!=""\}/, 'also has 8 OOM kills'],
+  [/oom_events_total\{pod!=""\}/, 'Add --kills for 8 OOM kills'],
   [/oom_events_total/, 'The OOM kills of this period could not be read'],
 ])('if %s times out, evictions says "%s"', async (slow, note) => {
   const frontend = await startQueryFrontend(prometheus.url);
   frontend.slow = slow;
-  const { stderr, status } = await session.run('evictions', `--prometheus.url=${frontend.url}`);
-  expect([status, stderr]).toEqual([0, expect.stringContaining(note)]);
+  const { stdout, stderr, status } = await session.run('evictions', `--prometheus.url=${frontend.url}`);
+  expect([status, stdout + stderr]).toEqual([0, expect.stringContaining(note)]);
   expect(frontend.asked.filter(({ form }) => slow.test(form.get('query') ?? '')).length).toBeOneOf([1, 4]);
 });

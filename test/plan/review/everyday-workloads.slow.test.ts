@@ -175,7 +175,7 @@ describe('the review of common workloads', () => {
       name: 'asleep',
       wantMi: 128,
       wantConfidence: 'low',
-      wantFindings: [],
+      wantFindings: ['over_requested'],
     },
     {
       what: 'finds differences between node pools',

@@ -135,7 +135,9 @@ describe('a cluster without requests, and without the series of pod cgroups', ()
 
   test('gets the same advice from a longer window, and is told how much of it has data', async () => {
     const [week, month] = await Promise.all(
-      ['7d', '30d'].map((window) => reviewOutput(cluster, prometheus.url, [`--window.duration=${window}`])),
+      ['7d', '30d'].map((window) =>
+        reviewOutput(cluster, prometheus.url, [`--window.duration=${window}`, '--verbose']),
+      ),
     );
     expect(week).toContain('Only 2 of 7 days have data.');
     expect(month?.replaceAll(/ +/g, ' ')).toBe(

@@ -3,6 +3,7 @@ import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../../demo/cluster/demo-cluster.ts';
 import { caseNodes } from '../../../demo/cluster/demo-nodes.ts';
 import { hasRunningContainer, runsAt, usageOf } from '../../../demo/cluster/pod.ts';
+import { unmappedPriorityClass } from '../../../demo/cluster/priority-classes.ts';
 import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import { findFreePort } from '../../../demo/loopback.ts';
 import { type DemoService, startService } from '../../../demo/service.ts';
@@ -55,7 +56,7 @@ describe.skipIf(needsBuild !== '')(`the service on the demo cluster${needsBuild}
       expect(answered.get(`${pod.namespace}/${pod.name}`)).toMatchObject({
         node: pod.node,
         qosClass: pod.qosClass,
-        priority: pod.priority,
+        priority: pod.priorityClass === unmappedPriorityClass ? null : pod.priority,
         // kube-state-metrics doesn't export pod-level requests.
         requestBytes: pod.podLevel === undefined ? pod.requestBytes : null,
       });

@@ -30,8 +30,13 @@ test('small runs have an alert and a row after a large run, but no alert until t
   ]);
   const [row, ...others] = (await rows('task')).filter(({ requestBytes }) => requestBytes === mi(512));
   expect(others).toEqual([]);
+  // No patch reaches the runs, so the amount is in the note, which the alert quotes.
+  expect(row).toMatchObject({
+    status: 'set_elsewhere',
+    statusNote: expect.stringContaining(`needs ${Number(row?.recommendedRequestBytes) / mi(1)}Mi`),
+  });
   expect((await preview()).alerts).toMatchObject([
-    { workload: 'task', advisedRequestBytes: row?.recommendedRequestBytes },
+    { workload: 'task', advisedRequestBytes: null },
     { workload: 'api' },
   ]);
   const service = loopAt(url);

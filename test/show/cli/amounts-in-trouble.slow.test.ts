@@ -96,7 +96,7 @@ test.each([
 });
 
 test('a killed CronJob has its new limit, although it has no pod', async () => {
-  expect(rowOf('cleanup')).toContain('killed at 128Mi; raise it to 256Mi by hand');
+  expect(rowOf('cleanup')).toMatch(/→ 256Mi .* needs --raise-limits$/);
   expect(await screen('apps/cleanup')).toMatch(/256Mi/);
 });
 

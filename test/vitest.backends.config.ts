@@ -3,7 +3,8 @@ import { commonSettings } from '../vitest.config.ts';
 import { programsOf, testFilesOf } from './support/test-sets.ts';
 
 /** Slow tests are chosen by folder, because some start Prometheus through a script, which no import shows. */
-const slowSubjects = /^test\/(\w+\/)?(ledger|prometheus|service|demo|dashboards|alerts)\//;
+const slowSubjects =
+  /^test\/(\w+\/)?(ledger|prometheus|service|demo|dashboards|alerts|run-the-service|call-the-api|get-alerts)\//;
 
 /** `npm run test:backends`: runs the tests that use real servers on newer versions than Debian 12 has. */
 export default defineConfig({

@@ -6,7 +6,7 @@ import { alertLinks, missing } from './releases.ts';
 const read = (file: string) => readFileSync(file, 'utf8');
 const found = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, part = '']) => part);
 
-// test/show/web/views.slow.test.ts opens the page of each section, and each view that today's alerts link to.
+// test/usage/use-the-web-ui/views.slow.test.ts opens the page of each section, and each view that today's alerts link to.
 const runbook = read('alerts/RUNBOOK.md');
 const sections = found(runbook, /^## (\w+)$/gm);
 const views = found(read('alerts/evictrank.rules.yaml'), /dashboard_url: \S+(#\/\w+\/?)/g);

@@ -4,7 +4,7 @@ import { type MemoryQosSettings, oomScorer, podMemoryQos } from '../../../src/ba
 import { CURRENT_RULES, OLDEST_RULES, rulesOfKubelet } from '../../../src/base/kubelet/kubelet-version.ts';
 import { parseResourceList } from '../../support/resource-list.ts';
 
-/** Cases that the results of real kubelets don't cover (test/show/cli/oracle-*.test.ts): other versions and unknown values. */
+/** Cases that the results of real kubelets don't cover (the oracle tests in test/usage): other versions and unknown values. */
 
 const MIB = 2 ** 20;
 const app = (requests: Record<string, string>, limits: Record<string, string> = {}) => ({

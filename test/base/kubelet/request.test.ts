@@ -4,7 +4,7 @@ import { effectiveRequest } from '../../../src/base/kubelet/request.ts';
 const plain = (request: number | undefined) => ({ request, isSidecar: false });
 const sidecar = (request: number | undefined) => ({ request, isSidecar: true });
 
-/** With numbers, as from Prometheus. test/show/cli/oracle-pods.slow.test.ts tests whole pods. */
+/** With numbers, as from Prometheus. test/usage/list-pods-and-nodes/oracle-pods.slow.test.ts tests whole pods. */
 test.each<[string, Parameters<typeof effectiveRequest>[0], number]>([
   ['nothing set requests 0', { containers: [undefined], initContainers: [] }, 0],
   ['containers are summed', { containers: [3, undefined, 4], initContainers: [] }, 7],

@@ -14,7 +14,7 @@ function ranked(facts: Parameters<typeof nodeOf>[0], threshold: string): RankedN
   return node;
 }
 
-/** The worked example is in test/show/service/api/simulation.test.ts. */
+/** The worked example is in test/usage/call-the-api/simulation.test.ts. */
 describe('a simulation', () => {
   const a = podOf({ name: 'a', usageBytes: 300, requestBytes: 100 });
   const b = podOf({ name: 'b', usageBytes: 200, requestBytes: 400 });

@@ -60,5 +60,5 @@ it('npm run unit has pure files, and none that starts a server or a process thro
   expect(unit).toContain('test/base/kubelet/rank.test.ts');
   expect(unit).not.toContain('test/project/demo/remote-write.test.ts');
   expect(unit).not.toContain('test/show/service/api/openapi.test.ts');
-  expect(unit).not.toContain('test/show/cli/pods.test.ts');
+  expect(unit).not.toContain('test/usage/list-pods-and-nodes/pods.test.ts');
 });

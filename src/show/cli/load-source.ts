@@ -48,7 +48,6 @@ export function sourceContext(context: CommandContext): SourceContext {
       const namesService = given['prometheus.service'] !== undefined;
       context.endWith(portForwardStep(service, source, namesService));
     },
-    isWatched: terminal.progress !== undefined,
     withProgress: (task) => withProgress(terminal.progress, task),
   };
 }

@@ -70,7 +70,6 @@ test("the service's planner patches only in the cluster that has series of limit
       environment: {},
       prompt: ignore,
       note: ignore,
-      isWatched: false,
       withProgress: (task) => task(ignore),
     },
     { needsWindow: true, extras: [policies, previewPlan] },

@@ -157,6 +157,11 @@ function isPredecessor(pod: PodIdentity, { eviction, evictions }: LastMoments): 
   );
 }
 
+/** Returns whether `pod` was evicted by the same time. Later samples of its name are then those of a StatefulSet's next pod. */
+function wasEvictedToo(pod: PodIdentity, { eviction, evictions }: LastMoments): boolean {
+  return evictions.some((one) => mayBeSamePod(one, pod) && one.afterMs < eviction.beforeMs);
+}
+
 /**
  * Infers growth that no sample shows. The allocatable signal proves that pods used up their memory. If all other pods were steady
  * before and after the eviction, the evicted pod must have grown.
@@ -176,7 +181,7 @@ export function inferredRise(moments: LastMoments): Rise | undefined {
   for (const pod of neighborsOf(moments).filter((one) => !isPredecessor(one, moments))) {
     const podSamples = samplesOf(pod, moments);
     const next = podSamples.findIndex(({ atMs }) => atMs >= eviction.beforeMs);
-    if (next < 1) return undefined;
+    if (next < 1 || wasEvictedToo(pod, moments)) return undefined;
     const amounts = podSamples.slice(0, next + 1).map((one) => one.bytes);
     swingBytes += Math.max(...amounts) - Math.min(...amounts);
   }

@@ -24,6 +24,7 @@ import { lastCompleteHour } from '../../rank/ledger/ledger.ts';
 import { allWorkloads, mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
+import { allOrFirstError } from '../ledger/read-usage.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
 import { batchesOf, type Counts, movedTo, prefixesOf, readBatch, type Subject } from './samples-over.ts';
@@ -39,6 +40,8 @@ export interface TimeOverReader {
 
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 100;
+/** Each namespace needs its own query. Two at once halve the wait, and leave connections for other work. */
+const batchesAtOnce = 2;
 /** An hour that lacks samples is read again while it is this young, because they may be late, and then daily, for a backfill. */
 const retriedHours = 3;
 const dayOf = (hour: number): number => Math.floor(hour / 24);
@@ -67,9 +70,11 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     question: Question & { readonly usage: UsageSource },
   ): Promise<TimeShares> {
     const lastHour = lastCompleteHour(question.timeMs);
-    for (const batch of batchesOf(await subjects)) {
-      await readBatch(batch, question);
-      for (const { summary, requests, counts, large } of batch) {
+    const unread = [...batchesOf(await subjects)];
+    while (unread.length > 0) {
+      const batches = unread.splice(0, batchesAtOnce);
+      await allOrFirstError(batches.map((batch) => readBatch(batch, question)));
+      for (const { summary, requests, counts, large } of batches.flat()) {
         const complete = Array.from(requests.subarray(0, lastHour - counts.firstHour + 1));
         const share = timeOverOf(complete, { ...counts, large }, comesInRuns(summary));
         known.set(keyOf(summary), { counts, share, lastHour, isTooEarly: !complete.some(Number.isFinite) });

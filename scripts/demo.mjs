@@ -3,7 +3,7 @@ import { isBuilt } from './build-stamp.mjs';
 import { installDependencies, requireNode } from './dependencies.mjs';
 
 requireNode();
-installDependencies();
+await installDependencies();
 if (!isBuilt()) {
   console.error('Building evictrank');
   await import('./build.mjs');

@@ -1,5 +1,6 @@
 // Ensures that node_modules matches package-lock.json. Uses only Node, because it runs before any install.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -15,7 +16,7 @@ export function requireNode() {
 }
 
 /** Runs `npm ci` if packages are missing or don't match the lock file. The folder ends with a slash. */
-export function installDependencies(folder = root) {
+export async function installDependencies(folder = root) {
   if (areInstalled(folder)) {
     return;
   }
@@ -24,10 +25,8 @@ export function installDependencies(folder = root) {
   const [command, ...before] = npm === undefined ? ['npm'] : [process.execPath, npm];
   // The npm that runs this script passes its own options on, such as --global. Scripts would run this one again.
   const options = ['--ignore-scripts', '--include=dev', '--no-global', '--location=project', '--no-dry-run'];
-  const { status } = spawnSync(command, [...before, 'ci', ...options], {
-    cwd: folder,
-    stdio: ['ignore', 2, 2],
-  });
+  const child = spawn(command, [...before, 'ci', ...options], { cwd: folder, stdio: ['ignore', 2, 2] });
+  const [status] = await once(child, 'exit');
   if (status !== 0) {
     console.error('npm ci failed: see above');
     process.exit(1);

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { installDependencies, requireNode, root } from './dependencies.mjs';
 
 requireNode();
-installDependencies();
+await installDependencies();
 
 let service;
 for (const signal of ['SIGINT', 'SIGTERM']) {

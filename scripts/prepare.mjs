@@ -18,6 +18,6 @@ if (isTemporaryClone && env.npm_config_global === 'true' && env.npm_config_insta
   process.exit(1);
 }
 if (!isTemporaryClone && !isPruning) {
-  installDependencies();
+  await installDependencies();
   await import('./build.mjs');
 }

@@ -31,7 +31,6 @@ const slowFiles: readonly string[] = [
   'dashboards/first-screens',
   'show/cli/first-answer',
   'usage/list-pods-and-nodes/kubelets-ahead',
-  'usage/list-pods-and-nodes/kubelets-ahead',
 ];
 
 function placeOf({ moduleId }: TestSpecification): number {

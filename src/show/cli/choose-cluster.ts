@@ -17,17 +17,12 @@ import {
   separatingLabel,
 } from '../../rank/inputs/audit/store-clusters.ts';
 import { loadSnapshot } from '../../sources/load.ts';
+import { urlSource } from './choose-source.ts';
 import type { CommandContext } from './command-context.ts';
 import { sourceContext } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
-import {
-  type FoundClusters,
-  fileFlags,
-  isPipe,
-  kubectlFlags,
-  type SourceOptions,
-  urlSource,
-} from './source-options.ts';
+import { isPipe, kubectlFlags } from './repeated-flags.ts';
+import { type FoundClusters, fileFlags, type SourceOptions } from './source-options.ts';
 
 /** An argument or option that holds names of nodes, pods or workloads. */
 interface NameSlot {

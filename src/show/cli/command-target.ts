@@ -2,7 +2,8 @@ import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { withRunOptions } from './named-commands.ts';
-import { fileFlags, kubectlFlags, repeatedSettings, type SourceOptions } from './source-options.ts';
+import { kubectlFlags, repeatedSettings } from './repeated-flags.ts';
+import { fileFlags, type SourceOptions } from './source-options.ts';
 
 /** The options of kubectl that printed commands repeat, so that they reach the cluster that was read. Secrets are left out. */
 export function printedFlags(source: Source): readonly string[] {

@@ -5,12 +5,13 @@ import { findNamed } from '../../explain/advice/names/named-subject.ts';
 import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { sourceAfter, type Topic } from '../../sources/source.ts';
+import { chooseSource } from './choose-source.ts';
 import type { CommandContext } from './command-context.ts';
 import { prefersPrometheus } from './first-answer.ts';
 import { loadOwnPrometheus } from './load-pods.ts';
 import { type CommandNeeds, type LoadedSource, load } from './load-source.ts';
 import { needsWeek, nodesOf } from './named-pods.ts';
-import { chooseSource, type SourceOptions } from './source-options.ts';
+import type { SourceOptions } from './source-options.ts';
 import type { OutputOptions } from './terminal/output.ts';
 
 export interface NameOptions extends SourceOptions, OutputOptions {

@@ -1,9 +1,9 @@
 import { NotFoundError } from '../../base/foundation/errors.ts';
 import { asPodName } from '../../rank/cluster/names/workload-name.ts';
+import { chooseSource } from './choose-source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
 import { explainScaledToZero } from './explain-scaled-to-zero.ts';
 import { includesAdvice, type NameOptions } from './find-subject.ts';
-import { chooseSource } from './source-options.ts';
 
 interface NamedPods {
   readonly name: string | undefined;

@@ -6,7 +6,7 @@ import { requireTool } from '../../../demo/tools.ts';
 import { cordon, shellWord } from '../../../src/explain/advice/remedies/commands.ts';
 import { workloadPatch } from '../../../src/explain/sizing/workload-patch.ts';
 import { printedFlags } from '../../../src/show/cli/command-target.ts';
-import { repeatedSettings } from '../../../src/show/cli/source-options.ts';
+import { repeatedSettings } from '../../../src/show/cli/repeated-flags.ts';
 import { patchFile } from '../../../src/show/report/patch-file.ts';
 import type { Source } from '../../../src/sources/source.ts';
 import { sendJson } from '../../base/prometheus/wire-server.ts';

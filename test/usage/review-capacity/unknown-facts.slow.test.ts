@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../../demo/cluster/units.ts';
 import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
-import { prometheusSource } from '../../../src/show/cli/source-options.ts';
+import { prometheusSource } from '../../../src/show/cli/choose-source.ts';
 import { previewPlan } from '../../../src/sources/extras/plan.ts';
 import { policies } from '../../../src/sources/extras/policies.ts';
 import { loadSource } from '../../../src/sources/load.ts';

@@ -10,8 +10,9 @@ import { hasPart } from '../files/words.ts';
 import { isUnder } from '../files/working-tree.ts';
 import type { State } from '../rendering/environments.ts';
 import { type Chain, chainsOf, inputsOf, type Source } from '../rendering/source.ts';
+import { areaOf } from './area.ts';
 import { destinationNames, isNameOf, pathNames, sharedWords } from './cluster-names.ts';
-import { areaOf, hasAmounts, isIndirect } from './find.ts';
+import { hasAmounts, isIndirect } from './manifests.ts';
 import { type Deployers, filesKeyOf, type Match } from './place.ts';
 import type { RunningWorkload } from './workload.ts';
 

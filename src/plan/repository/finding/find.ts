@@ -1,30 +1,17 @@
 /** Finds the rendered object that a running workload was made from. If two could be, none is chosen. */
 import { isDeepStrictEqual } from 'node:util';
-import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
-import { at, keyOf, textAt } from '../files/data.ts';
+import { at, keyOf } from '../files/data.ts';
 import { hasPart } from '../files/words.ts';
 import { isUnder, readableText } from '../files/working-tree.ts';
 import type { State } from '../rendering/environments.ts';
-import {
-  type Chain,
-  chainsOf,
-  inputsOf,
-  type Source,
-  unknownRelease,
-  valuesKind,
-} from '../rendering/source.ts';
+import { type Chain, chainsOf, inputsOf } from '../rendering/source.ts';
+import { type Area, areaOf } from './area.ts';
 import { doubtOf, undeclaredDoubt, unexplainedAmount } from './doubts.ts';
 import { heapObstacle } from './heaps.ts';
-import {
-  hasAnAmountOf,
-  hasComponent,
-  isOperated,
-  matchValues,
-  releaseNameLength,
-  resourceNameLength,
-} from './matching-values.ts';
+import { driftText, goalsOf, hasAmounts, isIndirect, isManifestOf, isValues } from './manifests.ts';
+import { matchValues, releaseNameLength } from './matching-values.ts';
 import { copiesOf, foreignPlace, ownMatches } from './own-renderings.ts';
 import {
   type Deployers,
@@ -34,13 +21,7 @@ import {
   type Unplaced,
   type WantedAmount,
 } from './place.ts';
-import { amountPath, effectiveBytes, ownerPath, type RunningWorkload } from './workload.ts';
-
-/** The renderings that a search covers, with a lookup of the objects that may be a workload's source. */
-interface Area {
-  readonly chains: readonly Chain[];
-  readonly matchesOf: (wanted: RunningWorkload) => readonly Match[];
-}
+import type { RunningWorkload } from './workload.ts';
 
 /** What a search for one workload knows about the others. */
 interface Context {
@@ -187,153 +168,6 @@ function findAmong(
   );
   if (rival === undefined) return { ...match, goals: goalsOf(match, wanted) };
   return left(`${titleOf(match.chain)} may also deploy ${rival.workload.namespace}/${rival.workload.name}`);
-}
-
-export function areaOf(chains: readonly Chain[]): Area {
-  const all = chains.flatMap((chain) => chain[0].objects.map((object) => ({ chain, object })));
-  const byKind = groupBy(all, ({ object }) => textAt(object, 'kind') ?? '');
-  const operated = all.filter(({ object }) => isOperated(object));
-  const known = new Map<RunningWorkload, readonly Match[]>();
-
-  /** Returns the workload's manifests, and the custom resources or releases without a chart whose names fit the workload best. */
-  const search = (wanted: RunningWorkload): readonly Match[] => {
-    const { kind, name } = wanted.workload;
-    const manifests = (byKind.get(kind) ?? []).filter((one) => isManifestOf(one, wanted));
-    if (manifests.some(({ chain: [{ source }] }) => source.type !== 'release' && !source.isGuess))
-      return manifests;
-    const lengthOf = ({ chain: [{ source }], object }: Match): number => {
-      if (at(object, 'kind') !== valuesKind && textAt(object, 'apiVersion')?.includes('.'))
-        return resourceNameLength(object, name);
-      return source.type === 'release' ? releaseNameLength(source, object, name) : 0;
-    };
-    const resources =
-      manifests.length > 0 ? [] : operated.filter(({ object }) => hasAnAmountOf(object, wanted));
-    const others = [...(byKind.get(valuesKind) ?? []), ...resources].filter(
-      (one) =>
-        isInNamespace(one, wanted) &&
-        lengthOf(one) > 0 &&
-        !manifests.some(({ chain }) => chain === one.chain),
-    );
-    const longest = Math.max(...[...others, ...manifests].map(lengthOf));
-    const best = others.filter((one) => lengthOf(one) === longest);
-    // If one rendering has both, the resource with the running amount is the source, and the values are those of a dependency.
-    const isOutdone = (one: Match): boolean =>
-      isValues(one) &&
-      best.some(
-        (other) =>
-          other.chain === one.chain &&
-          !isValues(other) &&
-          (textAt(other.object, 'kind') === kind || !hasAnAmountOf(one.object, wanted)),
-      );
-    const named = [...manifests, ...best.filter((one) => !isOutdone(one))];
-    if (named.some((one) => !isValues(one) || longest === name.length || hasComponent(one, wanted)))
-      return named;
-    // Umbrella charts name workloads after their components, and operators put a word in front.
-    const keyed = (byKind.get(valuesKind) ?? []).filter((one) => hasComponent(one, wanted));
-    const withAmount = keyed.filter(({ object }) => hasAnAmountOf(object, wanted));
-    return [withAmount, named, keyed].find(({ length }) => length > 0) ?? [];
-  };
-  return { chains, matchesOf: (wanted) => valueAt(known, wanted, () => search(wanted)) };
-}
-
-/** True if the object is not the workload's manifest, but input to an operator or to a chart that is not available. */
-export function isIndirect(match: Match, wanted: RunningWorkload): boolean {
-  return !isManifestOf(match, wanted);
-}
-
-function isValues({ object }: Match): boolean {
-  return at(object, 'kind') === valuesKind;
-}
-
-function isInNamespace({ chain, object }: Match, { workload }: RunningWorkload): boolean {
-  const namespace = textAt(object, 'metadata', 'namespace') ?? chain[0].source.namespace;
-  return (
-    [undefined, unknownRelease.namespace, workload.namespace].includes(namespace) ||
-    namespace?.includes('${') === true
-  );
-}
-
-function isManifestOf(match: Match, wanted: RunningWorkload): boolean {
-  const { object, chain } = match;
-  const { workload, containers } = wanted;
-  if (at(object, 'kind') !== workload.kind || !isInNamespace(match, wanted)) return false;
-  const written = textAt(object, 'metadata', 'name') ?? '';
-  const { source } = chain[0];
-  if (!isNamedIn(source)(written, workload.name)) return false;
-  const owners = containers.map(({ name }) => ownerPath(object, name, isNamedIn(source)));
-  // Require an image, because a patch file that no kustomization uses looks like a manifest without one.
-  const present = owners.filter(
-    (path) => path && (source.type !== 'manifests' || at(object, ...path, 'image')),
-  );
-  if (written === workload.name) return present.length > 0 || containers.length === 0;
-  // The name of the release is a guess, so something else must point to this chart.
-  if (source.type !== 'release' || owners.length === 0 || present.length < owners.length) return false;
-  const hasRequest = present.some((path) => path && effectiveBytes(object, amountPath(path, 'requests')));
-  const hasOwnWords =
-    written !== unknownRelease.name || containers.some(({ name }) => name === source.chart.name);
-  return workload.name.includes(source.chart.name) || (hasRequest && hasOwnWords);
-}
-
-/**
- * Compares a rendered name with a running one. If the release's name is unknown, it matches anything. Charts omit their own name
- * from an object's name if the release's name contains it.
- */
-function isNamedIn(source: Source): (written: string, name: string) => boolean {
-  return (written, name) => {
-    if (source.type !== 'release' || source.name !== undefined) return written === name;
-    const [before = '', after] = written.split(unknownRelease.name);
-    if (after === undefined || !name.startsWith(before)) return written === name;
-    const chartSuffix = `-${source.chart.name}`;
-    const isShortened = after.startsWith(chartSuffix) && name.includes(source.chart.name);
-    return name.endsWith(isShortened ? after.slice(chartSuffix.length) : after);
-  };
-}
-
-function goalsOf({ object, chain }: Match, { changes }: RunningWorkload): WantedAmount[] {
-  return changes.flatMap((change) => {
-    const owner = ownerPath(object, change.container, isNamedIn(chain[0].source));
-    return owner === undefined ? [] : { change, path: amountPath(owner, change.field) };
-  });
-}
-
-/**
- * True if the manifest has the running amounts, or already the new ones.
- * @param mayBeDefaulted a missing amount fits any, because a LimitRange can set it.
- */
-export function hasAmounts(match: Match, wanted: RunningWorkload, mayBeDefaulted: boolean): boolean {
-  return goalsOf(match, wanted).length === wanted.changes.length && !driftOf(match, wanted, mayBeDefaulted);
-}
-
-function driftOf(match: Match, wanted: RunningWorkload, mayBeDefaulted: boolean): string | undefined {
-  const { object, chain } = match;
-  const amounts = wanted.containers.flatMap(({ name, requestBytes, limitBytes }) => [
-    { container: name, field: 'requests' as const, fromBytes: requestBytes },
-    { container: name, field: 'limits' as const, fromBytes: limitBytes },
-  ]);
-  for (const { container, field, fromBytes } of [...wanted.changes, ...amounts]) {
-    const change = wanted.changes.find((one) => one.container === container && one.field === field);
-    const owner = ownerPath(object, container, isNamedIn(chain[0].source));
-    if (owner === undefined && change !== undefined) return `no container ${container}`;
-    if (owner === undefined) continue;
-    const path = amountPath(owner, field);
-    const bytes = effectiveBytes(object, path);
-    const isWritten = bytes !== undefined || (at(object, ...path) ?? undefined) !== undefined;
-    if (
-      isWritten
-        ? bytes !== undefined && [fromBytes ?? 0, change?.toBytes].includes(bytes)
-        : mayBeDefaulted || !fromBytes
-    )
-      continue;
-    const written = bytes === undefined ? (isWritten ? 'a variable' : 'none') : formatMebibytes(bytes);
-    const now = fromBytes === undefined ? 'none' : formatMebibytes(fromBytes);
-    return `${written} as the ${field.slice(0, -1)} of ${container ?? 'the pod'}, but the cluster has ${now}`;
-  }
-  return undefined;
-}
-
-function driftText(candidates: readonly Match[], wanted: RunningWorkload): string {
-  const texts = candidates.map((one) => `${titleOf(one.chain)} has ${driftOf(one, wanted, false)}`);
-  return texts.slice(0, 3).join('; ');
 }
 
 /** True for a folder that can't be rendered and whose files have an object with the name of the workload, or a part of it. */

@@ -22,11 +22,13 @@ import type { Tuning } from '../../alerts/tuning.ts';
 import { commonSettings } from '../../alerts/tuning.ts';
 import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';
 import { chooseCluster } from '../choose-cluster.ts';
+import { prometheusSource } from '../choose-source.ts';
 import { addExamples, type CommandContext, CommandError } from '../command-context.ts';
 import { loadPreview } from '../load-preview.ts';
 import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
+import { givenConfig } from '../setting-sources.ts';
 import type { SettingOptions } from '../source-options.ts';
-import { addPrometheusOptions, givenConfig, prometheusSource, repeatable } from '../source-options.ts';
+import { addPrometheusOptions, repeatable } from '../source-options.ts';
 import { dataFormats, print } from '../terminal/output.ts';
 import { previewText } from '../views/alert-preview.ts';
 

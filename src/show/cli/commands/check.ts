@@ -9,17 +9,12 @@ import type { PrometheusSource } from '../../../sources/source.ts';
 import { checkCluster } from '../../check/cluster.ts';
 import { isProblem } from '../../check/findings.ts';
 import { type CheckReport, checkInputs } from '../../check/report.ts';
+import { chooseSource, prometheusSource } from '../choose-source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { prefersPrometheus } from '../first-answer.ts';
 import { sourceContext } from '../load-source.ts';
 import { withBackend } from '../prometheus-source.ts';
-import {
-  addSourceOptions,
-  chooseSource,
-  fileFlags,
-  prometheusSource,
-  type SourceOptions,
-} from '../source-options.ts';
+import { addSourceOptions, fileFlags, type SourceOptions } from '../source-options.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { reportCsv, reportText } from '../views/check.ts';

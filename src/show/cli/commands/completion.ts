@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Argument, type Command } from 'commander';
 import { addExamples, type CommandContext } from '../command-context.ts';
-import { kubectlFlags } from '../source-options.ts';
+import { kubectlFlags } from '../repeated-flags.ts';
 
 /**
  * Each script runs `evictrank __complete`, which answers as kubectl does: one `CHOICE<tab>DESCRIPTION` per line, and then `:4`,

@@ -7,12 +7,13 @@ import { failureOfSearch, withoutPrometheusText } from '../../../sources/preferr
 import type { Source } from '../../../sources/source.ts';
 import { type KillList, killListOf } from '../../answers/incidents/kills.ts';
 import { written } from '../../answers/schema.ts';
+import { chooseSource } from '../choose-source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../explain-end.ts';
 import { answerFromEither, prefersPrometheus } from '../first-answer.ts';
 import { suggestNamespace } from '../known-namespace.ts';
 import { historyContext, sourceContext } from '../load-source.ts';
-import { addSourceOptions, chooseSource, type SourceOptions } from '../source-options.ts';
+import { addSourceOptions, type SourceOptions } from '../source-options.ts';
 import { outputOption, print, verboseOption } from '../terminal/output.ts';
 import { killListFormats } from '../views/kills.ts';
 

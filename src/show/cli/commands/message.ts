@@ -4,15 +4,11 @@ import { UsageError } from '../../../base/foundation/errors.ts';
 import { readText } from '../../../base/foundation/files.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { chooseCluster } from '../choose-cluster.ts';
+import { chooseSource } from '../choose-source.ts';
 import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
 import { load } from '../load-source.ts';
-import {
-  addSourceOptions,
-  chooseSource,
-  fileFlags,
-  kubectlFlags,
-  type SourceOptions,
-} from '../source-options.ts';
+import { kubectlFlags } from '../repeated-flags.ts';
+import { addSourceOptions, fileFlags, type SourceOptions } from '../source-options.ts';
 import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { meaningFormats } from '../views/message.ts';
 

@@ -4,12 +4,13 @@ import { isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
 import { wholeNodeName } from '../../../explain/advice/names/named-subject.ts';
 import { isWithoutHistory } from '../../../sources/source.ts';
 import { signalNamed } from '../../answers/signals/signal-choice.ts';
+import { chooseSource, noPrometheus } from '../choose-source.ts';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainNodes, type OrderOptions } from '../explain-node.ts';
 import { prefersPrometheus } from '../first-answer.ts';
 import { load, requireHistory } from '../load-source.ts';
 import { signalOption } from '../signal-option.ts';
-import { addSourceOptions, chooseSource, noPrometheus, type SourceOptions } from '../source-options.ts';
+import { addSourceOptions, type SourceOptions } from '../source-options.ts';
 import { addTableOptions, verboseOption } from '../terminal/output.ts';
 import { distanceHelp } from '../views/pods.ts';
 

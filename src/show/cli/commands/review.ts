@@ -16,6 +16,7 @@ import type { ReviewReading } from '../../../sources/review/review.ts';
 import { isWithoutHistory } from '../../../sources/source.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
+import { chooseSource, noPrometheus } from '../choose-source.ts';
 import { addExamples, type CommandContext } from '../command-context.ts';
 import { requireNamespace, workloadsIn } from '../known-namespace.ts';
 import { loadPools } from '../load-pools.ts';
@@ -34,14 +35,8 @@ import {
 import { type ReviewPart, reviewMarkdown, reviewText } from '../review/text.ts';
 import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
 import { noteNamespace } from '../selection.ts';
-import {
-  addSourceOptions,
-  chooseSource,
-  givenExceptions,
-  noPrometheus,
-  repeatable,
-  type SourceOptions,
-} from '../source-options.ts';
+import { givenExceptions } from '../setting-sources.ts';
+import { addSourceOptions, repeatable, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
 
 interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {

@@ -7,7 +7,8 @@ import { chosenLogFormat, createLogger } from '../../../base/foundation/logger.t
 import { startApp } from '../../service/app.ts';
 import { disabledMetricWarnings } from '../../service/metrics/disabled.ts';
 import { addExamples } from '../command-context.ts';
-import { type SettingOptions, settingOptions, settingSources, settingsHelp } from '../source-options.ts';
+import { settingSources } from '../setting-sources.ts';
+import { type SettingOptions, settingOptions, settingsHelp } from '../source-options.ts';
 
 /** `evictrank serve`: runs the service until SIGTERM or SIGINT. */
 export function define(command: Command): void {

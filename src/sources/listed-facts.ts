@@ -38,7 +38,7 @@ export async function withoutListed(
     if (one.fact !== 'init_containers') return [];
     const templates = await Promise.all(templateResources.map(list));
     const hasAny = templates.some(({ objects }) => objects?.some(({ hasInitRequest }) => hasInitRequest));
-    return hasAny ? [one] : [];
+    return hasAny ? [{ ...one, needsSeries: true }] : [];
   });
   return (await Promise.all(left)).flat();
 }

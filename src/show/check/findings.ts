@@ -70,8 +70,8 @@ export function metricsOf({ sources }: InputSpec): string[] {
   return [...new Set(names.flatMap(([, name]) => name ?? []))];
 }
 
-/** The kind of owner that each input describes. If any pod has an owner of that kind, the input must have series. */
-const creators: Partial<Record<InputId, string>> = { replicaset_owner: 'ReplicaSet', job_owner: 'Job' };
+/** The list of facts reports the owners of Jobs, because it knows whether the Kubernetes API has supplied them. */
+const notedInputs: readonly InputId[] = inputIds.filter((id) => id !== 'job_owner');
 
 /** Inputs whose metrics are not stored, in contrast to those that don't apply to the cluster. */
 export async function findMissingMetrics(
@@ -79,7 +79,7 @@ export async function findMissingMetrics(
   { rows }: CollectedInputs,
   collector: Collector | undefined,
 ): Promise<Finding[]> {
-  const empty = inputIds
+  const empty = notedInputs
     .map((id) => ({ id, spec: inputCatalogue[id] as InputSpec }))
     .filter(({ id, spec }) => rows[id].outcome === 'empty' && spec.whenEmpty !== 'problem')
     .map((input) => ({ ...input, metrics: metricsOf(input.spec) }));
@@ -95,11 +95,10 @@ export async function findMissingMetrics(
   return empty.flatMap(({ id, spec, metrics }): Finding[] => {
     const missing = metrics.filter((metric) => !names.has(metric));
     const certain = missing.filter((metric) => coreMetrics.includes(metric));
-    const creator = creators[id];
     const mayBeLeftOut = (): boolean => {
       if (missing.length < metrics.length) return false;
-      if (creator !== undefined)
-        return rows.pods.samples.some((pod) => pod.labels.created_by_kind === creator);
+      if (id === 'replicaset_owner')
+        return rows.pods.samples.some((pod) => pod.labels.created_by_kind === 'ReplicaSet');
       if (spec.sources[0].exporter !== 'ksm') return spec.whenEmpty === 'normal';
       return (
         isFiltered && (collector === undefined || missing.some((name) => collector.leavesOut.test(name)))

@@ -6,6 +6,7 @@ import { planOf } from '../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { canScale } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import { type FactId, factCatalogue, isUnchecked } from '../../rank/inputs/facts/catalogue.ts';
+import { hasSeveralClusters } from '../../rank/ranking/ranked-node.ts';
 import { apiFlag } from '../answers/pools/removal-steps.ts';
 
 /** @param changeBytes of the workload's patch; undefined if it has none. */
@@ -47,10 +48,9 @@ function uncheckedFor(scoped: ScopedReview, workloads: readonly WorkloadReview[]
 const noCuts = 'Nothing is lowered, because OOM kills are not collected.';
 
 /** Only the API has templates, and a refusal gives them a step of their own. A review of several clusters doesn't read it. */
-function mayAskApi(scoped: ScopedReview, facts: readonly FactId[]): boolean {
-  const { unchecked = [], all = scoped.workloads } = scoped;
+function mayAskApi({ unchecked = [], rankedNodes }: ScopedReview, facts: readonly FactId[]): boolean {
   return (
-    new Set(all.map(({ workload }) => workload.cluster)).size === 1 &&
+    !hasSeveralClusters(rankedNodes) &&
     facts.every((fact) => fact === 'templates' || factCatalogue[fact].isInApi) &&
     unchecked.some(({ fact, step }) => fact === 'templates' && step === undefined)
   );

@@ -147,6 +147,21 @@ test('the API supplies every fact, and a CronJob gets its patch', async () => {
   expect(await run('check', ...flags)).toMatch(/Read: .*VerticalPodAutoscalers/s);
 });
 
+test('check names the missing owners of Jobs once, and not if the API supplies them', async () => {
+  expect((await run('check')).match(/kube_job_owner/g)).toHaveLength(1);
+  expect(await run('check', ...(await apiFlags()))).not.toMatch(/kube_job_owner|get no patch/);
+});
+
+test('init containers with requests stay unchecked, and the flag is not advised again', async () => {
+  const { spec } = templateOf('2Gi').template;
+  const template = { spec: { ...spec, initContainers: spec.containers } };
+  const statefulsets = [{ metadata: inShop('store'), spec: { template } }];
+  const flags = await apiFlags(undefined, { ...lists, statefulsets });
+  expect((await reviewWith(flags)).unchecked).toEqual(['init_containers']);
+  expect(await run('check', ...flags)).not.toContain('--kubernetes.pod-specs');
+  expect(await run('review', ...flags)).toContain('Not checked: init containers. See evictrank check ');
+});
+
 test('what may not be listed stays unchecked, and fails nothing', async () => {
   const { patched, unchecked } = await reviewWith(
     await apiFlags((path) => (/limitranges|verticalpod/.test(path) ? 403 : 200)),

@@ -181,6 +181,8 @@ export interface Unchecked {
   readonly metrics?: readonly string[];
   /** Replaces the usual step. */
   readonly step?: string;
+  /** True if the Kubernetes API has answered, and only series can supply the rest. */
+  readonly needsSeries?: true;
 }
 
 /** @param cluster undefined asks about any cluster. */

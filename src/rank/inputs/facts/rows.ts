@@ -33,7 +33,7 @@ export function factRows(unchecked: readonly Unchecked[]): FactRow[] {
       reason: first.reason,
       effect: cost,
       step: first.step ?? step ?? `keep ${enumerate(first.metrics ?? [])}`,
-      isInApi: isInApi && first.step === undefined,
+      isInApi: isInApi && first.step === undefined && !first.needsSeries,
     };
   });
 }
@@ -42,9 +42,12 @@ export const placeOf = ({ clusters }: FactRow): string => (clusters ? ` in ${enu
 
 /** Follows the list, in place of a second step for each of these facts. */
 export function apiHint(rows: readonly FactRow[]): string | undefined {
-  const names = rows.flatMap(({ isInApi, name }) => (isInApi ? name : []));
-  if (names.length === 0) return undefined;
-  return `With --kubernetes.pod-specs, a command reads ${enumerate(names, 3)} from the cluster instead.`;
+  const listed = rows.filter(({ isInApi }) => isInApi);
+  if (listed.length === 0) return undefined;
+  // The API has one cluster, so a command about several doesn't read it.
+  const flags = `${listed.some(({ clusters }) => clusters) ? '--cluster and ' : ''}--kubernetes.pod-specs`;
+  const names = listed.map(({ name }) => name);
+  return `With ${flags}, a command reads ${enumerate(names, 3)} from the cluster instead.`;
 }
 
 /** For a list of kills or evictions, whose reader needs to know what it may lack. */

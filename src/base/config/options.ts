@@ -92,7 +92,7 @@ export const options = {
   }),
   kubernetesPodSpecs: flagOption({
     flag: 'kubernetes.pod-specs',
-    help: 'Read the requests and priorities of pods from the Kubernetes API, so that ranks are exact with pod-level resources, pending resizes and sidecars. A review then also reads their placement rules, volumes and disruption budgets. The service needs a service account that may list and watch pods. Commands use kubectl. Not used for a past time.',
+    help: 'Read the requests and priorities of pods from the Kubernetes API, so that ranks are exact with pod-level resources, pending resizes and sidecars. A review then also reads their placement rules and volumes, and facts that the series lack, such as autoscalers and LimitRanges. The service needs a service account that may list and watch pods. Commands use kubectl. Not used for a past time.',
   }),
   refreshIntervalMs: option({
     flag: 'refresh.interval',

@@ -190,7 +190,7 @@ export const stagedInputs = {
   },
   resting_workloads: {
     metric: 'kube_replicaset_owner, kube_statefulset_replicas, kube_cronjob_info',
-    cost: 'Workloads that are scaled to zero are not reviewed, and a deleted CronJob counts until it leaves the window.',
+    cost: 'Deployments that are scaled to zero are not reviewed, and a deleted StatefulSet or CronJob counts until it leaves the window.',
   },
   node_pools: { metric: 'kube_node_labels, kube_node_role', cost: 'Pools are named by taints and size.' },
   volumes: {

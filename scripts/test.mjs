@@ -27,7 +27,9 @@ if (!process.stdout.isTTY) {
 /** Resolves with whether the step passed. */
 async function passes(title, script, args = []) {
   console.log(`\n== ${title}`);
-  const child = spawn(process.execPath, [`${root}${script}`, ...args], { cwd: root, env, stdio: 'inherit' });
+  // With a larger young generation, the spell checker and Vitest spend less time collecting garbage.
+  const words = ['--max-semi-space-size=64', `${root}${script}`, ...args];
+  const child = spawn(process.execPath, words, { cwd: root, env, stdio: 'inherit' });
   // A step must not keep running, and writing to dist/, after this process was stopped.
   const stop = () => child.kill('SIGTERM');
   process.once('SIGTERM', stop).once('SIGINT', stop);

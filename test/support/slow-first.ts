@@ -33,9 +33,20 @@ const slowFiles: readonly string[] = [
   'usage/list-pods-and-nodes/kubelets-ahead',
 ];
 
+/** The same for `npm test`. The files of the table of weeks have three lines each, and would run last. */
+const longFastFiles: readonly string[] = [
+  'show/service/demo-cluster',
+  ...['growing', 'runaways', 'uneven', 'daily', 'even'].map((name) => `plan/weeks/${name}`),
+];
+
+const firstFiles = [
+  ...slowFiles.map((name) => `/test/${name}.slow.test.ts`),
+  ...longFastFiles.map((name) => `/test/${name}.test.ts`),
+];
+
 function placeOf({ moduleId }: TestSpecification): number {
-  const place = slowFiles.findIndex((name) => moduleId.endsWith(`/test/${name}.slow.test.ts`));
-  return place < 0 ? slowFiles.length : place;
+  const place = firstFiles.findIndex((path) => moduleId.endsWith(path));
+  return place < 0 ? firstFiles.length : place;
 }
 
 /** Starts slow files first. The files of a project stay together, because they share processes. */

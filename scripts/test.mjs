@@ -1,11 +1,11 @@
 // `npm test` and `npm run test:slow`: installs what a set of tests needs, builds, and runs the set.
-// The first argument is the set: fast, slow or all. Except for slow, it first checks format, lint and types.
+// The first argument is the set: fast, slow or all. It first checks types, and except for slow, format and lint.
 // Only the slow tests need system packages. On a terminal it asks before it installs them, unless it gets `--yes`.
 // Further arguments go to vitest: `npm test -- test/base/kubelet -t threshold`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isBuilt } from './build-stamp.mjs';
-import { requireNode, root } from './dependencies.mjs';
+import { installDependencies, requireNode, root } from './dependencies.mjs';
 
 const [set, ...args] = process.argv.slice(2);
 if (!['fast', 'slow', 'all'].includes(set)) {
@@ -14,7 +14,8 @@ if (!['fast', 'slow', 'all'].includes(set)) {
 }
 
 requireNode();
-await import('./install-test-packages.mjs');
+// Grafana's packages are large, and only slow tests and their types need them.
+await (set === 'fast' ? installDependencies() : import('./install-test-packages.mjs'));
 
 // The type checker is a Go program, and then spends less time collecting garbage.
 const env = { GOGC: '300', ...process.env };
@@ -46,11 +47,16 @@ async function run(...step) {
 // With several threads, the type checker repeats part of its work in each.
 const types = (...args) => ['node_modules/typescript/bin/tsc', ['--singleThreaded', ...args]];
 
-if (set !== 'slow') {
+const checkTypes = () =>
+  passes('types', ...types('--noEmit', '-p', set === 'fast' ? 'test/tsconfig.fast.json' : '.'));
+
+if (set === 'slow') {
+  if (!(await checkTypes())) process.exit(1);
+} else {
   const checks = await Promise.all([
     passes('format and lint', 'node_modules/@biomejs/biome/bin/biome', ['check', '.']),
     passes('spelling', 'node_modules/cspell/bin.mjs', ['lint', '--no-progress']),
-    passes('types', ...types('--noEmit')),
+    checkTypes(),
     passes('types of the page', ...types('-p', 'src/show/web')),
   ]);
   if (checks.includes(false)) process.exit(1);

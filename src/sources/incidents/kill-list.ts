@@ -5,15 +5,19 @@ import { hourAt } from '../../base/foundation/time.ts';
 import { enumerate, sentences } from '../../base/foundation/words.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
-import { labelMatcher } from '../../base/prometheus/promql.ts';
+import { oneOf } from '../../base/prometheus/promql.ts';
 import { failedRunsText } from '../../explain/advice/words/kill-wording.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Unchecked } from '../../rank/inputs/facts/catalogue.ts';
-import { askLacksEndReasons, endReasonMetric } from '../../rank/inputs/incidents/failed-runs.ts';
-import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import {
+  askLacksEndReasons,
+  askNamespacesWithout,
+  endReasonMetric,
+} from '../../rank/inputs/incidents/failed-runs.ts';
+import { askByName, type Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster, narrow } from '../../rank/inputs/queries/scope.ts';
-import type { FailedRun } from '../../rank/ledger/ledger.ts';
+import { type FailedRun, serviceKinds } from '../../rank/ledger/ledger.ts';
 import { withPrometheus } from '../backend.ts';
 import { findFailedRuns } from '../ledger/failed-runs.ts';
 import { createShortageReader } from '../outlook/shortages.ts';
@@ -157,8 +161,12 @@ async function searchFailedRuns(
 ): Promise<readonly FailedRun[]> {
   const hours = { first: hourAt(sinceMs), last: hourAt(nowMs) };
   const question = { client: forHistory(client), scope, timeMs: nowMs, hours };
-  const ofPods = narrow(scope, namespace ? [labelMatcher(scope.labels.ksm.namespace, '=', namespace)] : []);
-  return (await askLacksEndReasons(question)) ? findFailedRuns(question, ofPods) : [];
+  if (!(await askLacksEndReasons(question))) return [];
+  // The search reads every sample of each pod's phase, so it leaves out the namespaces that have only services.
+  const namespaces = namespace ? [namespace] : await askNamespacesWithout(serviceKinds, question);
+  return askByName(namespaces, (some) =>
+    findFailedRuns(question, narrow(scope, [oneOf(scope.labels.ksm.namespace, some)])),
+  );
 }
 
 async function scrapedKills(backend: Backend, search: EndSearch, known?: KnownKills): Promise<ScrapedKill[]> {

@@ -23,7 +23,7 @@ import { askHours, type HourlySeries, type HoursQuestion } from '../../rank/inpu
 import { narrow, type QueryScope } from '../../rank/inputs/queries/scope.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { askCreationTimes } from '../../rank/inputs/workloads/owner-inputs.ts';
-import { findLife, type Ledger, lifeOf, podsNamed } from '../../rank/ledger/ledger.ts';
+import { findLife, type Ledger, lifeOf, podsNamed, serviceKinds } from '../../rank/ledger/ledger.ts';
 import { type PodTally, tallyPods } from '../../rank/ledger/pod-counts.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import {
@@ -119,7 +119,11 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
   await change(() => recordPeaks(ledger, answers, { slices, running }));
   if (part.isOnlyPeaks) return;
   const names = { shortRuns: shortRuns(ledger, answers), endedPods: endedPods(ledger, answers, running) };
-  await readColumns(question, part, names).catch(doWithout);
+  const { specs = [] } = (await specsOfPods) ?? {};
+  const hasRuns = specs.some(
+    ({ labels }) => labels.spec_part === 'pod' && !serviceKinds.includes(labels.created_by_kind ?? ''),
+  );
+  await readColumns(question, part, names, hasRuns).catch(doWithout);
   const counted = { ...answers, instants, instantKeys: scope.labels.ksm, running };
   if (tally) await change(() => tallyPods(ledger, tally, counted));
 }
@@ -128,9 +132,13 @@ async function readColumns(
   question: UsageQuestion,
   part: Part,
   names: Readonly<Record<NonNullable<LedgerColumn['onlyOf']>, readonly string[]>>,
+  hasRuns: boolean,
 ): Promise<void> {
   const { ledger, change, scope } = question;
-  const answers = Object.entries<LedgerColumn>(ledgerColumns).map(async ([name, column]) => {
+  const columns = Object.entries<LedgerColumn>(ledgerColumns).filter(
+    ([, one]) => hasRuns || !one.isAboutRuns,
+  );
+  const answers = columns.map(async ([name, column]) => {
     const keys = scope.labels[column.exporter];
     const ask = (narrowed: QueryScope): Promise<HourlySeries[]> =>
       askHours({ ...column, id: `pod_${name}` }, { ...question, scope: narrowed });

@@ -139,7 +139,7 @@ export const stagedInputs = {
     cost: 'OOM kills are unknown: they raise no request, and no request or limit is lowered.',
   },
   failed_runs: {
-    metric: 'kube_pod_status_phase',
+    metric: 'kube_pod_status_phase, kube_pod_info',
     cost: 'If the reasons of terminated containers are missing too, a job that was OOM-killed can get a lower request.',
   },
   kill_causes: {

@@ -6,7 +6,7 @@
 import { groupBy as groupItems } from '../../../base/foundation/maps.ts';
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
-import { groupBy, maxBy, oneOf } from '../../../base/prometheus/promql.ts';
+import { groupBy, labelMatcher, maxBy, oneOf } from '../../../base/prometheus/promql.ts';
 import { askByName, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { askHours, type HourlyQuery, type HoursQuestion } from '../queries/hours.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
@@ -26,6 +26,18 @@ export async function askLacksEndReasons(question: HoursQuestion): Promise<boole
   const lacking = `${clusters('kube_node_info')} unless ${clusters(endReasonMetric)}`;
   const query = `max_over_time((${lacking})[${rangeOf(question)}:1h]) or ${lacking}`;
   return (await askSamples('failed_runs', query, question)).length > 0;
+}
+
+/** The namespaces that had pods of other creators than these kinds. @throws PrometheusError */
+export async function askNamespacesWithout(
+  kinds: readonly string[],
+  question: HoursQuestion,
+): Promise<readonly string[]> {
+  const { scope } = question;
+  const { namespace } = scope.labels.ksm;
+  const pods = series(scope, 'kube_pod_info', labelMatcher('created_by_kind', '!~', kinds.join('|')));
+  const query = groupBy([namespace], `max_over_time(${pods}[${rangeOf(question)}])`);
+  return (await askSamples('failed_runs', query, question)).flatMap(({ labels }) => labels[namespace] ?? []);
 }
 
 const failedPods: HourlyQuery = {

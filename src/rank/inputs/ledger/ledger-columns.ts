@@ -10,6 +10,8 @@ import { containerSeries, podCgroupSeries, usageKeys } from '../queries/usage-so
 export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
   /** If set, it is read only for a few pods of each template: those that ran for at most two hours, or the one that ended last. */
   readonly onlyOf?: 'shortRuns' | 'endedPods';
+  /** If true, it says nothing about the pods of services, so it is not read if there are no others. */
+  readonly isAboutRuns?: true;
 }
 
 /**
@@ -44,6 +46,7 @@ export const ledgerColumns = {
   /** 1 in the hour in which a container ended with an error, unless it was restarted and has completed since. */
   failures: {
     exporter: 'ksm',
+    isAboutRuns: true,
     text(scope, range) {
       const keys = scope.labels.ksm;
       const ended = (reason: string): string =>

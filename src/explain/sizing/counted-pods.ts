@@ -12,18 +12,21 @@ function podsOfLastDay({ replicas, podCounts }: Counted): number {
 }
 
 /** Whether the workload has had no pod for a day. */
-export function isDormant(summary: Counted): boolean {
+export function isIdleAllDay(summary: Counted): boolean {
   return podsOfLastDay(summary) === 0;
 }
 
-/** Returns the most pods that it had at once in the last day, or in the window if it is dormant. */
+/** Returns the most pods that it had at once in the last day, or in the window if it was idle all day. */
 export function countedPods(summary: Counted): number {
   return podsOfLastDay(summary) || Math.max(1, ...(summary.podCounts?.hours ?? []));
 }
 
-/** Returns the part of a change that counts in totals. A dormant workload holds no memory, so its cut frees none. */
-export function totaledBytes(change: { readonly changeBytes: number; readonly isDormant?: boolean }): number {
-  return change.isDormant ? Math.max(0, change.changeBytes) : change.changeBytes;
+/** Returns the part of a change that counts in totals. A workload that was idle all day holds no memory, so its cut frees none. */
+export function totaledBytes(change: {
+  readonly changeBytes: number;
+  readonly isIdleAllDay?: boolean;
+}): number {
+  return change.isIdleAllDay ? Math.max(0, change.changeBytes) : change.changeBytes;
 }
 
 /** Completes "frees 2 GiB in". */
@@ -31,5 +34,5 @@ export function countedPodsText(summary: Counted): string {
   const [pods, { workload, replicas }] = [countedPods(summary), summary];
   const text =
     pods === 1 && (workload.kind === 'CronJob' || replicas === 0) ? 'each pod' : count(pods, 'pod');
-  return isDormant(summary) ? `${text} when it runs again` : text;
+  return isIdleAllDay(summary) ? `${text} when it runs again` : text;
 }

@@ -50,17 +50,17 @@ export function lastingTaints({ restrictions }: NodeWithPods['node']): readonly 
 /**
  * Looks up how large a workload's pods can be. A DaemonSet must fit on each of its nodes, any other workload on one node of its
  * cluster whose taints it tolerates.
- * @param isScaledToZero true for workloads without pods. Their node may have been scaled down with their last pod, so every node of
+ * @param isIdle true for workloads without pods. Their node may have been scaled down with their last pod, so every node of
  * the window counts.
  */
 export function nodeBoundsLookup(
   nodes: readonly NodeWithPods[],
-  { isScaledToZero = false } = {},
+  { isIdle = false } = {},
 ): (workload: WorkloadKey) => NodeBounds {
   const lookups = new Map(
     [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, clusterNodes]) => [
       cluster,
-      inCluster(clusterNodes, isScaledToZero),
+      inCluster(clusterNodes, isIdle),
     ]),
   );
   return (workload) =>
@@ -74,10 +74,7 @@ interface SizedNode extends NodeSize, Pick<NodeWithPods, 'pods'> {
   readonly taints: readonly string[];
 }
 
-function inCluster(
-  nodes: readonly NodeWithPods[],
-  isScaledToZero: boolean,
-): (workload: WorkloadKey) => NodeBounds {
+function inCluster(nodes: readonly NodeWithPods[], isIdle: boolean): (workload: WorkloadKey) => NodeBounds {
   const sized = nodes.map(
     (one): SizedNode => ({
       ...sizeOfNode(one),
@@ -100,7 +97,7 @@ function inCluster(
     }
   }
   const roomOf = toleratedRoomLookup(sized);
-  const passingBytes = passingRoomBytes(nodes, isScaledToZero);
+  const passingBytes = passingRoomBytes(nodes, isIdle);
   return (workload) => {
     const daemonBytes =
       workload.kind === 'DaemonSet' ? daemonRooms.get(workloadKeyText(workload)) : undefined;
@@ -115,11 +112,11 @@ function inCluster(
  * The room on a node that is gone but may return, or 0 if it was not larger than all current nodes. Its taints are unknown, and
  * it is assumed to run the same DaemonSets as the largest current node.
  */
-function passingRoomBytes(nodes: readonly NodeWithPods[], isScaledToZero: boolean): number {
+function passingRoomBytes(nodes: readonly NodeWithPods[], isIdle: boolean): number {
   const allocatableOf = ({ node }: NodeWithPods): number => node.allocatableBytes ?? Infinity;
   const largest = nodes.reduce((a, b) => (allocatableOf(b) > allocatableOf(a) ? b : a));
   const { largestBytes = 0, largestPassingBytes = 0 } = largest.node.pastNodes ?? {};
-  const moreBytes = (isScaledToZero ? largestBytes : largestPassingBytes) - allocatableOf(largest);
+  const moreBytes = (isIdle ? largestBytes : largestPassingBytes) - allocatableOf(largest);
   return moreBytes > 0 ? sizeOfNode(largest).roomBytes + moreBytes : 0;
 }
 

@@ -1,6 +1,6 @@
 /** Turns what the plan's checks found about one workload into its entry, which has the status and amounts that views show. */
 
-import { isDormant } from '../../explain/sizing/counted-pods.ts';
+import { isIdleAllDay } from '../../explain/sizing/counted-pods.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { leastAdmittedBytes } from '../../explain/sizing/range-floors.ts';
 import type { Shortage } from '../rehearsal/changes.ts';
@@ -58,7 +58,7 @@ function entryFor(
     ...verdict,
     requestBytes: made?.patchedBytes,
     changeBytes: made?.patchedChangeBytes ?? 0,
-    ...(isDormant(workload) && { isDormant: true }),
+    ...(isIdleAllDay(workload) && { isIdleAllDay: true }),
     ...roomFields(choice),
     ...(containers && { containers }),
     ...(outgrowsNodes(workload, obstacle) && { needsLargerNodes: true }),

@@ -1,7 +1,7 @@
 /**
  * Finds a cut that is held back only because the request equals the limit. With `--keep-limits` or `--limits`, it gets a patch.
  */
-import { isDormant } from '../../explain/sizing/counted-pods.ts';
+import { isIdleAllDay } from '../../explain/sizing/counted-pods.ts';
 import { entryOf, planOf } from './plan.ts';
 import type { Review, WorkloadReview } from './review.ts';
 
@@ -30,7 +30,7 @@ export function flaggedCutOf(workload: WorkloadReview, review: Review): FlaggedC
 export function freedWith(flag: string, workloads: readonly WorkloadReview[], review: Review): number {
   return workloads.reduce((sum, one) => {
     const cut = flaggedCutOf(one, review);
-    return cut?.flag === flag && !isDormant(one)
+    return cut?.flag === flag && !isIdleAllDay(one)
       ? sum + cut.freedBytes + (entryOf(one, review)?.changeBytes ?? 0)
       : sum;
   }, 0);

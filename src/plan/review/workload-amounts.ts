@@ -1,4 +1,4 @@
-import { countedPods, isDormant, totaledBytes } from '../../explain/sizing/counted-pods.ts';
+import { countedPods, isIdleAllDay, totaledBytes } from '../../explain/sizing/counted-pods.ts';
 import { limitToRaise } from '../../explain/sizing/limit-to-raise.ts';
 import type { WorkloadAmounts } from './totals.ts';
 import type { SizedWorkload } from './workload-sizing.ts';
@@ -7,13 +7,13 @@ import type { SizedWorkload } from './workload-sizing.ts';
 export function amountsOf(sized: SizedWorkload): WorkloadAmounts {
   const { replicas, pods, effect, requestBytes = 0 } = sized;
   const requestedBytes = sumIfKnown(pods.map(({ pod }) => pod.requestBytes));
-  const absentPods = isDormant(sized) ? 0 : countedPods(sized) - replicas;
+  const absentPods = isIdleAllDay(sized) ? 0 : countedPods(sized) - replicas;
   return {
     replicas,
     requestedBytes,
     dailyRequestedBytes:
       requestedBytes === undefined ? undefined : requestedBytes + absentPods * requestBytes,
-    changeBytes: effect && totaledBytes({ ...effect, isDormant: isDormant(sized) }),
+    changeBytes: effect && totaledBytes({ ...effect, isIdleAllDay: isIdleAllDay(sized) }),
   };
 }
 

@@ -5,8 +5,8 @@ import { knownPresent } from '../../sources/known-present.ts';
 import type { Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { explainEnd, listEndsOfNode } from './explain-end.ts';
+import { explainIdleWorkload } from './explain-idle.ts';
 import { explainPending } from './explain-pending.ts';
-import { explainScaledToZero } from './explain-scaled-to-zero.ts';
 import { type GoneSubject, includesAdvice } from './find-subject.ts';
 import { answerFromEither } from './first-answer.ts';
 import { type LoadedSource, sourceContext } from './load-source.ts';
@@ -53,7 +53,7 @@ async function explainFrom(
       ? await recordsOfName(source, { name, since: search.since }, sourceContext(context))
       : source;
   if (pastSource !== undefined) {
-    const hasWeek = await explainIdleWorkload(subject, pastSource, context);
+    const hasWeek = await explainIfIdle(subject, pastSource, context);
     const hasEnd = await explainEnd(name, search, pastSource, context).then(() => true, falseIfNotFound);
     if (hasWeek || hasEnd) return;
     if (source.kind === 'live' && (await explainIfPending('pod'))) return;
@@ -63,7 +63,7 @@ async function explainFrom(
   if (!(await explainIfPending('workload'))) throw unknown;
 }
 
-async function explainIdleWorkload(
+async function explainIfIdle(
   { name, given, reading }: GoneSubject,
   source: Source,
   context: CommandContext,
@@ -74,7 +74,7 @@ async function explainIdleWorkload(
   return (
     includesAdvice(given) &&
     namespace !== undefined &&
-    explainScaledToZero({ name, namespace, kubernetes }, source, context)
+    explainIdleWorkload({ name, namespace, kubernetes }, source, context)
   );
 }
 

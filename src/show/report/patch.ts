@@ -1,5 +1,5 @@
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import { isDormant, totaledBytes } from '../../explain/sizing/counted-pods.ts';
+import { isIdleAllDay, totaledBytes } from '../../explain/sizing/counted-pods.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import {
   allWorkloads,
@@ -152,7 +152,7 @@ function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
     return changes.length > 0 && `${count(workloads, 'workload')}${subject} ${total}.`;
   };
   const totaled = ({ review }: ReviewPatch, changeBytes: number): number =>
-    totaledBytes({ changeBytes, isDormant: isDormant(review) });
+    totaledBytes({ changeBytes, isIdleAllDay: isIdleAllDay(review) });
   const byPatch = (one: ReviewPatch): number => totaled(one, one.patchedChangeBytes);
   const byHand = (one: ReviewPatch): number => totaled(one, one.changeBytes - one.patchedChangeBytes);
   const patched = changed.filter(({ patch }) => patch !== undefined);

@@ -23,7 +23,7 @@ import {
   unreadHours,
 } from './reading.ts';
 import { hasUnreadCluster } from './returned-clusters.ts';
-import { hasScaledToZeroWorkloads, maxPodsSideBySide } from './selection.ts';
+import { hasIdleWorkloads, maxPodsSideBySide } from './selection.ts';
 
 /** Each examined kill costs several queries, and newer kills must not wait for them. */
 const killsAtOnce = 50;
@@ -118,7 +118,7 @@ export const ledgerTasks = {
     what: 'workloads without pods',
     cost: 'They may have no ratio.',
     steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
-      timer.isDue(timeMs) && hasScaledToZeroWorkloads(reading.subject)
+      timer.isDue(timeMs) && hasIdleWorkloads(reading.subject)
         ? [() => readLastingOwners(reading, timeMs)]
         : [],
   },

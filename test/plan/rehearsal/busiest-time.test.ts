@@ -12,7 +12,7 @@ import { applyExtrasOnce } from '../../../src/sources/extras/snapshot-extra.ts';
 import { todaysRequests } from '../../../src/sources/extras/todays-requests.ts';
 import { pools } from '../../../src/sources/pools/capacity-extras.ts';
 import { plainScope } from '../../support/plain-scope.ts';
-import { busier, nodesOf, type Past, restingAs, type SamplePod, sample } from './sample-pools.ts';
+import { busier, idleAs, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
 
 const api = { name: 'api', request: 2 };
 const nodes = nodesOf(4, { pods: [api] });
@@ -146,46 +146,46 @@ test('the pods of a job that runs while replicas are scaled down keep their size
       today,
       hoursAgo,
     );
-  const { resting, pods } = restingJob({ request: 2 }, 14);
+  const { idle, pods } = idleJob({ request: 2 }, 14);
   const replicas = (hoursAgo: number): number => (hoursAgo >= 48 && hoursAgo < 56 ? 4 : 16);
-  expect(
-    sample(byDay, past, { resting, pods: { ...pods, api: replicas } }).pool?.removableNodes,
-  ).toHaveLength(3);
+  expect(sample(byDay, past, { idle, pods: { ...pods, api: replicas } }).pool?.removableNodes).toHaveLength(
+    3,
+  );
 });
 
 test.each([
   { name: 'one pod', pods: 1, wantRemovable: 6 },
   { name: 'ten pods', pods: 10, wantRemovable: 2 },
 ])('a removal leaves room for the raise of a job with $name', ({ pods, wantRemovable }) => {
-  const job = { ...restingJob({ request: 0.25, peak: 2.5 }, pods), facts: { etl: { peakBytes: gi(2) } } };
+  const job = { ...idleJob({ request: 0.25, peak: 2.5 }, pods), facts: { etl: { peakBytes: gi(2) } } };
   const byDay = nodesOf(8, { pods: [{ ...api, request: 0.75 }] });
   const past = busier({ memory: gi(0.25 * pods), pods });
   expect(sample(byDay, past, job).pool?.removableNodes).toHaveLength(wantRemovable);
 });
 
 /** Returns a job that ran two days ago, in the hours of `busier`. */
-function restingJob(pod: Omit<SamplePod, 'name'>, pods = 1) {
+function idleJob(pod: Omit<SamplePod, 'name'>, pods = 1) {
   const etl = (hoursAgo: number): number => (hoursAgo >= 48 && hoursAgo < 52 ? pods : 0);
-  return { resting: restingAs({ name: 'etl', kind: 'CronJob', ...pod }), pods: { etl } };
+  return { idle: idleAs({ name: 'etl', kind: 'CronJob', ...pod }), pods: { etl } };
 }
 
 test.each([
   { pods: 1, status: 'ready' },
   { pods: 8, status: 'unsafe' },
-])('the raise of a resting job needs room for the $pods pods of its last run', ({ pods, status }) => {
+])('the raise of an idle job needs room for the $pods pods of its last run', ({ pods, status }) => {
   const byDay = nodesOf(3, { pods: [{ ...api, request: 4 }] });
   const { snapshot } = sample(
     byDay,
     busier({ memory: gi(0.5 * pods), pods }),
-    restingJob({ request: 0.5, peak: 3 }, pods),
+    idleJob({ request: 0.5, peak: 3 }, pods),
   );
   expect([...snapshot.plan.values()]).toMatchObject([{ status }]);
 });
 
-test('a removal leaves room for a large raise that the owner of a resting job may agree to', () => {
+test('a removal leaves room for a large raise that the owner of an idle job may agree to', () => {
   const byDay = nodesOf(6, { pods: [{ ...api, request: 2 }] });
   const removable = (job: Omit<SamplePod, 'name'>): number | undefined =>
-    sample(byDay, busier({ memory: gi(1), pods: 1 }), restingJob(job)).pool?.removableNodes.length;
+    sample(byDay, busier({ memory: gi(1), pods: 1 }), idleJob(job)).pool?.removableNodes.length;
   expect(removable({ request: 1, peak: 7, isUnbounded: true })).toBeLessThan(removable({ request: 1 }) ?? 0);
 });
 
@@ -194,7 +194,7 @@ test("a job's cut removes no node, because other pods may have requested that me
   const { snapshot, pool } = sample(
     byDay,
     busier({ memory: gi(8), pods: 1 }),
-    restingJob({ request: 8, peak: 0.5 }),
+    idleJob({ request: 8, peak: 0.5 }),
   );
   expect([...snapshot.plan.values()]).toMatchObject([{ status: 'ready', requestBytes: gi(0.5) }]);
   expect(pool?.removableNodesAfterPlan).toEqual(pool?.removableNodes);
@@ -202,7 +202,7 @@ test("a job's cut removes no node, because other pods may have requested that me
 
 test('a pool that only an oversized job fills is told to lower that job before it adds a node', () => {
   const byDay = nodesOf(2, { pods: [{ ...api, request: 3 }] });
-  const { pool } = sample(byDay, busier({ memory: gi(6), pods: 1 }), restingJob({ request: 6, peak: 0.5 }));
+  const { pool } = sample(byDay, busier({ memory: gi(6), pods: 1 }), idleJob({ request: 6, peak: 0.5 }));
   expect(JSON.stringify(pool)).toContain('Before you add a node, lower shop/etl');
 });
 
@@ -210,10 +210,10 @@ test('a small job does not explain a large pod of the past', () => {
   const even = nodesOf(6, { size: 16, pods: [api, api] });
   const past: Past = (today, hoursAgo) =>
     busier(hoursAgo < 52 ? { memory: gi(11), pods: 2 } : { memory: -gi(16), pods: -8 }, 8)(today, hoursAgo);
-  const resting = sample(
+  const idle = sample(
     nodesOf(1, { pods: [{ name: 'backup', kind: 'CronJob', request: 0.125 }] }),
   ).snapshot.workloads.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode: 'n0' }));
-  expect(sample(even, past, { resting }).pool?.removableNodes).toEqual([]);
+  expect(sample(even, past, { idle }).pool?.removableNodes).toEqual([]);
 });
 
 test('three replicas in three pools keep no third node in any', () => {
@@ -240,14 +240,14 @@ test.each(['unknown_autoscaler', 'memory_autoscaler'] as const)(
 
 /** Two days ago, `api` had only `fewest` pods for some hours. Within them, a job ran pods of 0.5 GiB. */
 function inPlaceOfApi(large: { pods: number; request: number; fewest: number }, jobPods: number) {
-  const { resting, pods } = restingJob({ request: 0.5 }, jobPods);
+  const { idle, pods } = idleJob({ request: 0.5 }, jobPods);
   const replicas = (hoursAgo: number): number => (hoursAgo > 45 && hoursAgo < 55 ? large.fewest : large.pods);
   const past: Past = (today, hoursAgo) => {
     const [services, jobs] = [replicas(hoursAgo), pods.etl(hoursAgo)];
     const memory = gi(services * large.request + jobs * 0.5);
     return { ...today, requests: { ...today.requests, memory, pods: services + jobs } };
   };
-  return { past, facts: { resting, pods: { ...pods, api: replicas } } };
+  return { past, facts: { idle, pods: { ...pods, api: replicas } } };
 }
 
 test('a raise of large pods needs nodes for them, although an hour with small pods is busier', () => {
@@ -263,16 +263,16 @@ test('a removal leaves a node for each large pod, although an hour with small po
   expect(sample(byDay, past, facts).pool?.removableNodes).toHaveLength(1);
 });
 
-test("the pods of a new DaemonSet don't hide those of a resting job", () => {
+test("the pods of a new DaemonSet don't hide those of an idle job", () => {
   const agents = ['logs', 'scan'].map((name) => ({ name, kind: 'DaemonSet', request: 0.01 }));
-  const { resting, pods } = restingJob({ request: 0.5, peak: 3 }, 8);
+  const { idle, pods } = idleJob({ request: 0.5, peak: 3 }, 8);
   const sinceToday = (hoursAgo: number): number => (hoursAgo < 2 ? 3 : 0);
   const past: Past = (today, hoursAgo) =>
     busier({ memory: gi(4), pods: 8 })(
       hoursAgo < 2 ? today : { ...today, requests: { ...today.requests, pods: 3 } },
       hoursAgo,
     );
-  const facts = { resting, pods: { ...pods, logs: sinceToday, scan: sinceToday } };
+  const facts = { idle, pods: { ...pods, logs: sinceToday, scan: sinceToday } };
   const byDay = nodesOf(3, { pods: [{ ...api, request: 4 }, ...agents] });
   expect(sample(byDay, past, facts).entry('etl')?.status).toBe('unsafe');
 });

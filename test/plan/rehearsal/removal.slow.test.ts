@@ -188,10 +188,10 @@ test.each([
   'a large job between its runs counts in the pool of its last node, $lastNode',
   ({ lastNode, wantRemovable }) => {
     const nodes = [...nodesOf(4, light), { ...light, label: 'batch' }];
-    const resting = sample([
+    const idle = sample([
       { pods: [{ name: 'report', kind: 'CronJob', request: 8 }] },
     ]).review.pools?.workloads?.map((job) => ({ ...job, replicas: 0, lastHour: 0, lastNode }));
-    expect(sample(nodes, undefined, { resting }).pool?.removableNodes).toHaveLength(wantRemovable);
+    expect(sample(nodes, undefined, { idle }).pool?.removableNodes).toHaveLength(wantRemovable);
   },
 );
 

@@ -75,13 +75,13 @@ function podCountsOf(
 }
 
 /** Returns the summary of a workload without pods, whose last one ran on n0. */
-export function restingAs(pod: SamplePod): Snapshot['workloads'] {
+export function idleAs(pod: SamplePod): Snapshot['workloads'] {
   return sample([{ pods: [pod] }]).snapshot.workloads.map((one) => ({ ...one, replicas: 0, lastNode: 'n0' }));
 }
 
 interface MoreFacts extends Partial<Snapshot> {
   /** Workloads without pods. */
-  readonly resting?: Snapshot['workloads'] | undefined;
+  readonly idle?: Snapshot['workloads'] | undefined;
   /** The number of each workload's pods at a time, by its name. The default is today's. */
   readonly pods?: Readonly<Record<string, (hoursAgo: number) => number>>;
   /** Replaces fields of each workload, by its name. */
@@ -92,7 +92,7 @@ interface MoreFacts extends Partial<Snapshot> {
 export function sample(
   nodes: SampleNode[],
   past: Past = (today) => today,
-  { resting = [], pods: podsAt = {}, facts = {}, ...more }: MoreFacts = {},
+  { idle = [], pods: podsAt = {}, facts = {}, ...more }: MoreFacts = {},
 ) {
   const specs = new Map(nodes.flatMap(({ pods }) => pods.map((pod) => [pod.name, pod] as const)));
   const built = nodes.map(({ pods, size = 10, system = 0, maxPods = 110, isCordoned = false }, i) =>
@@ -138,7 +138,7 @@ export function sample(
   });
   const snapshot = {
     ...ranked,
-    workloads: [...ranked.workloads, ...resting].map((summary) => ({
+    workloads: [...ranked.workloads, ...idle].map((summary) => ({
       ...summary,
       oomKills: 0,
       podCounts: podCountsOf(podsAt[summary.workload.name], endMs),
@@ -163,8 +163,7 @@ export function sample(
       ...noFacts,
       source: 'prometheus',
       gaps: [],
-      lastSpecOf: (key) =>
-        app((resting.find(({ workload }) => workload === key)?.requestBytes ?? 0) / 2 ** 20),
+      lastSpecOf: (key) => app((idle.find(({ workload }) => workload === key)?.requestBytes ?? 0) / 2 ** 20),
       historyOf: () => ({ facts: {}, isStartSeen: true }),
       specOf({ workload }) {
         const { request = 0, limit } = specs.get(workload.name) ?? {};

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
-import { nodesOf, type Past, restingAs, type SamplePod, sample } from './sample-pools.ts';
+import { idleAs, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
 
 const nodeGi = 10;
 const steady = { name: 'steady', request: 2 };
@@ -44,7 +44,7 @@ function reviewAt(hour: number, all: readonly Daily[], nodeCount: number): Retur
     return { ...today, usedBytes: gi(nodeCount), requests: { ...today.requests, ...requests } };
   };
   return sample(nodes, past, {
-    resting: all.filter((one) => podsAt(one, hour) === 0).flatMap(restingAs),
+    idle: all.filter((one) => podsAt(one, hour) === 0).flatMap(idleAs),
     pods: Object.fromEntries(
       all.map((one) => [one.name, (hoursAgo: number) => podsAt(one, hour - hoursAgo)]),
     ),

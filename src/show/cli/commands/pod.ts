@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { addExamples, bareName, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
+import { orIdleWorkload } from '../or-idle-workload.ts';
 import type { PodOptions } from '../pod-question.ts';
-import { orRestingJob } from '../resting-job.ts';
 import { addSourceOptions } from '../source-options.ts';
 import { outputOption, verboseOption } from '../terminal/output.ts';
 
@@ -24,6 +24,6 @@ export function define(command: Command, context: CommandContext): void {
     'evictrank pod prod/api-7d9f --prometheus.url=http://localhost:9090',
   ]);
   command.action((name: string, given: PodOptions) =>
-    orRestingJob(explainPod(name, given, context), { name, given }, context),
+    orIdleWorkload(explainPod(name, given, context), { name, given }, context),
   );
 }

@@ -10,12 +10,12 @@ import { addExamples, type CommandContext } from '../command-context.ts';
 import { explainPod } from '../explain-pod.ts';
 import { loadOwnPrometheus, oldPods, podsWithPeaks } from '../load-pods.ts';
 import { type LoadedSource, noteProblems } from '../load-source.ts';
+import { orIdleWorkload } from '../or-idle-workload.ts';
 import { addPodChoice, chosenTeam } from '../pod-choice.ts';
 import { sortOption } from '../pod-order.ts';
 import type { PeakDemand, PodsOptions, PodsQuestion } from '../pods-question.ts';
 import { printBySignal, printEachPod } from '../print-pods.ts';
 import { printRatios } from '../print-ratios.ts';
-import { orRestingJob } from '../resting-job.ts';
 import { addSelection } from '../selection.ts';
 import { diskOrPidName, signalOption } from '../signal-option.ts';
 import { addSourceOptions } from '../source-options.ts';
@@ -58,7 +58,7 @@ every pod is at its peak. Peaks need a Prometheus.
     'evictrank pods -l app=api --sort-by ratio --prometheus.url=http://localhost:9090',
   ]);
   command.action((named: string | undefined, given: PodsOptions) =>
-    orRestingJob(listPods(named, given, context), { name: named ?? given.workload, given }, context),
+    orIdleWorkload(listPods(named, given, context), { name: named ?? given.workload, given }, context),
   );
 }
 

@@ -5,7 +5,7 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
-import { countedPods, isDormant, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
+import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
 import { percent } from '../../../plan/review/findings.ts';
@@ -169,7 +169,7 @@ function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): re
   const edited = proposals.flatMap((one) => one.together.map((change) => ({ ...one, change })));
   const workloadsIn = (some: readonly Proposal[]): string => count(byWorkload(some).size, 'workload');
   const amounts = edited.map((one) =>
-    totaledBytes({ changeBytes: requestChangeOf(one), isDormant: isDormant(one.change.review) }),
+    totaledBytes({ changeBytes: requestChangeOf(one), isIdleAllDay: isIdleAllDay(one.change.review) }),
   );
   const { freed, added } = sumsOf(amounts);
   const [raised, lowered] = [

@@ -102,7 +102,7 @@ interface IdleFacts extends WorkloadFacts {
 }
 
 /** Shows a workload without running pods, or a family of runs. */
-export function scaledToZeroText(facts: IdleFacts, layout: Layout): string {
+export function idleWorkloadText(facts: IdleFacts, layout: Layout): string {
   const advice = adviceOf(facts);
   return screenText(
     leadLines(facts, advice, layout),

@@ -2,7 +2,7 @@ import { NotFoundError } from '../../base/foundation/errors.ts';
 import { asPodName } from '../../rank/cluster/names/workload-name.ts';
 import { chooseSource } from './choose-source.ts';
 import { type CommandContext, CommandError } from './command-context.ts';
-import { explainScaledToZero } from './explain-scaled-to-zero.ts';
+import { explainIdleWorkload } from './explain-idle.ts';
 import { includesAdvice, type NameOptions } from './find-subject.ts';
 
 interface NamedPods {
@@ -11,7 +11,7 @@ interface NamedPods {
 }
 
 /** Waits for an answer about pods. If none has the name, it may be a job between its runs, which then gets its own screen. */
-export async function orRestingJob(
+export async function orIdleWorkload(
   answer: Promise<void>,
   { name, given }: NamedPods,
   context: CommandContext,
@@ -24,7 +24,7 @@ export async function orRestingJob(
     const { namespace } = asPodName(name, given.namespace);
     if (namespace === undefined) throw error;
     const source = chooseSource(given, context);
-    if (!(await explainScaledToZero({ name, namespace, kubernetes: undefined }, source, context)))
+    if (!(await explainIdleWorkload({ name, namespace, kubernetes: undefined }, source, context)))
       throw error;
   }
 }

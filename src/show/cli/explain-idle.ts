@@ -16,7 +16,7 @@ import { loadOwnPrometheus } from './load-pods.ts';
 import { load, sourceContext } from './load-source.ts';
 import { withClusterHead } from './terminal/cluster-head.ts';
 import { print } from './terminal/output.ts';
-import { scaledToZeroText } from './views/workload-screen.ts';
+import { idleWorkloadText } from './views/workload-screen.ts';
 
 interface NameInNamespace {
   /** The name is as the user wrote it, and may include the namespace and the kind. */
@@ -27,7 +27,7 @@ interface NameInNamespace {
 }
 
 /** Prints the history and the advice for each workload of this name that has no pods. Returns false if there is none. */
-export async function explainScaledToZero(
+export async function explainIdleWorkload(
   { name, namespace, kubernetes }: NameInNamespace,
   source: Source,
   context: CommandContext,
@@ -59,7 +59,7 @@ export async function explainScaledToZero(
     const hours = history?.ofWorkload(summary.workload, []).measuredHours;
     const facts = { summary, snapshot: checked, hours, pendingPod: pending?.name, hasUnmeasuredPod };
     const formats = withClusterHead(summary.workload.cluster, {
-      table: (layout) => scaledToZeroText(facts, layout),
+      table: (layout) => idleWorkloadText(facts, layout),
     });
     if (read !== found[0]) context.terminal.write('\n');
     print(context.terminal, 'table', formats);

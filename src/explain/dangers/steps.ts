@@ -19,12 +19,11 @@ import {
   deletePod,
   ifValid,
   interruption,
-  kubectl,
-  nameInTarget,
   restartWorkload,
 } from '../advice/remedies/commands.ts';
 import { openShell } from '../advice/remedies/disk-commands.ts';
 import { needsAction } from '../advice/threats/need-for-action.ts';
+import { kubectl, nameInTarget } from '../commands/spelling.ts';
 import type { Danger, HitPod } from './danger.ts';
 import { growthCause } from './node-causes.ts';
 

@@ -2,7 +2,6 @@ import { familyNameOf } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { hasSeveralClusters } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { workloadsNamedLike } from '../../rank/ranking/workload-index.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -27,7 +26,7 @@ export function sizingOfKill(end: PodEnd, snapshot: Snapshot): KillSizing {
     summaryOfPod({ pod: { cluster, namespace, name, workload } }, snapshot) ??
     workloadsNamedLike(workload.name, snapshot).find(isOwn) ??
     familyOfRun({ cluster, namespace, ...workload }, snapshot);
-  return { summary, margin: snapshot.requestMargin, isInFleet: hasSeveralClusters(snapshot.nodes) };
+  return { summary, margin: snapshot.requestMargin, target: snapshot };
 }
 
 /** Gives the kill of a run the name of its job, so that all kills of the job share one alert. */

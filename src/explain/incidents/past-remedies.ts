@@ -12,12 +12,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
 import { importantFirst } from '../../rank/cluster/pods/pod.ts';
-import {
-  type FoundPod,
-  hasSeveralClusters,
-  type RankedNode,
-  type RankedPod,
-} from '../../rank/ranking/ranked-node.ts';
+import type { FoundPod, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { notableBytes } from '../advice/causes/node-memory.ts';
@@ -37,6 +32,7 @@ import { coveringRequest, highestUsage, workloadOfPod } from '../advice/remedies
 import { type Change, otherPriorities, proposeChanges } from '../advice/remedies/proposals.ts';
 import { systemRemedy } from '../advice/words/kill-wording.ts';
 import { priorityStep } from '../advice/words/uncertain-rank.ts';
+import type { Target } from '../commands/spelling.ts';
 import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
@@ -142,14 +138,7 @@ export function planPastRemedies(
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
   const isOwnNeed = culprit?.ranked === ranked && isPeakANeed(today);
   const lessGrowth =
-    culprit &&
-    withoutGrowth(
-      found,
-      culprit,
-      isMeasured ? measured : shortages,
-      today,
-      hasSeveralClusters(snapshot.nodes),
-    );
+    culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages, today, snapshot);
   const grownBytes = Math.max(...shortages.map(growthOf));
   // The growth of pods that peaked at different times can add up to more than the node's capacity. Don't quote it then.
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
@@ -237,7 +226,7 @@ function withoutGrowth(
   { ranked: grower, fromBytes }: Culprit,
   shortages: readonly Shortage[],
   today: WorkloadSummary | undefined,
-  isInFleet: boolean,
+  target: Target,
 ): string | undefined {
   const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
   const toBytes = Math.max(...shortages.map(usageIn));
@@ -251,7 +240,7 @@ function withoutGrowth(
   const [before, after] = [keptBytes, toBytes].map((bytes) => readableBytes(bytes));
   if (grower !== ranked || isPeakANeed(today))
     return `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
-  const question = ownerQuestion(today, { isInFleet });
+  const question = ownerQuestion(today, { target });
   return question
     ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${stepText(question)}`
     : `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`;

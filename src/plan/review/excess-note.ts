@@ -1,6 +1,7 @@
 /** What the receiver of a ratio alert must know in addition to the amounts. */
 
 import { sentences } from '../../base/foundation/words.ts';
+import type { Target } from '../../explain/commands/spelling.ts';
 import { podTotalNote } from '../../explain/sizing/container-text.ts';
 import { growthAdvice } from '../../explain/sizing/growth-text.ts';
 import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
@@ -28,11 +29,11 @@ import { advisedRequest } from './advised-request.ts';
 export function excessNote(
   summary: WorkloadSummary,
   entry: PlanEntry | undefined,
-  isInFleet = false,
+  target?: Target,
 ): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return growthAdvice(summary.leak);
-  const question = ownerQuestion(summary, { isInFleet });
+  const question = ownerQuestion(summary, { target });
   if (question?.largeRaise) return largeRaiseNote(question, summary, entry);
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const total = hasAmount && podTotalNote(advisedChange(entry).containers);

@@ -5,6 +5,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
+import type { Target } from '../../explain/commands/spelling.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -13,7 +14,7 @@ import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { isOptedOut, teamOf } from '../../rank/cluster/workloads/teams.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
-import { hasSeveralClusters, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { rivalsOf } from '../../rank/ranking/uncertain-order.ts';
@@ -47,8 +48,8 @@ export interface WorkloadWithPods {
 export interface JudgedWorkload extends WorkloadWithPods {
   /** Its entry in the plan is set only if it peaked over its request. */
   readonly entry?: PlanEntry | undefined;
-  /** Set with the entry. True if there are several clusters, so that a command in its note must name one. */
-  readonly isInFleet?: boolean;
+  /** Set with the entry, for the command in its note. */
+  readonly target?: Target;
   /** Why it gets no alert about its ratio. */
   exemption?: 'provider' | 'label' | 'sibling' | undefined;
   /**
@@ -69,7 +70,6 @@ export function judgeExcesses(snapshot: Snapshot, all: readonly WorkloadWithPods
   });
   const providerOf = providerLookup(snapshot.nodes.map(({ node }) => node));
   const nodes = new Map(snapshot.nodes.map((one) => [joinKey(one.node.cluster, one.node.name), one]));
-  const isInFleet = hasSeveralClusters(snapshot.nodes);
   const judged = workloads.map(({ summary, pods }): JudgedWorkload => {
     const { workload, exception } = summary;
     // kube-system needs no exemption, because the alerting rules already leave it out, unless users select it.
@@ -82,7 +82,7 @@ export function judgeExcesses(snapshot: Snapshot, all: readonly WorkloadWithPods
           summary,
           pods,
           entry: snapshot.plan?.get(workloadKeyText(workload)),
-          isInFleet,
+          target: snapshot,
           ...exposureOf(pods, nodes),
         }
       : { summary, pods };

@@ -6,9 +6,8 @@
  */
 
 import { enumerate } from '../../base/foundation/words.ts';
-import { kubectl } from '../../explain/advice/remedies/commands.ts';
+import { kubectl, reviewWords } from '../../explain/commands/spelling.ts';
 import { largeRaiseReview } from '../../explain/sizing/large-raise.ts';
-import { hasSeveralClusters } from '../../rank/ranking/ranked-node.ts';
 import type { ReviewPatch } from './patch-plan.ts';
 import type { Review } from './review.ts';
 
@@ -33,10 +32,9 @@ export function jointStep(change: ReviewPatch, { cuts, raises }: JointChange, re
     ({ isRaiseAgreed, workload }) => isRaiseAgreed && workload.cluster === cluster,
   );
   const reviewed = [...[change, ...cuts, ...raises].map((one) => one.review), ...agreed];
-  const words = largeRaiseReview(
-    reviewed.map(({ workload }) => workload),
-    hasSeveralClusters(review.rankedNodes),
-  );
+  const words = reviewWords(largeRaiseReview(reviewed.map(({ workload }) => workload)), {
+    nodes: review.rankedNodes,
+  });
   const step = `run ${kubectl(words, review.pools ?? {})}`;
   if (raises.length === 0) return step;
   return `if ${shortNamesOf(raises)} ${raises.length > 1 ? 'need their large raises' : 'needs its large raise'}, ${step}`;

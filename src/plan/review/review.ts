@@ -4,7 +4,7 @@ import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/step
 import { sentences } from '../../base/foundation/words.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../../base/kubelet/critical.ts';
 import { excessiveSystemUse } from '../../explain/advice/causes/system-use.ts';
-import { needsOptions } from '../../explain/advice/remedies/commands.ts';
+import type { Target } from '../../explain/commands/spelling.ts';
 import { exceptionLookup } from '../../explain/sizing/exceptions.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
@@ -15,12 +15,7 @@ import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Unchecked } from '../../rank/inputs/facts/catalogue.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
-import {
-  clustersIn,
-  hasSeveralClusters,
-  type RankedNode,
-  type RankedPod,
-} from '../../rank/ranking/ranked-node.ts';
+import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { uncheckedIn } from '../../rank/ranking/unchecked.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
@@ -162,14 +157,13 @@ export function* reviewInSteps(
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
   const capacityOf = ({ cluster, node }: Pod): number | undefined => capacities.get(joinKey(cluster, node));
   const exceptionOf = exceptionLookup(exceptions);
-  const isInFleet = hasSeveralClusters(nodes);
+  const target: Target = snapshot;
   const reviewed = yield* mapInSteps(listed, reviewedAtOnce, ({ summary: known, pods }) => {
     // A snapshot file may have outdated exceptions.
     const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
-      needsOptions: needsOptions(snapshot),
-      isInFleet,
+      target,
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, capacityOf),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
@@ -178,8 +172,7 @@ export function* reviewInSteps(
       summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canBeKilled = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
     return extend(sized, {
-      needsOptions: needsOptions(snapshot),
-      isInFleet,
+      target,
       alternatives: alternativesOf(sized, facts, settings),
       withRaisedLimits: withRaisedLimits(sized, facts, settings),
       smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),

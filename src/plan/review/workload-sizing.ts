@@ -4,6 +4,7 @@ import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
+import type { Target } from '../../explain/commands/spelling.ts';
 import { hasOtherAmounts, startsPodsLater } from '../../explain/sizing/changed-template.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
 import { countedPods } from '../../explain/sizing/counted-pods.ts';
@@ -92,10 +93,8 @@ export interface SizedWorkload extends SummarizedWorkload {
   readonly revisions?: RevisionNotes | undefined;
   /** Peak of each hour of the window, oldest first; NaN = no data. */
   readonly hours: readonly number[] | undefined;
-  /** True if the review was run with options such as `--context`, which a command in the workload's question would lack. */
-  readonly needsOptions?: boolean;
-  /** True if the review has several clusters, so that this command must name one. */
-  readonly isInFleet?: boolean;
+  /** What the review read, for the command in the workload's question. */
+  readonly target?: Target;
 }
 
 export function sizeWorkload(
@@ -274,9 +273,9 @@ const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 
 export function questionAbout(workload: SizedWorkload): OwnerQuestion | undefined {
   if (!workload.largeRaise && !workload.rarePeak) return undefined;
   const { requestBytes: recommendedRequestBytes, abstention } = workload.recommendation;
-  const { margin, needsOptions, isInFleet } = workload;
+  const { margin, target } = workload;
   return ownerQuestion(
     { ...workload, recommendedRequestBytes, abstention },
-    { margin, needsOptions, isInFleet },
+    { margin, target, isInReview: true },
   );
 }

@@ -33,11 +33,16 @@ export function withTarget(
   };
 }
 
-/** Completes the commands that sentences name. Those read a cluster or a Prometheus, so they get no files. */
-export function completeCommands(text: string, given: SourceOptions): string {
-  const ownFlags = fileFlags(given).length > 0 ? [] : repeatedSettings(given);
-  const target = { kubectlFlags: withoutSecrets(kubectlFlags(given)), ownFlags };
-  return withRunOptions(text, target);
+/**
+ * Returns a function that completes the commands that sentences name. Those read a cluster or a Prometheus, so they get no files.
+ * It runs for each cell of a table, so the options are worked out only for a text that has a command.
+ */
+export function commandCompleter(given: SourceOptions): (text: string) => string {
+  return (text) => {
+    if (!text.includes('evictrank ') && !text.includes('kubectl ')) return text;
+    const ownFlags = fileFlags(given).length > 0 ? [] : repeatedSettings(given);
+    return withRunOptions(text, { kubectlFlags: withoutSecrets(kubectlFlags(given)), ownFlags });
+  };
 }
 
 function givenFlags(source: Source): readonly string[] {

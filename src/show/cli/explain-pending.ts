@@ -2,7 +2,8 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
-import { ifValid, kubectl } from '../../explain/advice/remedies/commands.ts';
+import { ifValid } from '../../explain/advice/remedies/commands.ts';
+import { inItsCluster } from '../../explain/commands/spelling.ts';
 import { asPodName } from '../../rank/cluster/names/workload-name.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -73,7 +74,7 @@ function pendingText(
       ? `the largest node has ${readableBytes(largestBytes)}`
       : 'waits for a node';
   const steps = ifValid([namespace, name], {
-    command: kubectl(['describe', 'pod', '-n', namespace, name], snapshot),
+    command: inItsCluster({ words: ['describe', 'pod', '-n', namespace, name], cluster }, snapshot),
     effect: "shows the scheduler's reason among its events",
   });
   return screenText(

@@ -6,7 +6,7 @@ import { formatMoment } from '../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { parseKubeletConfig } from '../../base/kubelet/kubelet-config.ts';
 import type { KubeletRules } from '../../base/kubelet/kubelet-version.ts';
-import { kubectl } from '../../explain/advice/remedies/commands.ts';
+import { kubectl } from '../../explain/commands/spelling.ts';
 import { withoutRepeatedClasses } from '../../rank/cluster/pods/priority.ts';
 import { costOrder } from '../../rank/cluster/problems/missing-series.ts';
 import { type InputProblem, isDataGap } from '../../rank/cluster/problems/problem.ts';

@@ -3,7 +3,7 @@
  * options of a run. The command line adds them here, or the command would read another cluster.
  */
 
-import { shellWord, type Target } from '../../explain/advice/remedies/commands.ts';
+import { shellWord, type Target } from '../../explain/commands/spelling.ts';
 
 /** A step follows "run", "see", "with" or a colon. Other sentences only mention a command, or advise another source. */
 const ownCommand =

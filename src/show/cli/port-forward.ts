@@ -4,7 +4,7 @@
  */
 
 import { sentences } from '../../base/foundation/words.ts';
-import { kubectl, shellWord } from '../../explain/advice/remedies/commands.ts';
+import { kubectl, shellWord } from '../../explain/commands/spelling.ts';
 import type { Candidate } from '../../sources/discovery/candidates.ts';
 import { defaultMimirTenant } from '../../sources/discovery/proxy-client.ts';
 import type { PrometheusSource } from '../../sources/source.ts';

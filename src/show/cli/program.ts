@@ -228,8 +228,8 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
   });
   program.hook('preAction', async (_program, command) => {
     Object.assign(context, { given: command.opts() });
-    const { completeCommands } = await import('./command-target.ts');
-    Object.assign(terminal, { withRunOptions: (text: string) => completeCommands(text, command.opts()) });
+    const { commandCompleter } = await import('./command-target.ts');
+    Object.assign(terminal, { withRunOptions: commandCompleter(command.opts()) });
     const { at } = command.opts<{ at?: string }>();
     if (at === undefined) return;
     const presentMs = clock();

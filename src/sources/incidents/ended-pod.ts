@@ -1,5 +1,5 @@
 /** Finds out how a named pod ended. The name is `namespace/name`, or a bare name if that is unique. */
-import { kubectl, nameInTarget } from '../../explain/advice/remedies/commands.ts';
+import { kubectl, nameInTarget } from '../../explain/commands/spelling.ts';
 import { endingTitle } from '../../explain/incidents/ending-wording.ts';
 import { lastEndOfPod } from '../../explain/incidents/last-end.ts';
 import { isScrapedEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';

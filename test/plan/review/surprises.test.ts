@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { kubectl } from '../../../src/explain/advice/remedies/commands.ts';
 import { reviewStep } from '../../../src/explain/advice/remedies/review-step.ts';
+import { kubectl } from '../../../src/explain/commands/spelling.ts';
 import { excessOfHours } from '../../../src/explain/sizing/time-over.ts';
 import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';

@@ -9,7 +9,7 @@ import { type Import, importsOf } from './imports-of.ts';
 const layers = {
   base: ['foundation', 'kubelet', 'config', 'prometheus', 'kubernetes'],
   rank: ['inputs', 'cluster', 'ledger', 'ranking'],
-  explain: ['sizing', 'advice', 'messages', 'incidents', 'dangers'],
+  explain: ['commands', 'sizing', 'advice', 'messages', 'incidents', 'dangers'],
   plan: ['rehearsal', 'placement', 'review', 'repository'],
   sources: [''],
   show: ['check', 'answers', 'web', 'report', 'service', 'alerts', 'cli'],
@@ -35,6 +35,7 @@ const pureFolders = [
   'base/kubelet',
   'rank/cluster',
   'rank/ledger',
+  'explain/commands',
   'explain/sizing',
   'rank/ranking',
   'explain/advice',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { completeCommands } from '../../../src/show/cli/command-target.ts';
+import { commandCompleter } from '../../../src/show/cli/command-target.ts';
 
 const url = '--prometheus.url=http://prometheus:9090';
 const given = {
@@ -7,7 +7,7 @@ const given = {
   context: 'prod',
   token: 'secret',
 };
-const complete = (text: string) => completeCommands(text, given);
+const complete = commandCompleter(given);
 
 test.each([
   ['Run evictrank check.', `Run evictrank check ${url} --context=prod.`],

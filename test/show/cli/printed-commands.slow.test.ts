@@ -3,7 +3,8 @@ import { dirname } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { requireTool } from '../../../demo/tools.ts';
-import { cordon, shellWord } from '../../../src/explain/advice/remedies/commands.ts';
+import { cordon } from '../../../src/explain/advice/remedies/commands.ts';
+import { shellWord } from '../../../src/explain/commands/spelling.ts';
 import { workloadPatch } from '../../../src/explain/sizing/workload-patch.ts';
 import { printedFlags } from '../../../src/show/cli/command-target.ts';
 import { repeatedSettings } from '../../../src/show/cli/repeated-flags.ts';
@@ -69,7 +70,7 @@ describe.each([
   });
 
   test('gets no command that changes the cluster', () => {
-    expect(cordon(name, {})).toEqual([]);
+    expect(cordon({ cluster: undefined, name }, {})).toEqual([]);
   });
 
   test('stays text in a patch', () => {

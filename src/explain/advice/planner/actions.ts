@@ -8,6 +8,7 @@ import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/rank
 import { type RowSignal, rowOf, type SignalRow } from '../../../rank/ranking/signal-row.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
+import type { Target } from '../../commands/spelling.ts';
 import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import {
   explainsRequest,
@@ -16,7 +17,7 @@ import {
   raiseRequestTo,
 } from '../../sizing/request-change.ts';
 import { findSystemUse, type SystemUseOf } from '../causes/system-use.ts';
-import { type Action, cordon, listProcesses, requestActions, type Target } from '../remedies/commands.ts';
+import { type Action, cordon, listProcesses, requestActions } from '../remedies/commands.ts';
 import { fits, placeText } from '../remedies/counterfactuals.ts';
 import { workloadOfPod } from '../remedies/covering-request.ts';
 import { needsAction } from '../threats/need-for-action.ts';
@@ -79,7 +80,7 @@ export function safeActions(
   return [
     ...(rows.some((row) => isOfSystem(node, row, systemUseOf)) ? listProcesses(node.node, target) : []),
     ...rows.filter(isDisk).flatMap((row) => outsidePodsActions(node, row, target)),
-    ...cordon(node.node.name, target),
+    ...cordon(node.node, target),
   ];
 }
 

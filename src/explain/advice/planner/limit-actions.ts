@@ -14,6 +14,7 @@ import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
+import { canReview, inItsCluster, kubectl, workloadWords } from '../../commands/spelling.ts';
 import { wasKilled } from '../../sizing/gate.ts';
 import { growthStep } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
@@ -23,14 +24,11 @@ import { exceededBounds } from '../../sizing/namespace-gate.ts';
 import type { PlanEntry } from '../../sizing/plan-entry.ts';
 import {
   type Action,
-  canReview,
   cautions,
   ifValid,
-  kubectl,
   raiseLimit,
   restartWorkload,
   rollingKinds,
-  workloadWords,
 } from '../remedies/commands.ts';
 import { summaryOfPod, workloadOfPod } from '../remedies/covering-request.ts';
 import { limitToSet } from '../remedies/kill-fix.ts';
@@ -68,9 +66,9 @@ export function limitActions(found: FoundPod, snapshot: Snapshot, known?: KnownS
 }
 
 /** The kubelet defers a resize until the requests on the node leave room for it. */
-function makeRoom({ node }: Pod, wantedBytes: number, snapshot: Snapshot): readonly Action[] {
+function makeRoom({ cluster, node }: Pod, wantedBytes: number, snapshot: Snapshot): readonly Action[] {
   return ifValid([node], {
-    command: kubectl(['describe', 'node', node], snapshot),
+    command: inItsCluster({ words: ['describe', 'node', node], cluster }, snapshot),
     effect: `shows the requests on its node. The resize to ${requestText(wantedBytes)} waits for room there: move another pod away, or lower its request`,
   });
 }

@@ -2,7 +2,7 @@
 
 import { sentences } from '../../../base/foundation/words.ts';
 import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
-import { type FoundPod, hasSeveralClusters } from '../../../rank/ranking/ranked-node.ts';
+import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
@@ -39,7 +39,7 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
     return { entry, requestBytes: bytes, refusal: undefined };
   const question = ownerQuestion(summary, {
     margin: snapshot.requestMargin,
-    isInFleet: hasSeveralClusters(snapshot.nodes),
+    target: snapshot,
   });
   if (question && !entry?.ordinary?.note)
     return { entry, requestBytes: undefined, refusal: questionText(question) };
@@ -74,8 +74,10 @@ export function plannedActions(
   const notes = sentences(!entry.killFix && entry.note, ...rollout, ...(entry.reachNotes ?? []));
   const warnings = [...notes.map((note) => noteFor(note, snapshot)), ...roomWarnings(snapshot)];
   const [instead] = snapshot.isRoomUnchecked ? reviewStep(pod, entry, snapshot) : [];
-  return applyPatch(JSON.parse(patchJson), { effect, warnings }, snapshot).map((action) => ({
-    ...action,
-    ...(instead && { instead }),
-  }));
+  return applyPatch(JSON.parse(patchJson), { cluster: pod.cluster, effect, warnings }, snapshot).map(
+    (action) => ({
+      ...action,
+      ...(instead && { instead }),
+    }),
+  );
 }

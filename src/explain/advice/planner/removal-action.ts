@@ -3,8 +3,9 @@
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import type { RowSignal } from '../../../rank/ranking/signal-row.ts';
+import type { Target } from '../../commands/spelling.ts';
 import { nameOf } from '../nodes/node-order.ts';
-import { type Action, deletePod, interruption, type Target } from '../remedies/commands.ts';
+import { type Action, deletePod, interruption } from '../remedies/commands.ts';
 import { openShell } from '../remedies/disk-commands.ts';
 import { amountText } from '../words/signal-wording.ts';
 import type { Removal } from './removal.ts';

@@ -14,7 +14,7 @@ import type { Node } from '../../../rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { toleratedLagMs } from '../../../rank/cluster/problems/store-lag.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
-import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { inItsCluster, type Target } from '../../commands/spelling.ts';
 import type { RequestChange } from '../../sizing/request-change.ts';
 import {
   memoryList,
@@ -46,44 +46,6 @@ export const cautions = {
   restart: 'Take a heap dump first',
 } as const;
 
-/** The cluster that commands are for. */
-export type Target = Pick<Snapshot, 'kubectlFlags' | 'ownFlags' | 'sourceKind'> &
-  Partial<Pick<Snapshot, 'workloads' | 'storeLagSeconds'>>;
-
-/** A target that is a snapshot also tells which clusters it has. */
-type TargetWithNodes = Target & Partial<Pick<Snapshot, 'nodes'>>;
-
-interface OfCluster {
-  readonly cluster?: string | undefined;
-}
-
-/** Starts a name in a command of evictrank with its cluster, if the target has other clusters too. */
-export function nameInTarget(name: string, { cluster }: OfCluster, { nodes = [] }: TargetWithNodes): string {
-  return cluster && nodes.some(({ node }) => node.cluster !== cluster) ? `${cluster}/${name}` : name;
-}
-
-/** Returns the words that choose a workload in a command of evictrank. */
-export function workloadWords(
-  name: string,
-  place: OfCluster & { readonly namespace: string },
-  target: TargetWithNodes,
-): readonly string[] {
-  const path = `${place.namespace}/${name}`;
-  const inTarget = nameInTarget(path, place, target);
-  return inTarget === path ? ['-n', place.namespace, name] : [inTarget];
-}
-
-/** Whether commands need options, such as `--context`, to reach the target. */
-export function needsOptions({ kubectlFlags = [], ownFlags = [] }: Target): boolean {
-  return kubectlFlags.length + ownFlags.length > 0;
-}
-
-/** A review of containers and their patches needs a Prometheus. */
-export function canReview({ sourceKind, ownFlags = [] }: Target): boolean {
-  if (ownFlags.includes('--prometheus.service=none') && sourceKind !== 'prometheus') return false;
-  return sourceKind !== 'files' && sourceKind !== 'snapshot';
-}
-
 /** Kubernetes names follow RFC 1123. */
 const kubernetesName = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
@@ -91,29 +53,7 @@ export function ifValid(names: readonly string[], action: Action): readonly Acti
   return names.every((name) => kubernetesName.test(name)) ? [action] : [];
 }
 
-/** Quotes a word for a shell. Control characters are escaped, so that a command is always one line. */
-export function shellWord(word: string): string {
-  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
-  if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
-  const escaped = word.replaceAll(/[\p{C}'\\]/gu, (character) =>
-    Array.from(new TextEncoder().encode(character), (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join(
-      '',
-    ),
-  );
-  return `$'${escaped}'`;
-}
-
-/**
- * Writes a command for the target. A command of evictrank also gets the settings that its words don't have. The options come
- * last, because kubectl accepts none before the name of a plugin.
- */
-export function kubectl(words: readonly string[], { kubectlFlags = [], ownFlags = [] }: Target): string {
-  const isNew = (flag: string): boolean => !words.some((word) => word.split('=')[0] === flag.split('=')[0]);
-  const settings = words[0] === 'evictrank' ? ownFlags.filter(isNew) : [];
-  return ['kubectl', ...words, ...settings, ...kubectlFlags].map(shellWord).join(' ');
-}
-
-export type NodeName = Pick<Node, 'name' | 'conditions'>;
+export type NodeName = Pick<Node, 'cluster' | 'name' | 'conditions'>;
 
 /** A program to run on a node, in a container of busybox and on the host. */
 interface NodeProgram {
@@ -127,13 +67,13 @@ interface NodeProgram {
  * because the kubelet would reject the debug pod.
  */
 export function runOnNode(
-  { name, conditions = [] }: NodeName,
+  { cluster, name, conditions = [] }: NodeName,
   program: NodeProgram,
   target: Target,
 ): readonly Action[] {
   const command = conditions.some((condition) => condition !== 'MemoryPressure')
     ? `ssh ${name} ${program.onHost}`
-    : `${kubectl(['debug', `node/${name}`, '-it', '--image=busybox'], target)} -- ${program.inContainer}`;
+    : `${inItsCluster({ words: ['debug', `node/${name}`, '-it', '--image=busybox'], cluster }, target)} -- ${program.inContainer}`;
   return ifValid([name], { command, effect: program.effect });
 }
 
@@ -142,11 +82,11 @@ export function listProcesses(node: NodeName, target: Target): readonly Action[]
   return runOnNode(node, { inContainer: 'top -m', onHost: 'ps aux --sort=-rss', effect }, target);
 }
 
-export function cordon(node: string, target: Target): readonly Action[] {
-  return ifValid([node], {
-    command: kubectl(['cordon', node], target),
+export function cordon({ cluster, name }: NodeName, target: Target): readonly Action[] {
+  return ifValid([name], {
+    command: inItsCluster({ words: ['cordon', name], cluster }, target),
     effect: 'keeps new pods off the node',
-    undo: kubectl(['uncordon', node], target),
+    undo: inItsCluster({ words: ['uncordon', name], cluster }, target),
   });
 }
 
@@ -193,7 +133,7 @@ export function deletePod(pod: Pod, effect: string, target: Target): readonly Ac
   if (1000 * (target.storeLagSeconds ?? 0) > toleratedLagMs) return [];
   const { cluster, namespace, name, workload } = pod;
   const place = cluster && `Run it only in the cluster ${cluster}`;
-  const command = kubectl(['delete', 'pod', '-n', namespace, name], target);
+  const command = inItsCluster({ words: ['delete', 'pod', '-n', namespace, name], cluster }, target);
   return ifValid([namespace, name], {
     kind: 'delete_pod',
     command,
@@ -206,10 +146,10 @@ export function deletePod(pod: Pod, effect: string, target: Target): readonly Ac
 }
 
 export function restartWorkload(pod: Pod, effect: string, target: Target): readonly Action[] {
-  const { namespace, workload } = pod;
+  const { cluster, namespace, workload } = pod;
   if (!rollingKinds.has(workload.kind)) return [];
   const object = `${workload.kind.toLowerCase()}/${workload.name}`;
-  const command = kubectl(['rollout', 'restart', '-n', namespace, object], target);
+  const command = inItsCluster({ words: ['rollout', 'restart', '-n', namespace, object], cluster }, target);
   return ifValid([namespace, workload.name], {
     command,
     effect: withWarnings(effect, downtimeWarnings(pod, 'rollout', target)),
@@ -226,14 +166,14 @@ interface LimitOffer {
 }
 
 export function raiseLimit(pod: Pod, offer: LimitOffer, target: Target): readonly Action[] {
-  const { namespace, workload } = pod;
+  const { cluster, namespace, workload } = pod;
   if (!rollingKinds.has(workload.kind)) return [];
   const { memory } = memoryList(offer.bytes);
   const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name, '-c', offer.container];
   const amounts = [`--requests=memory=${memory}`, `--limits=memory=${memory}`];
   return ifValid([namespace, workload.name, offer.container], {
     kind: 'set_memory',
-    command: kubectl(['set', 'resources', ...object, ...amounts], target),
+    command: inItsCluster({ words: ['set', 'resources', ...object, ...amounts], cluster }, target),
     effect: withWarnings(offer.effect, [...offer.exceeded, ...downtimeWarnings(pod, 'rollout', target)]),
   });
 }
@@ -269,11 +209,11 @@ export function requestActions(found: FoundPod, offer: RequestOffer, target: Tar
     change.patch,
   );
   const warnings = [...(exceeded?.byWorkload ?? []), ...downtimeWarnings(pod, 'rollout', target)];
-  const words = { effect: `${effect}; ${restart}`, warnings };
+  const words = { cluster: pod.cluster, effect: `${effect}; ${restart}`, warnings };
   const rollout = planned ?? (patch ? applyPatch(patch, words, target) : []);
   const resize = ifValid([...names, pod.name], {
     kind: 'set_memory',
-    command: kubectl(resizeWords(pod, change), target),
+    command: inItsCluster({ words: resizeWords(pod, change), cluster: pod.cluster }, target),
     effect: withWarnings(
       `${rollout.length > 0 ? 'does the same for this pod only, until it is replaced' : effect}; ${resizeRestarts(change)}`,
       exceeded?.byPod,
@@ -319,6 +259,7 @@ function resizeWords({ namespace, name }: Pod, { patch }: RequestChange): readon
 }
 
 interface PatchEffect {
+  readonly cluster: string | undefined;
   readonly effect: string;
   readonly warnings: readonly string[] | undefined;
 }
@@ -326,7 +267,7 @@ interface PatchEffect {
 /** Returns one command for all containers, so that the pods restart only once. Kinds that don't replace their pods get none. */
 export function applyPatch(
   { kind, metadata: { namespace, name }, spec }: WorkloadPatch,
-  { effect, warnings }: PatchEffect,
+  { cluster, effect, warnings }: PatchEffect,
   target: Target,
 ): readonly Action[] {
   if (!rollingKinds.has(kind)) return [];
@@ -343,7 +284,7 @@ export function applyPatch(
     : ['patch', ...object, '--patch', JSON.stringify({ spec })];
   return ifValid([namespace, name, ...changed.map((container) => container.name)], {
     kind: 'set_memory',
-    command: kubectl(words, target),
+    command: inItsCluster({ words, cluster }, target),
     effect: withWarnings(effect, warnings),
   });
 }

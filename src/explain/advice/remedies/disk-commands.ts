@@ -2,17 +2,8 @@
 
 import type { Node } from '../../../rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
-import {
-  type Action,
-  cautions,
-  ifValid,
-  kubectl,
-  type NodeName,
-  nameInTarget,
-  rollingKinds,
-  runOnNode,
-  type Target,
-} from './commands.ts';
+import { inItsCluster, kubectl, nameInTarget, type Target } from '../../commands/spelling.ts';
+import { type Action, cautions, ifValid, type NodeName, rollingKinds, runOnNode } from './commands.ts';
 
 /** `kubectl debug` mounts the node's files at /host. */
 export function runAsRoot(
@@ -44,17 +35,17 @@ export function askKubelet(
 
 /** The options of kubectl must come before `--`. */
 export function openShell(
-  { namespace, name }: Pick<Pod, 'namespace' | 'name'>,
+  { cluster, namespace, name }: Pick<Pod, 'namespace' | 'name'> & Partial<Pick<Pod, 'cluster'>>,
   target: Target,
 ): readonly Action[] {
   const effect = `opens a shell in it: find its large files with du. ${cautions.files}`;
-  const command = `${kubectl(['exec', '-it', '-n', namespace, name], target)} -- sh`;
+  const command = `${inItsCluster({ words: ['exec', '-it', '-n', namespace, name], cluster }, target)} -- sh`;
   return ifValid([namespace, name], { command, effect, caution: cautions.files });
 }
 
 /** Limits what each pod of the workload stores: the emptyDir that holds most, or else the whole pod. */
 export function limitStorage(pod: Pod, limit: string, effect: string, target: Target): readonly Action[] {
-  const { namespace, workload, diskAndPids } = pod;
+  const { cluster, namespace, workload, diskAndPids } = pod;
   if (!rollingKinds.has(workload.kind)) return [];
   const store = diskAndPids?.largestStore;
   const object = ['-n', namespace, workload.kind.toLowerCase(), workload.name];
@@ -62,7 +53,10 @@ export function limitStorage(pod: Pod, limit: string, effect: string, target: Ta
   if (store?.kind === 'emptyDir') {
     const volumes = [{ name: store.name, emptyDir: { sizeLimit: limit } }];
     const patch = JSON.stringify({ spec: { template: { spec: { volumes } } } });
-    return ifValid(names, { command: kubectl(['patch', ...object, '--patch', patch], target), effect });
+    return ifValid(names, {
+      command: inItsCluster({ words: ['patch', ...object, '--patch', patch], cluster }, target),
+      effect,
+    });
   }
   const words = [
     ...['set', 'resources', ...object],
@@ -73,5 +67,5 @@ export function limitStorage(pod: Pod, limit: string, effect: string, target: Ta
   ];
   const split =
     store === undefined ? '. If the pod has several containers, divide the amount among them' : '';
-  return ifValid(names, { command: kubectl(words, target), effect: `${effect}${split}` });
+  return ifValid(names, { command: inItsCluster({ words, cluster }, target), effect: `${effect}${split}` });
 }

@@ -4,6 +4,7 @@ import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { type KillEvidence, killCause } from '../../../base/kubelet/kill-cause.ts';
 import type { ShortageCause } from '../../../rank/cluster/nodes/cluster.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
+import type { Target } from '../../commands/spelling.ts';
 import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import type { RaiseFacts } from '../../sizing/large-raise.ts';
@@ -23,7 +24,7 @@ interface KilledOne {
 export interface KillSizing {
   readonly summary?: WorkloadSummary | undefined;
   readonly margin?: Margin | undefined;
-  readonly isInFleet?: boolean | undefined;
+  readonly target?: Target | undefined;
 }
 
 /**

@@ -1,15 +1,15 @@
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
-import { type LargeRaise, largeRaiseFlag } from '../../sizing/large-raise.ts';
-import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import {
-  type Action,
   canReview,
   kubectl,
   nameInTarget,
-  needsOptions,
+  reviewWithFlag,
   type Target,
   workloadWords,
-} from './commands.ts';
+} from '../../commands/spelling.ts';
+import { type LargeRaise, largeRaiseFlag } from '../../sizing/large-raise.ts';
+import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
+import type { Action } from './commands.ts';
 
 /** Roles and groups add a few characters to the names that Kubernetes allows. */
 const workloadName = /^[a-z\d][\w.:=+-]*$/i;
@@ -57,13 +57,11 @@ export function largeRaiseCommand(
   );
 }
 
-/**
- * Turns a note of the plan into a sentence. If the target has options, the sentence names only the flag instead of a whole
- * command, because that command would lack those options.
- */
+/** Turns a note of the plan into a sentence, with the command for the flag that it names. */
 export function noteFor(note: string, target: Target): string {
-  if (!needsOptions(target)) return noteSentence(note);
-  return noteSentence(note.replace(new RegExp(`^${flagNotePattern}$`), '$1: the review needs $2'));
+  return noteSentence(
+    note.replace(new RegExp(`^${flagNotePattern}$`), `$1: ${reviewWithFlag('$2', target)}`),
+  );
 }
 
 /** Returns the command that explains the OOM kills of a workload whose request can stay. */

@@ -2,9 +2,10 @@
 
 import { z } from 'zod';
 import { obstacleTexts } from '../../../explain/advice/planner/pod-request.ts';
-import { type Action, kubectl, nameInTarget } from '../../../explain/advice/remedies/commands.ts';
+import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { needsAction } from '../../../explain/advice/threats/need-for-action.ts';
+import { kubectl, nameInTarget } from '../../../explain/commands/spelling.ts';
 import { dangerKinds } from '../../../explain/dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../../../explain/dangers/pod-verdict.ts';
 import { furtherSteps, runawayOf, stepFor } from '../../../explain/dangers/steps.ts';

@@ -1,7 +1,7 @@
 /** The steps to remove spare nodes: get their names, drain them, wait a week, review again, and delete them. */
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
-import { kubectl } from '../../../explain/advice/remedies/commands.ts';
+import { kubectl } from '../../../explain/commands/spelling.ts';
 import type { ClusterCapacity, PoolCapacity, Removal } from '../../../rank/cluster/pools/pool-figures.ts';
 
 /** More names would fill the screen. */

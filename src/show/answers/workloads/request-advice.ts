@@ -31,7 +31,6 @@ import { fewPodsNote } from '../../../explain/sizing/pod-peaks.ts';
 import { recommendRequest, type requestSetters } from '../../../explain/sizing/recommendation.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
-import { hasSeveralClusters } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull, type Unwritten } from '../schema.ts';
@@ -139,18 +138,18 @@ function answersWithCommand(
 /** Returns the question with the age of its peak, and the eviction that ended that peak. */
 function datedQuestion(
   summary: WorkloadSummary,
-  { evaluatedAtMs, requestMargin, nodes }: Snapshot,
+  snapshot: Snapshot,
   evictedHours: readonly number[],
 ): OwnerQuestion | undefined {
   if (summary.isStatic || summary.exception?.isIgnored) return undefined;
   const ageOf = (peakHour: number): string => {
-    const hoursAgo = hourAt(evaluatedAtMs) - peakHour;
+    const hoursAgo = hourAt(snapshot.evaluatedAtMs) - peakHour;
     return hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
   };
   const question = ownerQuestion(summary, {
     ageOf,
-    margin: requestMargin,
-    isInFleet: hasSeveralClusters(nodes),
+    margin: snapshot.requestMargin,
+    target: snapshot,
   });
   // With `fewPods`, the peak comes from pods that are still running, so no eviction ended it.
   if (question?.peakHour === undefined || summary.rarePeak?.hitLimit || summary.fewPods) return question;

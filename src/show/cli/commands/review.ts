@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { requireWorkload } from '../../../explain/advice/names/named-workload.ts';
-import { canReview, kubectl } from '../../../explain/advice/remedies/commands.ts';
+import { canReview, kubectl } from '../../../explain/commands/spelling.ts';
 import { unusedExceptionText } from '../../../explain/sizing/exceptions.ts';
 import { withAgreedRaises } from '../../../plan/review/agreed-raises.ts';
 import { chooseWorkloads, sortKeys } from '../../../plan/review/choice.ts';

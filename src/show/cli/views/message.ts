@@ -1,7 +1,7 @@
 import { NotFoundError } from '../../../base/foundation/errors.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { shellWord } from '../../../explain/advice/remedies/commands.ts';
 import type { EndingAdvice } from '../../../explain/advice/remedies/ending-advice.ts';
+import { shellWord } from '../../../explain/commands/spelling.ts';
 import { explainPastedText, type Finding, orderFirst } from '../../../explain/messages/findings.ts';
 import { compareOrder } from '../../../explain/messages/kubelet-log.ts';
 import { askForMore } from '../../../explain/messages/next-text.ts';

@@ -3,18 +3,13 @@
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { plannedRaise } from '../../../explain/advice/planner/planned-raise.ts';
-import {
-  canReview,
-  kubectl,
-  rollingKinds,
-  workloadWords,
-} from '../../../explain/advice/remedies/commands.ts';
+import { rollingKinds } from '../../../explain/advice/remedies/commands.ts';
 import { killFix } from '../../../explain/advice/remedies/kill-fix.ts';
+import { canReview, kubectl, workloadWords } from '../../../explain/commands/spelling.ts';
 import { runawayOf } from '../../../explain/dangers/steps.ts';
 import { growthStep } from '../../../explain/sizing/growth-text.ts';
 import { noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { hasRole, ownerNameOf } from '../../../rank/cluster/names/role.ts';
-import { hasSeveralClusters } from '../../../rank/ranking/ranked-node.ts';
 import { type PodStep, podSteps } from '../../answers/pods/pod-lead.ts';
 import {
   type AdviceInWords,
@@ -73,7 +68,7 @@ function linesWithoutStep(facts: PodFacts, layout: Layout): string[] {
       killFix(kill, {
         summary,
         margin: snapshot.requestMargin,
-        isInFleet: hasSeveralClusters(snapshot.nodes),
+        target: snapshot,
       }),
       layout,
     );

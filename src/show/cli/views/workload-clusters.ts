@@ -2,9 +2,9 @@
 
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { windowName } from '../../../base/foundation/words.ts';
-import { kubectl } from '../../../explain/advice/remedies/commands.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import { kubectl } from '../../../explain/commands/spelling.ts';
 import { podVerdict } from '../../../explain/dangers/pod-verdict.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';

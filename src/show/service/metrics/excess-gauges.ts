@@ -74,8 +74,8 @@ export const excessGauges = {
     name: 'evictrank_workload_excess_info',
     labels: ['note'],
     help: 'Always 1. The note is a sentence for the alert, if the workload is over its request and keeps growing, requests nothing, is autoscaled on memory, holds mostly page cache, peaked near its limit, has got worse in the last day, or keeps returning to twice its request. It also says why a raise is held back, or what must come with it.',
-    samples({ summary, entry, isInFleet }, add) {
-      const note = excessNote(summary, entry, isInFleet);
+    samples({ summary, entry, target }, add) {
+      const note = excessNote(summary, entry, target);
       if (note !== undefined) add(1, note);
     },
   }),

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { shellWord } from '../../../explain/advice/remedies/commands.ts';
 import { splitPodChange } from '../../../explain/advice/simulation/scenario.ts';
+import { shellWord } from '../../../explain/commands/spelling.ts';
 import type { ProblemDetails } from '../../answers/schema.ts';
 import type { SimulationRequest } from '../../answers/simulation.ts';
 import {

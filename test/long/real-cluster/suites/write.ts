@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { mebibyte } from '../../../../src/base/foundation/byte-units.ts';
-import { shellWord } from '../../../../src/explain/advice/remedies/commands.ts';
+import { shellWord } from '../../../../src/explain/commands/spelling.ts';
 import { obtainProgram } from '../../../support/test-programs.ts';
 import { createNamespace, startControlPlane } from '../control-plane.ts';
 import { type ClusterNode, nodeAddress, startNode } from '../node.ts';

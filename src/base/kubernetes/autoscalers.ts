@@ -10,7 +10,13 @@ export interface ListedAutoscaler {
   readonly isOnMemory: boolean;
 }
 
-const resource = optional(z.object({ name: z.string() }));
+const resource = optional(
+  z.object({ name: z.string(), target: optional(z.object({ type: optional(z.string()) })) }),
+);
+
+/** A target that is an absolute amount doesn't depend on the request. */
+const isShareOfMemory = (metric: z.output<typeof resource>): boolean =>
+  metric?.name === 'memory' && !metric.target?.type?.endsWith('Value');
 
 export const autoscalerKind = {
   kind: 'HorizontalPodAutoscaler',
@@ -29,9 +35,7 @@ export const autoscalerKind = {
       ({ metadata, spec: { scaleTargetRef: target, metrics = [] } }): ListedAutoscaler => ({
         ...metadata,
         target,
-        isOnMemory: metrics.some(
-          (metric) => (metric.resource ?? metric.containerResource)?.name === 'memory',
-        ),
+        isOnMemory: metrics.some((metric) => isShareOfMemory(metric.resource ?? metric.containerResource)),
       }),
     ),
 };

@@ -24,18 +24,23 @@ export interface Raise extends InNamespace {
   readonly hasSurge?: boolean;
   /** Undefined if the containers are unknown. */
   readonly specs?: { readonly before: PodSpec; readonly after: PodSpec } | undefined;
+  /** The hours in which a quota must have room, the present first. Without this, only the present is checked. */
+  hoursOf?(quota: MemoryQuota): readonly QuotaHour[];
+}
+
+export interface QuotaHour {
+  /** The pods that get the new request. */
+  readonly pods: number;
+  /** What the quota holds with today's amounts. Undefined = unknown. */
+  readonly usedBytes: number | undefined;
 }
 
 /**
  * One sentence for each quota or LimitRange bound that the raises exceed. Raises in one namespace count toward a quota together.
  */
 export function exceededBounds(raises: readonly Raise[]): string[] {
-  const entries = raises.flatMap((raise) => raise.bounds.quotas.map((quota) => chargeOf(raise, quota)));
-  const byQuota = groupBy(
-    entries.filter(({ addedBytes, isCounted }) => addedBytes > 0 && isCounted),
-    quotaKey,
-  );
-  return [...[...byQuota.values()].flatMap(exceededQuota), ...raises.flatMap(brokenRanges)];
+  const byQuota = groupBy(raises.flatMap(chargesOf), quotaKey);
+  return [...[...byQuota.values()].flatMap((all) => exceededQuota(all)), ...raises.flatMap(brokenRanges)];
 }
 
 /**
@@ -47,38 +52,37 @@ type AdmissionGate = (raise: Raise, options: { readonly isOnlyTried: boolean }) 
  * Allocates quota to raises in the order of the calls. Lowered requests free none, because they do so only after their rollout.
  */
 export function createAdmissionGate(): AdmissionGate {
-  const taken = new Map<string, number>();
+  const taken = new Map<string, readonly number[]>();
   return (raise, { isOnlyTried }) => {
-    const charges = raise.bounds.quotas
-      .map((quota) => chargeOf(raise, quota))
-      .filter(({ addedBytes, isCounted }) => addedBytes > 0 && isCounted);
+    const charges = chargesOf(raise).map(withSurge);
     const refusals = [
       ...brokenRanges(raise),
-      ...charges.flatMap((charge) => exceededQuota([withRollout(charge, taken.get(quotaKey(charge)) ?? 0)])),
+      ...charges.flatMap((charge) => exceededQuota([charge], taken.get(quotaKey(charge)))),
     ];
     if (refusals.length > 0 || isOnlyTried) return refusals;
     for (const charge of charges) {
-      const { addedBytes } = withRollout(charge, 0);
-      taken.set(quotaKey(charge), (taken.get(quotaKey(charge)) ?? 0) + addedBytes);
+      const earlier = taken.get(quotaKey(charge));
+      taken.set(
+        quotaKey(charge),
+        charge.hours.map(({ addedBytes }, i) => addedBytes + (earlier?.[i] ?? 0)),
+      );
     }
     return [];
   };
 }
 
 /**
- * Adds the quota that earlier raises took, and the surge pod of a rolling update, which runs next to an old pod. If the quota has
- * no room for a surge pod even today, the rollout evidently works without one.
+ * Adds the surge pod of a rolling update, which runs next to an old pod. If the quota has no room for a surge pod even with
+ * today's amounts, the rollout evidently works without one.
  */
-function withRollout(charge: Charge, takenBytes: number): Charge {
-  const { raise, quota, currentBytes, addedBytes } = charge;
-  const { hardBytes, usedBytes = currentBytes } = quota;
-  const podBytes = currentBytes / raise.requestsBytes.length;
-  const surgeBytes = raise.hasSurge && usedBytes + podBytes <= hardBytes ? podBytes : 0;
-  return {
-    ...charge,
-    addedBytes: addedBytes + surgeBytes,
-    quota: takenBytes === 0 ? quota : { ...quota, usedBytes: usedBytes + takenBytes },
-  };
+function withSurge(charge: Charge): Charge {
+  const { raise, quota, podBytes } = charge;
+  if (!raise.hasSurge) return charge;
+  const hours = charge.hours.map((hour) => {
+    const hasRoom = hour.pods > 0 && (hour.usedBytes ?? hour.pods * podBytes) + podBytes <= quota.hardBytes;
+    return hasRoom ? { ...hour, addedBytes: hour.addedBytes + podBytes } : hour;
+  });
+  return { ...charge, hours };
 }
 
 const quotaKey = ({ raise, quota }: Charge): string =>
@@ -87,43 +91,62 @@ const quotaKey = ({ raise, quota }: Charge): string =>
 interface Charge {
   readonly raise: Raise;
   readonly quota: MemoryQuota;
-  readonly currentBytes: number;
-  readonly addedBytes: number;
-  readonly isCounted: boolean;
+  /** What one pod takes from the quota today. */
+  readonly podBytes: number;
+  readonly hours: readonly (QuotaHour & { readonly addedBytes: number })[];
 }
 
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
-const limitOf = (spec: PodSpec | undefined): number =>
+export const limitOf = (spec: PodSpec | undefined): number =>
   spec === undefined ? 0 : quantityToNumber(cgroupLimit(spec, 'memory'));
 
-function chargeOf(raise: Raise, quota: MemoryQuota): Charge {
-  const { requestsBytes, newRequestBytes, specs } = raise;
-  const isOfLimits = quota.resource === 'limits.memory';
-  const pods = requestsBytes.length;
-  const currentBytes = isOfLimits ? pods * limitOf(specs?.before) : sumOf(requestsBytes);
-  const addedBytes = pods * (isOfLimits ? limitOf(specs?.after) : newRequestBytes) - currentBytes;
-  // Series don't show the scope of a quota. If its usage is below what these pods alone would add, it applies to other pods.
-  return { raise, quota, currentBytes, addedBytes, isCounted: (quota.usedBytes ?? Infinity) >= currentBytes };
+function chargesOf(raise: Raise): Charge[] {
+  const { bounds, requestsBytes, newRequestBytes, specs } = raise;
+  const podsNow = requestsBytes.length;
+  return bounds.quotas.flatMap((quota) => {
+    const isOfLimits = quota.resource === 'limits.memory';
+    const podBytes = isOfLimits ? limitOf(specs?.before) : sumOf(requestsBytes) / podsNow;
+    const raiseBytes = (isOfLimits ? limitOf(specs?.after) : newRequestBytes) - podBytes;
+    if (!(raiseBytes > 0)) return [];
+    const { usedBytes } = quota;
+    // If a quota's usage is below what these pods alone would add, it applies to other pods.
+    const isForOthers = (usedBytes ?? Infinity) < Math.round(podsNow * podBytes);
+    const hours = (raise.hoursOf?.(quota) ?? (isForOthers ? [] : [{ pods: podsNow, usedBytes }])).map(
+      (hour) => ({ ...hour, addedBytes: Math.round(hour.pods * raiseBytes) }),
+    );
+    return hours.length > 0 ? { raise, quota, podBytes, hours } : [];
+  });
 }
 
 const maxNames = 5;
 
-function exceededQuota(charges: readonly Charge[]): string[] {
+/** Describes the hour that lacks the most room. @param takenBytes what earlier raises add in each hour. */
+function exceededQuota(charges: readonly Charge[], takenBytes: readonly number[] = []): string[] {
   const [first] = charges;
   if (first === undefined) return [];
-  const {
-    name,
-    resource,
-    hardBytes,
-    usedBytes = sumOf(charges.map((one) => one.currentBytes)),
-  } = first.quota;
-  const addedBytes = sumOf(charges.map((one) => one.addedBytes));
-  if (usedBytes + addedBytes <= hardBytes) return [];
-  const largest = charges.toSorted((a, b) => b.addedBytes - a.addedBytes).map(({ raise }) => raise.subject);
+  const { name, resource, hardBytes } = first.quota;
+  let worst = { usedBytes: hardBytes, addedBytes: 0, parts: [] as Charge['hours'] };
+  for (const i of first.hours.keys()) {
+    const parts = charges.map(({ hours }) => hours[i] ?? { pods: 0, usedBytes: 0, addedBytes: 0 });
+    const ownBytes = sumOf(charges.map(({ podBytes }, place) => podBytes * (parts[place]?.pods ?? 0)));
+    const usedBytes =
+      parts.reduce((most, part) => Math.max(most, part.usedBytes ?? ownBytes), 0) + (takenBytes[i] ?? 0);
+    const addedBytes = sumOf(parts.map((part) => part.addedBytes));
+    if (addedBytes > 0 && usedBytes + addedBytes > worst.usedBytes + worst.addedBytes)
+      worst = { usedBytes, addedBytes, parts };
+  }
+  const { usedBytes, addedBytes, parts } = worst;
+  if (addedBytes === 0) return [];
+  const largest = charges
+    .map(({ raise }, place) => ({ raise, bytes: parts[place]?.addedBytes ?? 0 }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes)
+    .map(({ raise }) => raise.subject);
   const more = largest.length > maxNames ? ` and ${largest.length - maxNames} more` : '';
   const left = `${first.quota.usedBytes === undefined ? 'at most ' : ''}${formatMebibytes(Math.max(0, hardBytes - usedBytes))}`;
+  const when = parts[0] === first.hours[0] ? '' : ' in its fullest hour';
   return [
-    `ResourceQuota ${first.raise.namespace}/${name} would be exceeded: the raise of ${largest.slice(0, maxNames).join(', ')}${more} adds ${formatMebibytes(addedBytes)} to ${resource}, which has ${left} of ${formatMebibytes(hardBytes)} left. Raise the quota or free some of it first.`,
+    `ResourceQuota ${first.raise.namespace}/${name} would be exceeded: the raise of ${largest.slice(0, maxNames).join(', ')}${more} adds ${formatMebibytes(addedBytes)} to ${resource}, which has ${left} of ${formatMebibytes(hardBytes)} left${when}. Raise the quota or free some of it first.`,
   ];
 }
 

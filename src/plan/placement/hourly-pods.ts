@@ -1,23 +1,20 @@
 /**
- * Which pods a pool had in one hour, if they vary. The ledger has the most pods of each workload in the hour, but not whether
+ * Which pods a pool had in one hour, if they vary. The table of `counted-pods.ts` has the most pods of each workload in the hour, but not whether
  * they ran together. So a pod counts for sure only if the hours around had it too. The others count as far as the pool's sums
  * leave room for them, and those that a change makes larger come first.
  */
 
 import { sortBy } from '../../base/foundation/sort.ts';
+import { growthIn, type PodRow } from '../../explain/sizing/counted-pods.ts';
 import type { Changes, ModelPod } from '../rehearsal/model.ts';
 
 /** A workload whose number of pods in the pool differs from hour to hour. */
-export interface VaryingWorkload {
+export interface VaryingWorkload extends PodRow {
   readonly key: string;
-  readonly requestBytes: number;
   readonly peakBytes: number;
   readonly isJob: boolean;
   /** Its pods on the pool's nodes now. */
   readonly pods: readonly ModelPod[];
-  /** The first hour in which it had as many pods as now. */
-  readonly sinceHour: number;
-  podsIn(hour: number): number;
 }
 
 /** How much more than today the pool had in one hour. Amounts are negative if it had less. */
@@ -60,7 +57,9 @@ export function hourlyPods(
   });
   const bySize = sortBy(workloads, ({ requestBytes }) => -requestBytes);
   const inOrder = sortBy(bySize, ({ addedBytes }) => -addedBytes);
-  const largestJob = bySize.find((workload) => !countsCut(workload));
+  // A cut frees nothing in the hours before its pods existed, because the next review finds the same sums for them.
+  const uncut = workloads.filter(({ addedBytes }) => addedBytes >= 0);
+  const largestJob = bySize.find((one) => !countsCut(one) && one.gainedSince(-Infinity) >= 0);
   return ({ hour, lastingBytes, mostBytes, mostPods }) => {
     const counts = workloads.map(({ pods }) => pods.length);
     let [moreBytes, leftBytes, leftPods] = [0, mostBytes, mostPods];
@@ -72,7 +71,8 @@ export function hourlyPods(
       leftPods -= added;
     }
     if (hour !== undefined) {
-      for (const workload of workloads) setCount(workload, surePods(workload, hour));
+      for (const workload of workloads)
+        setCount(workload, Math.min(workload.pods.length, workload.surePodsIn(hour)));
       for (const workload of inOrder) {
         const { requestBytes, addedBytes, place } = workload;
         // The sums may still have an earlier request of a workload that is raised again.
@@ -83,10 +83,9 @@ export function hourlyPods(
         const most = (counts[place] as number) + Math.max(0, Math.min(leftPods, byMemory));
         setCount(workload, Math.min(most, workload.podsIn(hour)));
       }
-      // A workload that is new, or has grown since, would have today's pods if that hour came again.
-      for (const workload of workloads)
-        if (workload.addedBytes >= 0 && hour + 24 < workload.sinceHour)
-          setCount(workload, workload.pods.length);
+      const growth = growthIn(uncut, hour);
+      for (const [i, workload] of uncut.entries())
+        setCount(workload, Math.max(0, (counts[workload.place] as number) + (growth[i] as number)));
     }
     // The largest job gets a pod even if the sums never showed it, unless the hour is full with other pods.
     if (largestJob && counts[largestJob.place] === 0) {
@@ -100,8 +99,4 @@ export function hourlyPods(
     );
     return { counts, restBytes, changedBytes: moreBytes + restBytes + addedBytes };
   };
-}
-
-function surePods({ isJob, pods, podsIn }: VaryingWorkload, hour: number): number {
-  return isJob ? 0 : Math.min(pods.length, podsIn(hour - 1), podsIn(hour), podsIn(hour + 1));
 }

@@ -9,7 +9,7 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
-import { comesInRuns } from '../../explain/sizing/time-over.ts';
+import { isJob, podRowOf } from '../../explain/sizing/counted-pods.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { restrictionScheduling, type SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -123,8 +123,6 @@ const nodesAtOnce = 100;
 /** A pod that ran for fewer hours may not have seen its workload's daily peak. */
 const settledHours = 24;
 
-const isJob = (summary: WorkloadSummary): boolean => summary.workload.kind === 'Job' || comesInRuns(summary);
-
 /** @param all the pools of one cluster. */
 export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelMaker {
   const cluster = all[0]?.nodes[0]?.node.cluster;
@@ -151,19 +149,13 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
     const ranHere = ({ lastNode }: WorkloadSummary): boolean =>
       pools.some(({ name }) => name === snapshot.poolWeek?.poolOfNode.get(joinKey(cluster, lastNode)));
     return [...summaries].flatMap(([key, summary]): VaryingWorkload | [] => {
-      const { podCounts, requestBytes = 0, peakBytes = 0 } = summary;
-      const [pods, podsNow] = [byKey.get(key) ?? [], replicas.get(key)];
-      const share = podsNow ? pods.length / podsNow : Number(podsNow === 0 && ranHere(summary));
-      const isSteady = podCounts === undefined && podsNow && !isJob(summary);
+      const { podCounts, peakBytes = 0 } = summary;
+      const [pods, podsNow] = [byKey.get(key) ?? [], replicas.get(key) ?? -1];
+      const share = podsNow > 0 ? pods.length / podsNow : Number(podsNow === 0 && ranHere(summary));
+      const isSteady = podCounts === undefined && podsNow > 0 && !isJob(summary);
       if (share === 0 || isSteady) return [];
-      const { firstHour = 0, hours } = podCounts ?? {};
-      const since = hours?.findIndex((count) => count >= (podsNow ?? 0)) ?? 0;
-      const podsIn = (hour: number): number =>
-        Math.ceil(
-          share * (hours?.[Math.min(Math.max(0, hour - firstHour), hours.length - 1)] ?? podsNow ?? 0),
-        );
-      const sinceHour = since < 0 ? Infinity : firstHour + since;
-      return { key, requestBytes, peakBytes, isJob: isJob(summary), pods, sinceHour, podsIn };
+      const row = podRowOf({ ...summary, replicas: podsNow }, share);
+      return { ...row, key, peakBytes, isJob: isJob(summary), pods };
     });
   }
 

@@ -9,17 +9,12 @@ import {
   type PodSpec,
   type Resources,
 } from '../../base/kubelet/pod-spec.ts';
-import type { QosClass } from '../../base/kubelet/qos.ts';
 import { cgroupLimit, cgroupRequest } from '../../base/kubelet/request.ts';
-import type { Quota, QuotaScope } from '../../base/kubernetes/namespace-policies.ts';
-import { matchesSelector } from './selectors.ts';
+import type { Quota } from '../../base/kubernetes/namespace-policies.ts';
+import { isInScope, type ScopedPod } from '../../base/kubernetes/quota-scopes.ts';
 
-export interface CountedPod {
+export interface CountedPod extends ScopedPod {
   readonly spec: PodSpec;
-  readonly qosClass: QosClass | undefined;
-  readonly priorityClass: string | undefined;
-  /** It has `activeDeadlineSeconds`. Undefined = unknown. */
-  readonly hasDeadline: boolean | undefined;
   readonly hasEnded?: boolean;
 }
 
@@ -47,32 +42,6 @@ interface QuotaDemands {
 }
 
 const onePod = parseQuantity('1').nanos;
-
-/** Undefined = unknown. */
-function matchesScope(pod: CountedPod, { scopeName, operator, values }: QuotaScope): boolean | undefined {
-  switch (scopeName) {
-    case 'Terminating':
-    case 'NotTerminating':
-      return pod.hasDeadline === undefined ? undefined : pod.hasDeadline === (scopeName === 'Terminating');
-    case 'BestEffort':
-    case 'NotBestEffort':
-      return pod.qosClass && (pod.qosClass === 'BestEffort') === (scopeName === 'BestEffort');
-    case 'PriorityClass': {
-      const labels = pod.priorityClass ? { class: pod.priorityClass } : {};
-      return matchesSelector(labels, { matchExpressions: [{ key: 'class', operator, values }] });
-    }
-    case 'VolumeAttributesClass':
-      return false;
-    default:
-      return undefined;
-  }
-}
-
-function isInScope(pod: CountedPod, { scopes }: Quota): boolean | undefined {
-  const matches = scopes.map((scope) => matchesScope(pod, scope));
-  if (matches.includes(false)) return false;
-  return matches.includes(undefined) ? undefined : true;
-}
 
 /** What an entry of `hard` sums up; undefined if it is no resource of containers. */
 function summed(entry: string): { readonly side: keyof Resources; readonly resource: string } | undefined {

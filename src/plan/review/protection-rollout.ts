@@ -10,7 +10,7 @@ import {
   raiseRequestTo,
 } from '../../explain/sizing/request-change.ts';
 import { type WorkloadPatch, workloadPatch } from '../../explain/sizing/workload-patch.ts';
-import type { BoundsLookup } from '../../rank/cluster/pods/namespace-bounds.ts';
+import { type BoundsLookup, boundsOfPod } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
@@ -72,7 +72,7 @@ export function boundsExceededByProtection(
         cluster,
         namespace,
         subject: `${kind}/${name}`,
-        bounds: boundsOf(change),
+        bounds: pods[0] ? boundsOfPod(boundsOf(change), pods[0].pod) : boundsOf(change),
         requestsBytes: pods.map(({ pod }) => pod.requestBytes ?? newRequestBytes),
         newRequestBytes,
         specs: before && after && { before, after },

@@ -2,49 +2,37 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { applyPodLevel, applySizing, type ContainerSizing } from '../../explain/sizing/container-sizing.ts';
-import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { createAdmissionGate, exceededBounds, type Raise } from '../../explain/sizing/namespace-gate.ts';
-import { type NamespaceBounds, noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
+import { noBounds } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { ScopedReview } from './choice.ts';
 import type { ReviewPatch } from './patch-plan.ts';
+import { quotaHoursAmong } from './quota-hours.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
+
+type Bounded = Pick<Review, 'boundsOf' | 'workloads' | 'all'>;
 
 function raiseOf(
   review: WorkloadReview,
   newRequestBytes: number | undefined,
-  { boundsOf }: Pick<Review, 'boundsOf'>,
+  { boundsOf, workloads, all = workloads }: Bounded,
 ): Raise[] {
   const { workload, pods, requestBytes, spec: before, podLevel } = review;
   if (newRequestBytes === undefined || requestBytes === undefined) return [];
   const { cluster, namespace, kind, name } = workload;
-  const requestsBytes = Array.from(
-    { length: countedPods(review) },
-    (_, i) => pods[i]?.pod.requestBytes ?? requestBytes,
-  );
-  const bounds = withAbsentPods(boundsOf?.(workload) ?? noBounds, review, requestsBytes.length - pods.length);
-  const raise = { cluster, namespace, subject: `${kind}/${name}`, bounds, newRequestBytes };
-  if (before === undefined) return [{ ...raise, requestsBytes }];
+  const raise: Raise = {
+    cluster,
+    namespace,
+    subject: `${kind}/${name}`,
+    bounds: boundsOf?.(workload) ?? noBounds,
+    requestsBytes: pods.length > 0 ? pods.map(({ pod }) => pod.requestBytes ?? requestBytes) : [requestBytes],
+    newRequestBytes,
+    hoursOf: (quota) => quotaHoursAmong(all)(review, quota),
+  };
+  if (before === undefined) return [raise];
   const after = podLevel
     ? applyPodLevel(before, podLevel)
     : applySizing(before, containersFor(review, newRequestBytes));
-  return [{ ...raise, requestsBytes, specs: { before, after } }];
-}
-
-/** A quota counts only today's pods, so this adds those that the workload has at other hours. */
-function withAbsentPods(
-  bounds: NamespaceBounds,
-  { requestBytes = 0, limitBytes = 0 }: WorkloadReview,
-  pods: number,
-): NamespaceBounds {
-  if (pods <= 0) return bounds;
-  const quotas = bounds.quotas.map((quota) => ({
-    ...quota,
-    usedBytes:
-      quota.usedBytes === undefined
-        ? undefined
-        : quota.usedBytes + pods * (quota.resource === 'limits.memory' ? limitBytes : requestBytes),
-  }));
-  return { ...bounds, quotas };
+  return [{ ...raise, specs: { before, after } }];
 }
 
 /** If the limit of one container keeps the pod below this request, that container needs the rest. */
@@ -77,7 +65,7 @@ function isChanged({ recommendation, requestBytes }: WorkloadReview): boolean {
  */
 export function findRefused(
   changes: readonly ReviewPatch[],
-  review: Pick<Review, 'boundsOf'>,
+  review: Bounded,
 ): ReadonlyMap<ReviewPatch, string> {
   const refused = new Map<ReviewPatch, string>();
   if (review.boundsOf === undefined) return refused;

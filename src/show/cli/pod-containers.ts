@@ -1,3 +1,4 @@
+import { boundsOfPod } from '../../rank/cluster/pods/namespace-bounds.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
 import { readObjectBounds } from '../../sources/namespaces/namespace-bounds.ts';
 import {
@@ -31,5 +32,5 @@ export async function detailOf(
     { ...loaded, source },
     sourceContext(context),
   );
-  return { ...detail, bounds: boundsOf(ranked.pod) };
+  return { ...detail, bounds: boundsOfPod(boundsOf(ranked.pod), ranked.pod) };
 }

@@ -13,17 +13,17 @@ import type { Collected } from '../../rank/inputs/refresh/collect.ts';
 
 type Policies = Pick<ReviewFacts, 'boundsOf' | 'setterOf'>;
 
-/** Adds the quotas, LimitRanges and vertical autoscalers of the API, for each kind that has no series. */
+/** Adds the LimitRanges and vertical autoscalers of the API if they have no series. Its quotas come first, because they have scopes. */
 export async function withListedPolicies(
   stored: Policies,
-  rows: Pick<Collected<AnyInputId>['rows'], 'quotas' | 'limit_maxima' | 'vertical_autoscalers'>,
+  rows: Pick<Collected<AnyInputId>['rows'], 'limit_maxima' | 'vertical_autoscalers'>,
   list: ObjectLister | undefined,
 ): Promise<Policies> {
   if (list === undefined) return stored;
   const listIfEmpty = async <Name extends Resource>(id: keyof typeof rows, resource: Name) =>
     rows[id].samples.length === 0 ? (await list(resource)).objects : undefined;
   const [quotas = [], limitRanges = [], autoscalers = []] = await Promise.all([
-    listIfEmpty('quotas', 'resourcequotas'),
+    list('resourcequotas').then(({ objects }) => objects),
     listIfEmpty('limit_maxima', 'limitranges'),
     listIfEmpty('vertical_autoscalers', 'verticalpodautoscalers'),
   ]);
@@ -36,7 +36,10 @@ export async function withListedPolicies(
   return {
     boundsOf(place) {
       const [first, second] = [stored.boundsOf?.(place) ?? noBounds, listedBounds(place)];
-      return { quotas: [...first.quotas, ...second.quotas], ranges: [...first.ranges, ...second.ranges] };
+      return {
+        quotas: (quotas.length > 0 ? second : first).quotas,
+        ranges: [...first.ranges, ...second.ranges],
+      };
     },
     setterOf(workload) {
       const { namespace, kind, name } = likelyOwnerOf(workload);
@@ -62,7 +65,7 @@ export function boundsFromObjects({
           const [hardBytes, usedBytes] = [hard, used].map((list) => memoryOf({ memory: list?.[resource] }));
           // Skip a quota with a scope if its usage is unknown: nothing then shows whether it applies to these pods.
           const isUnknown = hardBytes === undefined || (scopes.length > 0 && usedBytes === undefined);
-          return isUnknown ? [] : { name, resource, hardBytes, usedBytes };
+          return isUnknown ? [] : { name, resource, hardBytes, usedBytes, scopes };
         }),
       ),
     ranges: limitRanges

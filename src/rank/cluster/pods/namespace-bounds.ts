@@ -3,11 +3,13 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { parseQuantity, quantityOfBytes } from '../../../base/foundation/quantity.ts';
 import type { ResourceList } from '../../../base/kubelet/pod-spec.ts';
+import type { QuotaScope } from '../../../base/kubernetes/namespace-policies.ts';
+import { isInScope } from '../../../base/kubernetes/quota-scopes.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { CollectedBounds } from '../../inputs/refresh/collect.ts';
 import { clusterOf, joinKey } from '../names/keys.ts';
 import type { LimitRange } from './limit-ranges.ts';
-import type { Pod } from './pod.ts';
+import type { Pod, WorkloadKey } from './pod.ts';
 
 export interface MemoryQuota {
   readonly name: string;
@@ -16,6 +18,31 @@ export interface MemoryQuota {
   readonly hardBytes: number;
   /** Undefined = unknown. */
   readonly usedBytes: number | undefined;
+  /** Undefined = unknown, because series don't show them. */
+  readonly scopes?: readonly QuotaScope[];
+}
+
+/** The API server refuses a deadline in the template of these kinds. */
+const withoutDeadline: ReadonlySet<string> = new Set([
+  'Deployment',
+  'ReplicaSet',
+  'StatefulSet',
+  'DaemonSet',
+]);
+
+/** Returns false if the quota's scopes leave out the workload's pods. With a memory request, those are never BestEffort. */
+export function mayGovern(
+  { scopes = [] }: MemoryQuota,
+  { kind }: Pick<WorkloadKey, 'kind'>,
+  pod: Pod | undefined,
+): boolean {
+  const hasDeadline = withoutDeadline.has(kind) ? false : undefined;
+  const priorityClass = pod ? pod.priorityClass : null;
+  return isInScope({ qosClass: 'Burstable', priorityClass, hasDeadline }, { scopes }) !== false;
+}
+
+export function boundsOfPod(bounds: NamespaceBounds, pod: Pod): NamespaceBounds {
+  return { ...bounds, quotas: bounds.quotas.filter((quota) => mayGovern(quota, pod.workload, pod)) };
 }
 
 /** The known bounds of a namespace. An empty list doesn't prove that there is no bound. */

@@ -225,6 +225,8 @@ export interface Removal {
   readonly gapHours?: number | undefined;
   /** The workloads with an undecided large raise, as `namespace/name`, if no node can be removed only because of those. */
   readonly undecided?: readonly string[] | undefined;
+  /** The workload whose peak gets room without a patch, if no node can be removed only because of that. */
+  readonly keptFor?: string | undefined;
   /** How many nodes the pool had in the rehearsal, without the drained ones. */
   readonly ofNodes: number;
   readonly limit: RemovalLimit;

@@ -266,7 +266,7 @@ export interface PlanEntry {
   readonly limitsByHand?: readonly ContainerRequest[];
   /** The request of one pod if its owner agrees to a large raise. */
   readonly largeRaiseBytes?: number;
-  /** True if the workload has had no pod for a day, so that totals leave out its cut. */
+  /** True if the workload has had no pod for a day, or has stopped for good, so that totals leave out its cut. */
   readonly isIdleAllDay?: true;
   /**
    * Set if another workload's cut becomes safe once this undecided large raise is made, alone or with other

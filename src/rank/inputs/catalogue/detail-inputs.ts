@@ -7,17 +7,21 @@ import {
   ofContainer,
   ofNode,
   ofPod,
-  only,
 } from '../queries/source.ts';
 import { containerRequests } from './core-inputs.ts';
 
 const noClasses = 'QoS classes, patches and the node estimate are missing.';
 const noInits = 'Init containers are ignored.';
 
-/** VerticalPodAutoscalers that change pods; in mode Off they only recommend. Each mode has a series, which is 1 if it is set. */
+/**
+ * VerticalPodAutoscalers that change pods; in mode Off they only recommend. Each listed mode has a series, which is 1 if it is
+ * set. So all are 0 for a mode that the exporter doesn't know.
+ */
 function activeAutoscalers(metric: string): InputSource {
   const by = ['cluster', 'namespace', 'verticalpodautoscaler', 'target_kind', 'target_name'];
-  return only('> 0', ksm(metric, by, 'update_mode!="Off"'));
+  const query: InputSource['query'] = (scope) =>
+    `${highest(scope, metric, by)} unless ${highest(scope, metric, by, 'update_mode="Off"')} > 0`;
+  return { metric, exporter: 'ksm', query };
 }
 
 /** Queried for one pod when a user opens it, or for all pods by a capacity review, but not at every refresh. */

@@ -19,7 +19,8 @@ export const runningInstants: HourlyQuery = {
   text(scope, range) {
     const { cluster, namespace, pod } = scope.labels.ksm;
     const bits = (values: string): string => `sum_over_time((${values} * ${bitOfInstant})[${range}:5m])`;
-    const isRunning = series(scope, 'kube_pod_status_phase', 'phase="Running"');
+    // A downsampled store answers with averages, and a fraction would set the bits of other instants.
+    const isRunning = `ceil(${series(scope, 'kube_pod_status_phase', 'phase="Running"')})`;
     return `${maxBy([cluster, namespace, pod], bits(isRunning))} != scalar(${bits('vector(1)')})`;
   },
 };

@@ -11,7 +11,7 @@ import { labelNames, series } from '../queries/scope.ts';
 export const oomEventsMetric = 'container_oom_events_total';
 
 /**
- * The autoscalers that scale on memory, with the value 1, and those whose metrics are unknown, with 0. Managed services keep only
+ * The autoscalers that scale on memory utilization, with the value 1, and those whose metrics are unknown, with 0. Managed services keep only
  * an autoscaler's replicas by default, so its target may be missing too (kubernetes/kube-state-metrics
  * `internal/store/horizontalpodautoscaler.go`).
  * @throws PrometheusError
@@ -22,7 +22,8 @@ export function askMemoryAutoscalers(question: Question): Promise<readonly Sampl
   const on = `on (${labelList(names)})`;
   const of = (name: string, ...matchers: string[]): string =>
     series(scope, `kube_horizontalpodautoscaler_${name}`, ...matchers);
-  const onMemory = of('spec_target_metric', 'metric_name="memory"');
+  // A target that is an absolute amount doesn't depend on the request.
+  const onMemory = of('spec_target_metric', 'metric_name="memory"', 'metric_target_type!~"average|value"');
   const all = groupBy(
     [...names, 'scaletargetref_kind', 'scaletargetref_name'],
     `${of('info')} or ${on} ${of('spec_max_replicas')} or ${on} ${onMemory}`,

@@ -220,7 +220,9 @@ function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): stri
   if (mostNodesScale(pools) || !(hasFullPool || pools.some(({ spareNodes }) => spareNodes))) return undefined;
   const undecided = [...new Set(pools.flatMap(({ removal }) => removal?.undecided ?? []))];
   const until = ` until you decide how much ${enumerate(undecided, maxNames)} should request`;
-  return `Keep ${keptNodesText(pools)}${undecided.length > 0 ? until : ''}.`;
+  const keptFor = [...new Set(pools.flatMap(({ removal }) => removal?.keptFor ?? []))];
+  const because = `, because each pod of ${enumerate(keptFor, maxNames)} may reach its workload's peak`;
+  return `Keep ${keptNodesText(pools)}${undecided.length > 0 ? until : keptFor.length > 0 ? because : ''}.`;
 }
 
 function keptNodesText(pools: readonly PoolCapacity[]): string {

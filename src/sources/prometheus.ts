@@ -4,6 +4,7 @@ import type { PodSpecs } from '../base/kubernetes/pod-specs.ts';
 import { type History, noHistory } from '../explain/sizing/history.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { createCommandWindow, type WindowQuestion } from './command-window.ts';
+import { lookBack } from './extras/look-back.ts';
 import { nodeDays } from './extras/node-outlook.ts';
 import { pageCache } from './extras/page-cache.ts';
 import { timeOver } from './extras/time-over.ts';
@@ -54,6 +55,7 @@ export async function readPrometheus(
     present: source.present,
     newest: source.newest,
     extras: extras ?? [
+      ...(question.needsCuts ? [lookBack] : []),
       ...(needsNodeDays ? [nodeDays] : []),
       ...(node === undefined ? [timeOver, pageCache] : []),
     ],

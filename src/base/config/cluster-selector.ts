@@ -88,6 +88,15 @@ export function openSelector(
   return { label, matchers, isNarrowed: kept.length < all.length };
 }
 
+/** Returns undefined if no matcher is left. */
+export function withoutMatchersOn(
+  selector: string | undefined,
+  labels: readonly string[],
+): string | undefined {
+  const kept = matchersOf(selector).filter(({ label }) => !labels.includes(label));
+  return kept.map((one) => `${one.label}${one.operator}${one.literal}`).join(',') || undefined;
+}
+
 /** Warns if the selector chooses a cluster but `--labels.cluster` is not set, because exported metrics then lack its name. */
 export function unnamedClusterWarnings({
   clusterLabel,

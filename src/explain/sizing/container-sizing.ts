@@ -10,6 +10,7 @@ import {
 } from '../../base/kubelet/pod-spec.ts';
 import { containersRequest } from '../../base/kubelet/request.ts';
 import { splitAmongContainers } from './container-split.ts';
+import { earlierFloorBytes } from './cut-proof.ts';
 import type { KilledContainer } from './history.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
@@ -60,6 +61,8 @@ interface PodNeed {
   readonly keepsRequests?: boolean | undefined;
   /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
+  /** The highest usage of each container in earlier weeks. */
+  readonly earlierBytes?: ReadonlyMap<string, number> | undefined;
   /** What determined the need. With `limit`, each container requests its limit. With `cap`, the sum must stay within the need. */
   readonly setBy?: string | undefined;
 }
@@ -133,6 +136,7 @@ interface RunningContainer {
   readonly isKnown: boolean;
   /** The limit at which the container was OOM-killed. It needs more than that, whatever its peaks show. */
   readonly killedAtBytes: number | undefined;
+  readonly earlierBytes: number | undefined;
 }
 
 /**
@@ -163,7 +167,16 @@ export function sizeContainers(
       const killedAtBytes = need?.killed?.find(({ name }) => name === container.name)?.limitBytes;
       // A single container has the peaks of the pod.
       const isKnown = length === 1 || (measured !== undefined && measured.observedHours >= wantedHours);
-      return { container, isSidecar: kind === 'sidecar', measured, peaks, isKnown, killedAtBytes };
+      const earlierBytes = need?.earlierBytes?.get(container.name);
+      return {
+        container,
+        isSidecar: kind === 'sidecar',
+        measured,
+        peaks,
+        isKnown,
+        killedAtBytes,
+        earlierBytes,
+      };
     });
   const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
   const shares = need && !need.keepsRequests ? newShares(totalBytes, running, need) : undefined;
@@ -206,14 +219,14 @@ function sharesAfterKills(totalBytes: number, running: readonly RunningContainer
   const { sparedBytes, neededBytes, setBy } = need;
   const claims = running.map(({ killedAtBytes = 0 }) => ({ weight: killedAtBytes }));
   if (sparedBytes === undefined || setBy === 'cap' || claims.every(({ weight }) => weight === 0))
-    return sharesOf(totalBytes, running);
+    return sharesOf(totalBytes, running, setBy === 'earlier_peak');
   return splitAmongContainers(neededBytes - sparedBytes, claims, roundUp);
 }
 
-function sharesOf(totalBytes: number, running: readonly RunningContainer[]): number[] {
-  const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0 }) =>
+function sharesOf(totalBytes: number, running: readonly RunningContainer[], isOfEarlier: boolean): number[] {
+  const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0, earlierBytes = 0 }) =>
     peaks && (isKnown || peaks.observedHours >= HOURS_FOR_SHARES)
-      ? Math.max(peaks.peakBytes, killedAtBytes)
+      ? Math.max(peaks.peakBytes, killedAtBytes, isOfEarlier ? earlierBytes : 0)
       : undefined,
   );
   const weights = peaks.every((bytes) => bytes !== undefined)
@@ -244,7 +257,7 @@ function sizeContainer(
   shareBytes: number | undefined,
   need: PodNeed | undefined,
 ): ContainerSizing {
-  const { container, isSidecar, measured, peaks, isKnown } = running;
+  const { container, isSidecar, measured, peaks, isKnown, earlierBytes } = running;
   const requestBytes = memoryOf(container.requests);
   const limitBytes = memoryOf(container.limits);
   const { peakBytes, p99Bytes, p95Bytes } = measured ?? {};
@@ -261,9 +274,10 @@ function sizeContainer(
     isLimitHeld: false,
   };
   if (need === undefined || shareBytes === undefined) return kept;
+  const leastBytes = Math.max(MINIMUM_REQUEST_BYTES, roundUp(earlierBytes ?? 0));
   const wantedBytes =
     (need.setBy === 'limit' ? limitBytes : undefined) ??
-    Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, MINIMUM_REQUEST_BYTES));
+    Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, leastBytes));
   if (
     limitBytes === undefined ||
     (need.keepsLimits && wantedBytes < limitBytes) ||
@@ -280,6 +294,7 @@ function sizeContainer(
   const isLimitHeld = wantedBytes < limitBytes && (!isKnown || need.onlyRaisesLimits === true);
   const recommendedRequestBytes = Math.max(
     isLimitHeld ? limitBytes : wantedBytes,
+    earlierFloorBytes(earlierBytes, limitBytes, need.containerMargin ?? 0),
     withMargin(peaks?.peakBytes ?? 0, need.margin),
     withMargin(peaks?.peakBytes ?? 0, need.containerMargin ?? 0, peaks),
   );

@@ -34,6 +34,10 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly hasUnreadPods?: true | undefined;
   /** Whether a HorizontalPodAutoscaler scales the workload by memory. */
   readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
+  /** True if the window shows that older usage no longer counts, as after a fixed leak. */
+  readonly isPastObsolete?: true | undefined;
+  /** Today's containers, if its pods have several, or had one that is gone. */
+  readonly splitInto?: readonly string[] | undefined;
   /** The worst leak among the workload's pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }

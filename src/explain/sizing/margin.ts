@@ -25,8 +25,10 @@ const LARGEST_SHARE = 0.5;
 const STEP_SHARE = 0.25;
 const LARGEST_STEP_BYTES = 1024 * mebibyte;
 
+type Swing = Pick<HourlyPeaks, 'observedHours' | 'medianBytes' | 'runDays'>;
+
 /** The hours of a job don't show its swing, because their number and peaks depend on whether its runs cross the full hour. */
-function showsSwing(hourly: HourlyPeaks): boolean {
+function showsSwing(hourly: Swing): boolean {
   return hourly.runDays === undefined && coversDay(hourly);
 }
 
@@ -34,7 +36,7 @@ function showsSwing(hourly: HourlyPeaks): boolean {
  * The margin as a share of this peak.
  * @param hourly the history behind the peak. If it doesn't show the swing, the margin is the widest.
  */
-export function marginShare(peakBytes: number, margin: Margin, hourly?: HourlyPeaks): number {
+export function marginShare(peakBytes: number, margin: Margin, hourly?: Swing): number {
   if (margin !== 'auto') return margin;
   const widest = Math.min(LARGEST_SHARE, GROWTH_SHARE + BURST_BYTES / peakBytes);
   if (hourly === undefined || !showsSwing(hourly)) return widest;
@@ -46,7 +48,7 @@ export function marginShare(peakBytes: number, margin: Margin, hourly?: HourlyPe
  * Returns the usage plus its margin. With a fixed share, the result is rounded up to a whole MiB. With the automatic margin, it
  * is rounded up further by `roundAmount`.
  */
-export function withMargin(usageBytes: number, margin: Margin, hourly?: HourlyPeaks): number {
+export function withMargin(usageBytes: number, margin: Margin, hourly?: Swing): number {
   const share = marginShare(usageBytes, margin, hourly);
   // Round to whole bytes first, so that a floating-point error doesn't add a MiB.
   const bytes = roundUp(Math.round(usageBytes * (1 + share)));

@@ -1,5 +1,6 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import type { Abstention, Confidence, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
+import { earlierFloorBytes, lackTexts, missingProof } from './cut-proof.ts';
 import {
   fitsNodes,
   isPossiblePeak,
@@ -29,16 +30,7 @@ export const abstentions = {
   static_pods: 'static pods are sized in the manifests on their node',
   doubtful_inputs: 'its series are incomplete or contradict each other; see evictrank check',
   history_unread: 'its history has not been read',
-  history_late: 'its latest kills and peaks are not known yet, so its request is not lowered',
-  crashing: 'it crashes soon after each start, so what it needs is unknown and nothing is lowered',
-  few_samples: 'its runs have too few samples to show their peak, so nothing is lowered',
-  few_successes: 'too few of its runs succeeded, so nothing is lowered',
-  short_lives: 'its pods ran too briefly to show what they need, as a canary does, so nothing is lowered',
-  container_unseen: 'one of its containers was never seen running, so nothing is lowered',
-  unattributed_peak:
-    'a pod of unknown owner that may be its own used more or was killed, so nothing is lowered',
-  failed_runs: 'a run failed for an unknown reason, which may be an OOM kill, so nothing is lowered',
-  unexplained_restart: 'OOM kills are not collected, so nothing is lowered',
+  ...lackTexts,
   no_data: 'no memory usage is known',
   short_history: 'less than six hours of data',
   memory_autoscaler:
@@ -62,6 +54,7 @@ export const requestSetters = {
   limit: 'its limit',
   one_spike: 'without one spike',
   oom_kill: 'kept after a kill',
+  earlier_peak: 'earlier peak',
   floor: 'floor',
   cap: 'cap',
 } as const;
@@ -97,8 +90,8 @@ export function recommendRequest(facts: SizingFacts): Recommendation {
   if (hourly === undefined) return withheld('no_data');
   const proposed = proposeForOrdinaryDays(facts, hourly) ?? proposeRequest(facts, hourly);
   const { requestBytes = 0 } = proposed;
-  if (facts.missingEvidence && requestBytes < (facts.requestBytes ?? 0))
-    return withheld(facts.missingEvidence);
+  const missing = requestBytes < (facts.requestBytes ?? 0) ? missingProof(facts) : undefined;
+  if (missing !== undefined) return withheld(missing);
   return fitsNodes(facts, requestBytes) ? proposed : withheld('too_large_for_nodes');
 }
 
@@ -147,7 +140,11 @@ function proposeForOrdinaryDays(facts: SizingFacts, measured: HourlyPeaks): Prop
 
 function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Proposal {
   const margin = marginOf(facts, hourly);
-  const needed = neededRequest(facts, hourly, margin);
+  const ofWindow = neededRequest(facts, hourly, margin);
+  const earlierBytes = earlierFloorBytes(facts.lookBack?.peakBytes, facts.requestBytes, facts.margin);
+  const isEarlierHigher =
+    (facts.lookBack?.peakBytes ?? 0) > hourly.peakBytes && earlierBytes > ofWindow.bytes;
+  const needed = isEarlierHigher ? ({ setBy: 'earlier_peak', bytes: earlierBytes } as const) : ofWindow;
   const highest = [
     needed,
     { setBy: 'minimum', bytes: MINIMUM_REQUEST_BYTES } as const,

@@ -54,6 +54,15 @@ export interface CountedTemplate {
   readonly changes: ContainerChanges;
 }
 
+/** Returns today's containers, unless one container has always used all of the pod's memory. */
+export function splitInto(
+  counted: readonly CountedTemplate[],
+  current: readonly Template[],
+): string[] | undefined {
+  const names = [...new Set(current.flatMap((template) => [...lastingContainers(template).keys()]))];
+  return names.length > 1 || counted.some(({ changes }) => changes.hasRemoved) ? names : undefined;
+}
+
 /** The hours of each container, by today's name. Containers that were merged into one add up. */
 export function hoursOfContainers(
   counted: readonly CountedTemplate[],

@@ -24,8 +24,8 @@ import { keyOfPod, peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.
 import { hadPodLevelResources, qosOfTemplate } from '../../rank/ledger/qos-class.ts';
 import { type UnattributedPeaks, unattributedPeaks } from '../../rank/ledger/unattributed.ts';
 import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../../rank/ledger/workloads.ts';
-import { missingEvidence } from './evidence-of-work.ts';
-import type { MissingEvidence } from './gate.ts';
+import { missingEvidence } from './cut-proof.ts';
+import { evidenceOfWork } from './evidence-of-work.ts';
 import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -41,6 +41,7 @@ import {
   compareContainers,
   hoursOfContainers,
   hoursWithoutRemoved,
+  splitInto,
 } from './todays-containers.ts';
 
 /** The facts that are read along with the ledger, and how far the ledger can be trusted. */
@@ -231,9 +232,15 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       rolloutKills: killed && areKillsKnown ? findRolloutKills(templates, killsOf, window) : undefined,
       limitBytes,
       isPeakAboveLimit: isPeakAboveLimit(templates, running, ledger, window) || undefined,
-      missingEvidence:
-        doubtAbout(workload, { hours, lacksKills }, reading) ??
-        missingEvidence(counted, current, { neededHours: hours, window }),
+      missingEvidence: missingEvidence({
+        isUpToDate: !reading.isLate(workload.cluster),
+        areFailuresExplained: !failedRuns,
+        areKillsCollected: !lacksKills,
+        ownsItsPeaks: reading.unattributed(workload) <= highest(hours) * unattributedRatio,
+        ...evidenceOfWork(counted, current, { neededHours: hours, window }),
+      }),
+      isPastObsolete: fix.at > 0 || undefined,
+      splitInto: splitInto(counted, current),
       ...(reading.isLate(workload.cluster) &&
         templates.lives.some((life) => !life?.specs.length) && { hasUnreadPods: true }),
       changedRequests: changedRequests(templates, running, window),
@@ -307,19 +314,6 @@ function isStartSeen(
 
 /** A peak of unknown owner is ignored up to this factor above the workload's own, because any margin covers it. */
 const unattributedRatio = 1.05;
-
-/** Why the ledger may lack a peak or a kill of this workload. */
-function doubtAbout(
-  workload: WorkloadKey,
-  { hours, lacksKills }: { readonly hours: readonly number[]; readonly lacksKills: boolean },
-  reading: IndexedLedger,
-): MissingEvidence | undefined {
-  if (reading.isLate(workload.cluster)) return 'history_late';
-  if (reading.failedRunsOf(workload)) return 'failed_runs';
-  if (lacksKills) return 'unexplained_restart';
-  const bytes = reading.unattributed(workload);
-  return bytes > 0 && bytes > highest(hours) * unattributedRatio ? 'unattributed_peak' : undefined;
-}
 
 /** Current usage above the peak counts for the running hour, before the ledger has read it. */
 function withUsageNow(hours: number[], running: readonly Pod[]): number[] {

@@ -1,4 +1,5 @@
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
+import { unknownOwnerOf } from '../../rank/cluster/names/pod-names.ts';
 import { hasRole } from '../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 
@@ -83,8 +84,9 @@ function resourcesPatch({ requestBytes, limitBytes }: MemoryChange): ResourcesPa
   return { requests: memoryList(requestBytes), ...limits };
 }
 
-export function isPatchable({ kind, name }: WorkloadKey): boolean {
-  return templates[kind] !== undefined && !hasRole(name);
+/** One revision of an unknown owner is in no repository, and its owner would replace it. */
+export function isPatchable({ kind, name }: Pick<WorkloadKey, 'kind' | 'name'>): boolean {
+  return templates[kind] !== undefined && !hasRole(name) && unknownOwnerOf({ kind, name }) === undefined;
 }
 
 /** Undefined for a kind that can't be changed, for pods of another template, or without a change. */
@@ -93,7 +95,8 @@ export function workloadPatch(
   podSpec: PodSpecPatch,
 ): WorkloadPatch | undefined {
   const template = templates[kind];
-  if (template === undefined || hasRole(name) || Object.keys(podSpec).length === 0) return undefined;
+  if (template === undefined || !isPatchable({ kind, name }) || Object.keys(podSpec).length === 0)
+    return undefined;
   const spec = template.path.reduceRight<object>((inner, key) => ({ [key]: inner }), podSpec);
   return { apiVersion: template.apiVersion, kind, metadata: { name, namespace }, spec };
 }

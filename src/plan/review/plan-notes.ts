@@ -4,11 +4,11 @@ import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { enumerate, sentences } from '../../base/foundation/words.ts';
 import { failedRunsText } from '../../explain/advice/words/kill-wording.ts';
 import { fitsNodes, mayLowerLimits } from '../../explain/sizing/gate.ts';
-import { isEnoughForCut } from '../../explain/sizing/hourly-peaks.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../explain/sizing/start-check.ts';
 import { isPatchable } from '../../explain/sizing/workload-patch.ts';
+import { unknownOwnerOf } from '../../rank/cluster/names/pod-names.ts';
 import { hasRole, isGroup } from '../../rank/cluster/names/role.ts';
 import type { AmountSetter } from '../../rank/cluster/workloads/amount-setters.ts';
 import type { Offer } from './offers.ts';
@@ -37,6 +37,9 @@ export function placeNote(
   if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
   if (workload.kind === 'Pod') return 'it has no template: set this where the pod is created';
   if (workload.kind === 'Job') return "a Job can't be changed: change it at its source";
+  const owner = unknownOwnerOf(workload);
+  if (owner !== undefined)
+    return `its owner is unknown: set this in ${owner}, or collect kube_${workload.kind.toLowerCase()}_owner to get a patch`;
   if (!isPatchable(workload))
     return `evictrank has no patch for its kind: edit the ${workload.kind}, or what creates it`;
   if (reach.setter !== undefined)
@@ -86,9 +89,9 @@ export function heldCutFlag(
   entry: PlanEntry,
   offer: Offer | undefined,
 ): string | undefined {
-  const { recommendation, requestBytes = 0, hourly } = review;
+  const { recommendation, requestBytes = 0 } = review;
   const isOpen = entry.status === 'needs_decision' || entry.status === 'set_elsewhere';
-  const isCut = (recommendation.requestBytes ?? Infinity) < requestBytes && isEnoughForCut(hourly);
+  const isCut = (recommendation.requestBytes ?? Infinity) < requestBytes;
   if (!isOpen || !isCut || entry.isRefused || entry.requestBytes !== undefined) return undefined;
   return offer?.flag ?? uncheckedLimitFlag(review);
 }

@@ -104,12 +104,11 @@ export const workloadFindings = {
   },
   over_requested: {
     title: 'over-requested',
-    find: ({ requestBytes = 0, recommendation: { requestBytes: recommended }, hourly, effect }) =>
+    find: ({ requestBytes = 0, recommendation: { requestBytes: recommended }, hourly, lookBack, effect }) =>
       recommended !== undefined &&
-      isEnoughForCut(hourly) &&
       requestBytes > recommended * overRequestedRatio &&
       -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
-        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(hourly?.peakBytes)}`,
+        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0))}`,
         remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
       },
     explainedBy: ['above_cap'],

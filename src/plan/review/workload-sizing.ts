@@ -127,6 +127,12 @@ export function sizeWorkload(
       : (summary.killedContainers ?? []).filter(({ byHand }) => !byHand);
   // After a rare peak, only the owner's cap lowers a container.
   const onlyRaises = rarePeak !== undefined && !recommendation.abstention && recommendation.setBy !== 'cap';
+  // Earlier weeks are read only for a lower request. If the pod's peak was higher then, a limit needs that of its container too.
+  const coversEarlier =
+    recommendation.abstention === undefined &&
+    recommendation.requestBytes < (requestBytes ?? 0) &&
+    (recommendation.setBy !== 'earlier_peak' ||
+      (summary.splitInto ?? []).every((name) => summary.lookBack?.containerBytes?.has(name)));
   const need =
     recommendation.abstention === undefined
       ? {
@@ -135,7 +141,8 @@ export function sizeWorkload(
           observedHours,
           changesLimits,
           keepsLimits: settings.keepsLimits && isBurstable,
-          onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary),
+          onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary) || !coversEarlier,
+          earlierBytes: summary.lookBack?.containerBytes,
           killed: wasKilled(summary) || summary.missingEvidence || onlyRaises ? killed : undefined,
           rareEpisodes: rarePeak?.peakHours.map((hour) => hour - (history.firstHour ?? 0)),
           keepsRequests: onlyRaises && recommendation.requestBytes === requestBytes && killed.length === 0,
@@ -237,7 +244,7 @@ export function withRaisedLimits(
 }
 
 /** Overrides for a capped request. The cap may be below the peak, so no limit is lowered, and no margin may exceed the cap. */
-const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true } as const;
+const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true, earlierBytes: undefined } as const;
 
 interface SizedTemplate extends Pick<SizedWorkload, 'spec' | 'isBurstable'> {
   /** The request of each counted pod, because they differ during a rollout. */

@@ -25,6 +25,7 @@ export function snapshotSettings(config: Config) {
     ...(config.kubeletDiskThresholds.length > 0 && { diskThresholds: config.kubeletDiskThresholds }),
     windowMs: config.windowMs,
     requestMargin: config.reviewMargin,
+    lookBackSeconds: config.reviewLookBackMs / 1000,
     ...(config.reviewExceptions.length > 0 && { exceptions: config.reviewExceptions }),
     hasClusterLabel: config.clusterLabel !== undefined,
   };
@@ -62,8 +63,17 @@ export function* rankCluster(
 }
 
 /** A snapshot whose workloads have not been sized yet. */
-export function unsized(ranking: Ranking, { requestMargin, exceptions }: SnapshotSettings): Snapshot {
-  return Object.freeze({ ...ranking, requestMargin, ...(exceptions && { exceptions }), workloads: [] });
+export function unsized(
+  ranking: Ranking,
+  { requestMargin, lookBackSeconds, exceptions }: SnapshotSettings,
+): Snapshot {
+  return Object.freeze({
+    ...ranking,
+    requestMargin,
+    lookBackSeconds,
+    ...(exceptions && { exceptions }),
+    workloads: [],
+  });
 }
 
 /** Nodes per step, about 20 ms. */

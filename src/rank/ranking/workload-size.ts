@@ -52,6 +52,8 @@ interface WeekDetails {
   readonly isNearLimit?: true | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
+  /** Today's containers, if its pods have several, or had one that is gone. */
+  readonly splitInto?: readonly string[] | undefined;
   /** Set if its OOM kills began after its last rollout. */
   readonly rolloutKills?: RolloutKills | undefined;
   /** Runs that failed for a reason that isn't exported. Undefined if there were none. */

@@ -3,11 +3,8 @@
 import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
-import { pageCacheWithLimits } from '../../sources/extras/page-cache.ts';
-import { workloadPlan } from '../../sources/extras/plan.ts';
-import { policies } from '../../sources/extras/policies.ts';
-import { timeOver } from '../../sources/extras/time-over.ts';
 import { unmeasuredPods } from '../../sources/known-present.ts';
+import { adviceExtras } from '../../sources/refresher/extra-list.ts';
 import { withoutOutdatedAdvice } from '../../sources/review/workload-templates.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
@@ -37,7 +34,7 @@ export async function explainIdleWorkload(
     needsWindow: true,
     subject: { prefixes: [{ namespace, prefix }] },
     isAbout: () => false,
-    extras: [timeOver, pageCacheWithLimits, policies, workloadPlan],
+    extras: adviceExtras,
   };
   const reading =
     source.kind === 'prometheus'

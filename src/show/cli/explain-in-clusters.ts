@@ -5,10 +5,7 @@ import { clusterNames } from '../../rank/cluster/names/names.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { asPodName, ownerMatcher, podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
-import { pageCacheWithLimits } from '../../sources/extras/page-cache.ts';
-import { workloadPlan } from '../../sources/extras/plan.ts';
-import { policies } from '../../sources/extras/policies.ts';
-import { timeOver } from '../../sources/extras/time-over.ts';
+import { adviceExtras } from '../../sources/refresher/extra-list.ts';
 import type { CommandContext } from './command-context.ts';
 import { includesAdvice, type Subject } from './find-subject.ts';
 import { load, noteProblems } from './load-source.ts';
@@ -37,7 +34,7 @@ export async function explainInClusters(subject: Subject, context: CommandContex
           needsWindow: true,
           subject: { prefixes: [{ namespace, prefix: ownerNameOf(name).slice(0, longestPrefix) }] },
           isAbout: isNamed,
-          extras: [timeOver, pageCacheWithLimits, policies, workloadPlan],
+          extras: adviceExtras,
         })
       : present;
   const summaries = snapshot.workloads.filter(

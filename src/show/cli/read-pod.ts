@@ -16,12 +16,10 @@ import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
 import { silentServiceOf } from '../../sources/discovery/discover.ts';
-import { pageCacheWithLimits } from '../../sources/extras/page-cache.ts';
-import { workloadPlan } from '../../sources/extras/plan.ts';
-import { policies } from '../../sources/extras/policies.ts';
 import { timeOver } from '../../sources/extras/time-over.ts';
 import { findEndedPod } from '../../sources/incidents/ended-pod.ts';
 import { replicaNeeds } from '../../sources/pods/replicas.ts';
+import { adviceExtras } from '../../sources/refresher/extra-list.ts';
 import { withoutOutdatedAdvice } from '../../sources/review/workload-templates.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';
 import { type ExplainedPod, explainedPod, wasLastKilled } from '../answers/pods/pod-explanation.ts';
@@ -69,8 +67,7 @@ export function readKnownPod(
 
 function needsOf({ named, given, scope }: PodQuestion): Needs {
   // The advice must agree with the plan of request changes, so that is read too. A past moment gets no advice.
-  const extras =
-    given.at === undefined ? [timeOver, pageCacheWithLimits, policies, workloadPlan] : [timeOver];
+  const extras = given.at === undefined ? adviceExtras : [timeOver];
   const isAbout = podOrWorkloadMatcher(named);
   // Only the details below the screen have the rank at the peaks, which needs those of the neighbors.
   const isScreenOnly = given.output === 'table' && !given.verbose;

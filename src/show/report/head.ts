@@ -8,6 +8,7 @@ import { boundsExceededByReview } from '../../plan/review/raises.ts';
 import { type ClusterReview, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { aboveLimitText, type Totals } from '../../plan/review/totals.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
+import { earlierWeeksRemark } from './earlier-weeks.ts';
 import { fleetTotalText, isFleetReport } from './fleet-total.ts';
 import { limitFlagTexts } from './limit-flags.ts';
 import { headlineOf } from './plan-section.ts';
@@ -85,6 +86,7 @@ export function reviewNotes(report: Report): readonly string[] {
   return sentences(
     ...(isFleetReport(report) ? limitFlagTexts(report) : []),
     ...limitNotes(report),
+    earlierWeeksRemark(report, 10),
     ...unsizedJobRemarks(report),
     uncheckedNote(report, matching),
     workloads.length < matching.length &&

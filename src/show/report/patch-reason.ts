@@ -3,6 +3,7 @@
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
+import { coverageText } from '../../explain/sizing/look-back-text.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
 import { type RolloutNeeds, rolloutNotes } from '../../plan/review/plan-room.ts';
@@ -21,6 +22,7 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
       hourly &&
       `It peaked at ${formatMebibytes(hourly.peakBytes)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
+    isCut && coverageText(change.review),
     isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${countedPodsText(change.review)}.`,
     !isCut && hasRoom && `The pool has room for its ${pods === 1 ? 'pod' : `${pods} pods`}.`,
   ).join(' ');

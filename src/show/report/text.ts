@@ -6,6 +6,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { sentences } from '../../base/foundation/words.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
 import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
+import { decidingPeakText } from '../../explain/sizing/look-back-text.ts';
 import {
   advisedChange,
   advisedTotalBytes,
@@ -63,7 +64,8 @@ function recommendationText(review: WorkloadReview): string {
   const limitBytes = limitToRaiseOf(review);
   if (limitBytes !== undefined)
     return `${formatMebibytes(requestBytes)} > limit ${formatMebibytes(limitBytes)}`;
-  return `${formatMebibytes(requestBytes)}${setBy === undefined ? '' : ` (${requestSetters[setBy]})`}`;
+  const reason = decidingPeakText(review, recommendation) ?? (setBy && requestSetters[setBy]);
+  return `${formatMebibytes(requestBytes)}${reason === undefined ? '' : ` (${reason})`}`;
 }
 
 /** Returns the workload's name without its kind. */

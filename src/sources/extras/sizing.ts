@@ -34,7 +34,12 @@ export const sizing: SnapshotExtra<ReadSizes, CoreFacts, KnownWeeks> = {
     const areWorkloadsKnown = phase === undefined || (runner.resultOf(owners) && runner.resultOf(roles));
     return ledger.read(timeMs, (history) =>
       finishInBackground(
-        sizesOf(snapshot, { history: areWorkloadsKnown ? history : noHistory, initNeedBytes, weeks }),
+        sizesOf(snapshot, {
+          history: areWorkloadsKnown ? history : noHistory,
+          initNeedBytes,
+          weeks,
+          hasEarlierWeeks: true,
+        }),
       ),
     );
   },

@@ -9,6 +9,7 @@ import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { createExtraRunner, type ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
 import type { Extra } from '../../rank/inputs/refresh/extras.ts';
+import type { LookedBack } from '../../rank/ledger/named-peaks.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import type { StartPhase } from '../ledger/start.ts';
@@ -23,6 +24,8 @@ export interface ExtraContext {
 export interface CoreFacts extends Pick<Cluster, 'initNeedBytes'> {
   readonly findNode: FindNode;
   readonly ledger: Pick<LedgerReader, 'read' | 'hasCaughtUp' | 'nodeWeek'>;
+  /** What a command's cache has of the weeks before the window. Extras add to it. */
+  readonly lookedBack?: LookedBack | undefined;
   readonly podSpecs?: PodSpecs | undefined;
   readonly teamLabel?: string | undefined;
   /** Only the nodes of these pods are of interest; undefined = all. */

@@ -8,9 +8,10 @@ import type { ExtraInfo } from '../../rank/inputs/refresh/extras.ts';
 import { orphans } from '../../rank/inputs/refresh/pod-list.ts';
 import { cpu } from '../extras/cpu.ts';
 import { optOuts, teams } from '../extras/labels.ts';
+import { lookBack } from '../extras/look-back.ts';
 import { nodeDays, waits } from '../extras/node-outlook.ts';
 import { pageCacheWithLimits } from '../extras/page-cache.ts';
-import { plan, previewPlan } from '../extras/plan.ts';
+import { plan, previewPlan, workloadPlan } from '../extras/plan.ts';
 import { policies } from '../extras/policies.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { roles } from '../extras/sizing.ts';
@@ -25,6 +26,7 @@ import { earlierAlerts } from './earlier-alerts.ts';
 import { type AlertFacts, evictedRanks, evictions, shortages } from './recent-ends.ts';
 
 const alertFacts: readonly SnapshotExtra[] = [
+  lookBack,
   nodeDays,
   timeOver,
   pageCacheWithLimits,
@@ -49,6 +51,15 @@ export const ratioAlertExtras: readonly SnapshotExtra[] = [
  * more than all its other queries.
  */
 export const previewTableExtras: readonly SnapshotExtra[] = [...alertFacts, previewPlan];
+
+/** What the advice for one workload depends on. */
+export const adviceExtras: readonly SnapshotExtra[] = [
+  lookBack,
+  timeOver,
+  pageCacheWithLimits,
+  policies,
+  workloadPlan,
+];
 
 export const snapshotExtras: readonly SnapshotExtra[] = [
   ...basicExtras,

@@ -65,6 +65,7 @@ export async function readForReview(
       atMs: context.clock(),
       context,
       needsWindow: true,
+      needsCuts: true,
       needsNodeDays,
       podSpecs,
       sideWork: needsPools ? readWeek : undefined,

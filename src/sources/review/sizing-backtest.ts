@@ -108,7 +108,7 @@ async function readSizesAt(
   backend: SourceBackend,
   atMs: number,
 ): Promise<EarlierSizes> {
-  const reading = await readPrometheus(source, backend, { atMs, needsWindow: true });
+  const reading = await readPrometheus(source, backend, { atMs, needsWindow: true, needsCuts: true });
   return {
     workloads: reading.snapshot.workloads.filter(({ replicas }) => replicas > 0),
     gaps: gapsOf(reading),

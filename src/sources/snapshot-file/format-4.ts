@@ -35,7 +35,9 @@ type MissingEvidence =
   | 'container_unseen'
   | 'unattributed_peak'
   | 'failed_runs'
-  | 'unexplained_restart';
+  | 'unexplained_restart'
+  | 'too_early'
+  | 'look_back_unread';
 type Abstention =
   | 'static_pods'
   | 'doubtful_inputs'
@@ -364,6 +366,9 @@ export interface StoredWorkload {
   readonly isUnbounded?: true | undefined;
   readonly otherDays?: StoredOtherDays | undefined;
   readonly fewPods?: StoredFewPods | undefined;
+  readonly lookBack?:
+    | { readonly days: number; readonly peakBytes?: Amount; readonly atMs?: Amount }
+    | undefined;
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;
   readonly isLimitRaised?: boolean | undefined;

@@ -132,6 +132,7 @@ const fields = [
     'leak',
     'localVolumes',
     'logs',
+    'lookBack',
     'minimumReclaims',
     'mostHeldBytes',
     'mostSecondsLeft',

@@ -119,6 +119,7 @@ function storedWorkload(summary: WorkloadSize): StoredWorkload {
     leak: leak && pick(leak, sameFields.leak),
     ...(summary.otherDays && { otherDays: pick(summary.otherDays, sameFields.otherDays) }),
     ...(summary.fewPods && { fewPods: pick(summary.fewPods, sameFields.fewPods) }),
+    ...(summary.lookBack && { lookBack: pick(summary.lookBack, sameFields.lookBack) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
   });

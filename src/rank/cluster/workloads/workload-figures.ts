@@ -119,7 +119,22 @@ export type MissingEvidence =
   | 'container_unseen'
   | 'unattributed_peak'
   | 'failed_runs'
-  | 'unexplained_restart';
+  | 'unexplained_restart'
+  | 'too_early'
+  | 'look_back_unread';
+
+/** What ran under a workload's name outside its history. See explain/sizing/earlier-weeks.ts. */
+export interface LookBack {
+  /** How many days a lower request covers, including the window. */
+  readonly days: number;
+  /** The highest usage of one pod, and about when that was. */
+  readonly peakBytes?: number | undefined;
+  readonly atMs?: number | undefined;
+  /** Set if that was under the name of a cluster that has ended; '' = without a name. */
+  readonly cluster?: string | undefined;
+  /** The highest usage of each container, if there are several. */
+  readonly containerBytes?: ReadonlyMap<string, number> | undefined;
+}
 
 /**
  * Limits that a user must raise by hand, because no patch changes them: that of a plain init container, and a pod-level limit.
@@ -188,6 +203,8 @@ export interface SizingFacts extends GateFacts {
   readonly isLeaking?: boolean | undefined;
   readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
   readonly isHistoryRead?: boolean | undefined;
+  /** It is read only if the request may be lowered. */
+  readonly lookBack?: LookBack | undefined;
 }
 
 export type Abstention =

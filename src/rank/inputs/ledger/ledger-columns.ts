@@ -1,9 +1,10 @@
 /**
  * Additional hourly values that the ledger keeps for each template (see ledger/ledger.ts). Each is the highest among its pods.
  */
-import { maxBy, sumBy, withLabel } from '../../../base/prometheus/promql.ts';
+import { groupBy, labelList, maxBy, overRange, sumBy, withLabel } from '../../../base/prometheus/promql.ts';
+import { allOfObjects } from '../facts/catalogue.ts';
 import type { HourlyQuery } from '../queries/hours.ts';
-import { labelNames, series } from '../queries/scope.ts';
+import { labelNames, type QueryScope, series, widen } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
 import { containerSeries, podCgroupSeries, usageKeys } from '../queries/usage-sources.ts';
 
@@ -14,17 +15,46 @@ export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
   readonly isAboutRuns?: true;
 }
 
-/**
- * The restarts per hour from which a pod counts as crashing. The back-off is at most five minutes, so a crash loop has many more.
- */
-export const crashesPerHour = 3;
+/** A pod is in a crash loop if it restarts this often within `crashRange`, which is nearly once an hour. */
+const crashRestarts = 3;
+const crashRange = '4h';
+
+/** The value of the column `outcomes` for a success. */
+export const succeeded = 1;
+
+/** The series that rose above 0 within a range. A finished pod or Job can stay listed for months. */
+function newly(selector: string, range: string, by: readonly (string | undefined)[]): string {
+  return `${maxBy(by, `max_over_time(${selector}[${range}]) > 0`)} unless ${maxBy(by, `${selector} offset ${range} > 0`)}`;
+}
+
+/** The pods that Jobs had in the last hour, or just before, because a Job's status may follow only after its pod is gone. */
+function podsOfJobs(scope: QueryScope): string {
+  const { cluster, namespace, pod } = scope.labels.ksm;
+  const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="Job"'), '70m');
+  return groupBy([cluster, namespace, pod, 'created_by_name'], pods);
+}
+
+/** The pods of the Jobs whose series rose within the range. */
+function ofJobsWith(scope: QueryScope, range: string, metric: string, ...matchers: string[]): string {
+  const { cluster, namespace } = scope.labels.ksm;
+  const jobs = newly(series(widen(scope, 'pod'), metric, ...matchers), range, [
+    cluster,
+    namespace,
+    'job_name',
+  ]);
+  const named = `label_replace(${jobs}, "created_by_name", "$1", "job_name", "(.*)")`;
+  return `(${podsOfJobs(scope)} and on (${labelList([cluster, namespace, 'created_by_name'])}) ${named})`;
+}
+
+const endedFor = (scope: QueryScope, reason: string): string =>
+  series(scope, 'kube_pod_container_status_terminated_reason', reason);
 
 /** Window files rely on this order. */
 export const storedClasses = ['BestEffort', 'Burstable', 'Guaranteed'] as const;
 
 /** Each query has one series per pod. */
 export const ledgerColumns = {
-  /** The number of restarts in an hour. Only hours with a crash loop have a value. */
+  /** The number of recent restarts. Only hours with a crash loop have a value. */
   restarts: {
     exporter: 'ksm',
     // Averages of five minutes still show a crash loop.
@@ -37,29 +67,42 @@ export const ledgerColumns = {
           `${series(scope, 'kube_pod_container_status_restarts_total')} ${filter}`,
         );
       // Most counters are 0. The filters drop them before the costly aggregation.
-      const now = counters(`>= ${crashesPerHour}`);
-      const before = withLabel('before', 'true', `-${counters('offset 1h > 0')}`);
+      const now = counters(`>= ${crashRestarts}`);
+      const before = withLabel('before', 'true', `-${counters(`offset ${crashRange} > 0`)}`);
       const increase = sumBy(labelNames(keys, ofContainer), `${now} or ${before}`);
-      return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashesPerHour}`);
+      return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashRestarts}`);
     },
   },
-  /** 1 in the hour in which a container ended with an error, unless it was restarted and has completed since. */
+  /** 1 in the hour in which a pod's Job failed, or a container ended with an error and has not completed since. */
   failures: {
     exporter: 'ksm',
     isAboutRuns: true,
     text(scope, range) {
       const keys = scope.labels.ksm;
-      const ended = (reason: string): string =>
-        series(scope, 'kube_pod_container_status_terminated_reason', reason);
-      const ofContainers = (query: string): string => maxBy(labelNames(keys, ofContainer), `${query} == 1`);
-      const failed = ended('reason!="Completed"');
-      // A failed pod can stay listed for months.
-      const parts = [
-        `max_over_time(${failed}[${range}])`,
-        `${failed} offset ${range}`,
-        ended('reason="Completed"'),
+      const by = labelNames(keys, ofContainer);
+      const completed = maxBy(by, `${endedFor(scope, 'reason="Completed"')} > 0`);
+      const containers = `${newly(endedFor(scope, 'reason!="Completed"'), range, by)} unless ${completed}`;
+      const jobs = ofJobsWith(scope, range, 'kube_job_failed', 'condition="true"');
+      return maxBy([keys.cluster, keys.namespace, keys.pod], `(${containers}) or ${jobs}`);
+    },
+  },
+  /** `succeeded` in the hour in which a pod completed without an error. Else 0 for a Job's pod, if a failed Job would be seen. */
+  outcomes: {
+    exporter: 'ksm',
+    isAboutRuns: true,
+    text(scope, range) {
+      const { cluster, namespace, pod } = scope.labels.ksm;
+      const by = [cluster, namespace, pod];
+      const failed = maxBy(by, `${overRange(endedFor(scope, 'reason!="Completed"'), range)} > 0`);
+      const successes = [
+        `(${newly(endedFor(scope, 'reason="Completed"'), range, by)})`,
+        ofJobsWith(scope, range, 'kube_job_status_succeeded'),
       ];
-      return maxBy([keys.cluster, keys.namespace, keys.pod], parts.map(ofContainers).join(' unless '));
+      const signs = ['kube_job_failed', allOfObjects].map((metric) =>
+        groupBy([cluster], series(widen(scope, 'namespace', 'pod'), metric)),
+      );
+      const watched = `${podsOfJobs(scope)} and on (${labelList([cluster])}) (${signs.join(' or ')})`;
+      return `(${groupBy(by, successes.join(' or '))} unless ${failed}) or 0 * ${groupBy(by, watched)}`;
     },
   },
   /** The number of usage samples in the pod's whole run. */

@@ -1,3 +1,4 @@
+import { type OpenSelector, withoutMatchersOn } from '../../../base/config/cluster-selector.ts';
 import type { DiskPaths } from '../../../base/config/disk-settings.ts';
 import type { Config } from '../../../base/config/options.ts';
 import { type WorkloadLabels, workloadLabelsOf } from '../../../base/config/workload-labels.ts';
@@ -62,9 +63,24 @@ export function inCluster(scope: QueryScope, cluster: string | undefined): Query
  * Kubernetes API. The scope's matchers must already select one cluster.
  */
 export function withoutClusterLabel(scope: QueryScope): QueryScope {
+  return withClusterLabel(scope, undefined);
+}
+
+/** Widens a scope to the store's other clusters, and groups by their label. */
+export function acrossClusters(scope: QueryScope, { label, matchers }: OpenSelector): QueryScope {
+  return withClusterLabel({ ...scope, matchers }, label);
+}
+
+function withClusterLabel(scope: QueryScope, cluster: string | undefined): QueryScope {
   const { ksm, cadvisor, scheduler } = scope.labels;
-  const plain = (keys: LabelKeys): LabelKeys => ({ ...keys, cluster: undefined });
-  return { ...scope, labels: { ksm: plain(ksm), cadvisor: plain(cadvisor), scheduler: plain(scheduler) } };
+  const named = (keys: LabelKeys): LabelKeys => ({ ...keys, cluster });
+  return { ...scope, labels: { ksm: named(ksm), cadvisor: named(cadvisor), scheduler: named(scheduler) } };
+}
+
+/** Stops selecting by these labels of kube-state-metrics, for the series of objects that lack them. */
+export function widen(scope: QueryScope, ...labels: readonly ('namespace' | 'pod')[]): QueryScope {
+  const names = labels.map((label) => scope.labels.ksm[label]);
+  return { ...scope, matchers: withoutMatchersOn(scope.matchers, names) };
 }
 
 /** The scope of all queries, from the settings. */

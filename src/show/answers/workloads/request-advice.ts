@@ -12,6 +12,7 @@ import { containerChangesText, podTotalText } from '../../../explain/sizing/cont
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
+import { coveredDaysText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
 import {
   type OwnerQuestion,
   ownerQuestion,
@@ -270,7 +271,7 @@ function amountOf(summary: WorkloadSummary, entry: PlanEntry | undefined): numbe
   return advisedTotalBytes(entry) ?? (isRaise ? recommendedRequestBytes : undefined);
 }
 
-const fixedReasons: Readonly<Record<keyof typeof requestSetters, string>> = {
+const fixedReasons: Readonly<Record<Exclude<keyof typeof requestSetters, 'earlier_peak'>, string>> = {
   minimum: 'is the lowest request that evictrank recommends',
   init_container: 'is what its largest init container needs',
   limit: 'is its limit, and it used nearly that much in most hours',
@@ -307,6 +308,8 @@ function recommendationReason(
     hourly === undefined
   )
     return exception && 'follows from its exception in the settings of evictrank';
+  if (byDefaultRules.setBy === 'earlier_peak')
+    return `covers its peak of ${decidingPeakText(summary, byDefaultRules)}, the highest in ${coveredDaysText(summary)}`;
   if (byDefaultRules.setBy !== undefined)
     return bytes === byDefaultRules.requestBytes || byDefaultRules.setBy === 'one_spike'
       ? fixedReasons[byDefaultRules.setBy]
@@ -316,7 +319,8 @@ function recommendationReason(
     return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;
   const { peakBytes, medianBytes } = hourly;
   if (bytes < peakBytes) return undefined;
-  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}`;
+  const covered = bytes < (summary.requestBytes ?? 0) ? `, and covers ${coveredDaysText(summary)}` : '';
+  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}${covered}`;
   if (requestMargin !== 'auto') return sum;
   if (hourly.runDays !== undefined) return `${sum}. A job gets the widest margin`;
   if (!coversDay(hourly)) return `${sum}. Less than a day of samples does not show how much its usage swings`;

@@ -27,7 +27,7 @@ export function define(command: Command, context: CommandContext): void {
   ]);
   command.action(async (file: string, given: SnapshotOptions) => {
     const source = chooseSource(given, context);
-    const loaded = await load(source, context, { needsWindow: true, needsNodeDays: true });
+    const loaded = await load(source, context, { needsWindow: true, needsCuts: true, needsNodeDays: true });
     const scheduling = await readScheduling(source, loaded, sourceContext(context));
     // The file is shared with others, so it has no local paths or user names.
     const {

@@ -18,6 +18,7 @@ import {
   reasonText,
   rolloutRemarks,
 } from '../../report/change-list.ts';
+import { earlierWeeksRemark } from '../../report/earlier-weeks.ts';
 import { limitFlagTexts } from '../../report/limit-flags.ts';
 import { headlineOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
@@ -166,6 +167,7 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
+    earlierWeeksRemark(report, 1),
     ...unsizedJobRemarks(report),
     ...ownerlessRemarks(report),
     ...rolloutRemarks(report),

@@ -1,0 +1,42 @@
+/** What views say about the weeks before the window. */
+
+import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { count } from '../../base/foundation/words.ts';
+import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
+import { type Recommendation, recommendRequest } from './recommendation.ts';
+
+type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'>;
+
+/** Such as `3400Mi on 2026-12-18`. */
+export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster }: LookBack): string {
+  const place = cluster === undefined ? '' : cluster === '' ? ', without a cluster label' : ` in ${cluster}`;
+  return `${formatMebibytes(peakBytes)} on ${new Date(atMs).toISOString().slice(0, 10)}${place}`;
+}
+
+/** Names the earlier peak if it decides the recommended amount. */
+export function decidingPeakText({ lookBack }: Looked, recommendation: Recommendation): string | undefined {
+  const decides = recommendation.abstention === undefined && recommendation.setBy === 'earlier_peak';
+  return decides && lookBack ? earlierPeakText(lookBack) : undefined;
+}
+
+/** The same for a summary, which keeps only the amount. */
+export function decidingPeakOf(
+  facts: Omit<SizingFacts, 'margin'>,
+  margin: SizingFacts['margin'],
+): string | undefined {
+  if ((facts.lookBack?.peakBytes ?? 0) <= (facts.hourly?.peakBytes ?? 0)) return undefined;
+  return decidingPeakText(facts, recommendRequest({ ...facts, margin }));
+}
+
+/** If earlier weeks don't count, as after a fixed leak, a lower request covers the days that do. */
+export function coveredDays({ lookBack, hourly }: Looked): number {
+  return lookBack?.days ?? Math.max(1, Math.round((hourly?.spanHours ?? 0) / 24));
+}
+
+export const coveredDaysText = (facts: Looked): string => count(coveredDays(facts), 'day');
+
+/** The sentence next to a lower request that can be copied. */
+export function coverageText(sized: Looked & { readonly recommendation: Recommendation }): string {
+  const peak = decidingPeakText(sized, sized.recommendation);
+  return `The amount covers ${coveredDaysText(sized)}${peak ? `, with a peak of ${peak}` : ''}.`;
+}

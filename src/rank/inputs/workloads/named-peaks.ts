@@ -1,0 +1,127 @@
+/** Asks for the peaks of pods by their names. It asks for a week at a time, because managed stores limit a query's range. */
+
+import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
+import { formatDuration } from '../../../base/foundation/time.ts';
+import type { Series } from '../../../base/prometheus/client.ts';
+import { forHistory } from '../../../base/prometheus/history-client.ts';
+import { labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../../../base/prometheus/promql.ts';
+import { askHistoryInParts, chunksOf, namesBytesFor, type Question } from '../queries/ask-in-parts.ts';
+import { narrow, type QueryScope } from '../queries/scope.ts';
+import { type SlotRange, slotAt, slotMs, weeksIn } from '../queries/slots.ts';
+import { containerSeries, recordedPeaks, type UsageSource, usageKeys } from '../queries/usage-sources.ts';
+
+/** The pods of a namespace whose names are `prefix`, followed by the pattern `end`. */
+export interface NamesInNamespace {
+  readonly namespace: string;
+  readonly prefix: string;
+  readonly end: string;
+}
+
+export interface PeaksQuestion extends Question {
+  readonly id: string;
+  readonly usage: UsageSource;
+  readonly slots: SlotRange;
+  readonly isByContainer?: boolean;
+}
+
+/** One pod or container. */
+export interface FoundPeaks {
+  readonly cluster: string;
+  /** It is '' for a whole pod. */
+  readonly container: string;
+  readonly slots: readonly number[];
+  readonly bytes: readonly number[];
+}
+
+/**
+ * Calls `onFound` for each pod that has one of the names. The answers are not kept, because a job has thousands of pods.
+ * @throws PrometheusError
+ */
+export async function askNamedPeaks<Names extends NamesInNamespace>(
+  wanted: readonly Names[],
+  question: PeaksQuestion,
+  onFound: (names: Names, peaks: FoundPeaks) => void,
+): Promise<void> {
+  const { cluster = '', container, namespace, pod } = question.scope.labels.cadvisor;
+  const namesOf = namesLookup(wanted);
+  const ask = async (matchers: readonly string[], slots: SlotRange): Promise<void> => {
+    const rows = await askHistoryInParts(pod, (part) =>
+      askSlots({ ...question, slots, scope: narrow(question.scope, [...matchers, ...part]) }),
+    );
+    for (const { labels, timesMs, values } of rows) {
+      const found = {
+        cluster: labels[cluster] ?? '',
+        container: labels[container] ?? '',
+        // Some backends round times to the step.
+        slots: timesMs.map((timeMs) => Math.round(timeMs / slotMs)),
+        bytes: values,
+      };
+      for (const names of namesOf(labels[namespace], labels[pod])) onFound(names, found);
+    }
+  };
+  for (const matchers of matchersOf(wanted, question))
+    await Promise.all(weeksIn(question.slots).map((slots) => ask(matchers, slots)));
+}
+
+function peakQuery({ usage, isByContainer }: PeaksQuestion, scope: QueryScope, range: string): string {
+  const by = usageKeys(scope);
+  if (isByContainer)
+    return maxBy([...by, scope.labels.cadvisor.container], overRange(containerSeries(scope), range));
+  return `${usage.peakQuery(scope, range)} or ${maxBy(by, overRange(recordedPeaks.selector(scope), range))}`;
+}
+
+/** The running slot gets a query of its own, so that samples after `timeMs` don't count. */
+async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
+  const { id, client, scope, slots, timeMs, usage, isByContainer } = question;
+  const allowsDownsampled = isByContainer || usage.isPlain;
+  const ended = Math.min(slots.last, Math.floor(timeMs / slotMs));
+  const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
+  const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];
+  const [range, running] = await Promise.all([
+    startMs <= endMs &&
+      client.range({ id, query: text(slotMs), startMs, endMs, stepMs: slotMs, allowsDownsampled }),
+    ended < slots.last &&
+      forHistory(client).instant({ id, query: text(timeMs % slotMs), timeMs, allowsDownsampled }),
+  ]);
+  const timesMs = [slotAt(timeMs) * slotMs];
+  const latest = running
+    ? running.rows.map(({ labels, value }) => ({ labels, timesMs, values: [value] }))
+    : [];
+  return range ? range.rows.concat(latest) : latest;
+}
+
+/** The pattern of an end is long, so a query has only that of most workloads, and takes any end for the others. */
+function matchersOf(wanted: readonly NamesInNamespace[], question: PeaksQuestion): string[][] {
+  const { namespace, pod } = question.scope.labels.cadvisor;
+  const [commonEnd = '.*'] = [...groupBy(wanted, ({ end }) => end)]
+    .sort((a, b) => b[1].length - a[1].length)
+    .map(([end]) => end);
+  const mostBytes = namesBytesFor((matcher) => peakQuery(question, narrow(question.scope, [matcher]), '6h'));
+  const byText = groupBy(wanted, (one) => `${one.namespace}/${one.prefix}`);
+  return chunksOf([...byText.keys()].sort(), mostBytes).map((texts) => {
+    const some = texts.flatMap((text) => byText.get(text) ?? []);
+    const patterns = [...groupBy(some, ({ end }) => (end === commonEnd ? end : '.*'))].map(
+      ([end, all]) => `(?:${[...new Set(all.map(({ prefix }) => quoteRegex(prefix)))].join('|')})${end}`,
+    );
+    return [
+      oneOf(namespace, [...new Set(some.map((one) => one.namespace))]),
+      labelMatcher(pod, '=~', patterns.join('|')),
+    ];
+  });
+}
+
+function namesLookup<Names extends NamesInNamespace>(
+  wanted: readonly Names[],
+): (namespace: string | undefined, pod: string | undefined) => readonly Names[] {
+  const byPrefix = groupBy(wanted, ({ namespace, prefix }) => `${namespace}/${prefix}`);
+  const lengths = [...new Set(wanted.map(({ prefix }) => prefix.length))];
+  const patterns = new Map<string, RegExp>();
+  return (namespace, pod = '') =>
+    lengths
+      .flatMap((length) =>
+        length > pod.length ? [] : (byPrefix.get(`${namespace}/${pod.slice(0, length)}`) ?? []),
+      )
+      .filter(({ prefix, end }) =>
+        valueAt(patterns, end, () => new RegExp(`^${end}$`)).test(pod.slice(prefix.length)),
+      );
+}

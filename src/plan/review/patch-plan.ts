@@ -44,12 +44,43 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
   if (recommendation.requestBytes === requestBytes && (after === requestBytes || !wasKilled(review)))
     return undefined;
   if (after < requestBytes && !isEnoughForCut(review.hourly)) return undefined;
-  const containers = sizedParts(review).filter(
+  const { parts, keptBytes } = withSidecarShare(review, after);
+  const containers = parts.filter(
     (container) =>
       container.requestBytes !== container.recommendedRequestBytes || limitChangeOf(container) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
-  return patchWith(review, containers, { requestBytes, newRequestBytes: after });
+  return patchWith(review, containers, { requestBytes, newRequestBytes: after + keptBytes });
+}
+
+/**
+ * No patch raises an injected sidecar. If the pod would be below its peak without that raise, the containers that are lowered keep
+ * the sidecar's share until it is set.
+ */
+function withSidecarShare(
+  review: WorkloadReview,
+  afterBytes: number,
+): { readonly parts: readonly ContainerSizing[]; readonly keptBytes: number } {
+  const all = sizedParts(review);
+  const isInjected = ({ name }: ContainerSizing): boolean => review.reach.injected.includes(name);
+  const growthOf = ({ requestBytes = 0, recommendedRequestBytes = requestBytes }: ContainerSizing): number =>
+    recommendedRequestBytes - requestBytes;
+  const shareBytes = all.filter(isInjected).reduce((sum, part) => sum + growthOf(part), 0);
+  if (afterBytes - shareBytes >= (review.hourly?.peakBytes ?? 0)) return { parts: all, keptBytes: 0 };
+  let keptBytes = 0;
+  const parts = all.map((part) => {
+    if (isInjected(part) || growthOf(part) >= 0 || keptBytes >= shareBytes) return part;
+    // A lower limit might leave no room for the share.
+    const lowersLimit = limitChangeOf(part) < 0;
+    const bytes = Math.min(-growthOf(part), lowersLimit ? Infinity : shareBytes - keptBytes);
+    keptBytes += bytes;
+    return {
+      ...part,
+      recommendedRequestBytes: (part.recommendedRequestBytes ?? 0) + bytes,
+      recommendedLimitBytes: lowersLimit ? undefined : part.recommendedLimitBytes,
+    };
+  });
+  return { parts, keptBytes };
 }
 
 /** @param containers the parts that change, with their new amounts. */

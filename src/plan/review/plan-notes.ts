@@ -162,6 +162,6 @@ export function reachNotes({ review, own, patch }: ReviewPatch): readonly string
       reach.setter === undefined &&
       `if an operator owns it, set this in the operator's resource${sharedResourceNote}`,
     doubted.length > 0 &&
-      `if a webhook injects ${enumerate(doubted)}, set that there and remove it from this patch`,
+      `if a webhook injects ${enumerate(doubted)}, set that there first, and then remove it from this patch`,
   );
 }

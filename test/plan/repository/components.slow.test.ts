@@ -31,6 +31,11 @@ describeLayouts('a release without its chart', {
     workloads: [running('shop/suite-store', { app: [256, 600], reloader: [undefined, 32] })],
     statuses: [unproven],
   },
+  'is not lowered if a sidecar has no value': {
+    files: suite(component('store', '350Mi')),
+    workloads: [running('shop/suite-store', { app: [350, 314], reloader: [undefined, 96] })],
+    statuses: [/^left: .* has no value for the request of reloader/],
+  },
   'is edited in a pool called default': {
     files: suite(
       `runnerPools:\n- name: default\n  resources: ${request(changed)}\n- name: heavy\n  resources: ${request('256Mi')}\n`,

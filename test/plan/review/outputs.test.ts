@@ -87,6 +87,22 @@ describe('patches', () => {
     expect(parseAllDocuments(text)[0]?.toJS()).not.toHaveProperty('spec.template.spec.containers.1');
   });
 
+  test.each([
+    [110, undefined],
+    [400, '115Mi'],
+  ])('keep the share of an injected sidecar in a container that requests %iMi', (request, patched) => {
+    const spec = { ...app(request), containers: [...app(request).containers, { name: 'istio-proxy' }] };
+    const review = reviewOf({ ...pod, requestBytes: mi(request) }, spec);
+    const workloads = review.workloads.map((one) => ({
+      ...one,
+      containers: one.containers.map((part) => ({
+        ...part,
+        recommendedRequestBytes: mi(part.name === 'app' ? 70 : 45),
+      })),
+    }));
+    expect(/memory: (\w+)/.exec(reviewPatches({ ...review, workloads }))?.[1]).toBe(patched);
+  });
+
   test('say so if nothing needs to change', () => {
     expect(reviewPatches(reviewOf({ ...pod, requestBytes: mi(115) }, app(115)))).toBe(
       '# Nothing to change.\n',

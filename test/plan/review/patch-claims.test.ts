@@ -64,10 +64,17 @@ test('claims no effect for the injected containers of a patched workload', () =>
   ]);
 });
 
-test('lowers no request on a full node if only a change by hand would make up for it', () => {
-  const peaksMi = { app: 10, 'istio-proxy': 990 };
-  expect(patchesOf('Deployment', meshed(190, 10), { peaksMi, freeMi: 10 })).toMatch(/^# Not lowered, /);
-});
+test.each([10, 1000])(
+  'lowers no request if only a change by hand would make up for it, with %iMi free',
+  (freeMi) => {
+    const text = patchesOf('Deployment', meshed(190, 10), {
+      peaksMi: { app: 10, 'istio-proxy': 990 },
+      freeMi,
+    });
+    expect(text).toContain('istio-proxy: 1139Mi, to be set in Istio');
+    expect(text).not.toContain('memory:');
+  },
+);
 
 test('does not claim to lower the limit of a Job', () => {
   const pod = {

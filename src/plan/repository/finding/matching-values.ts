@@ -21,7 +21,7 @@ import {
   type Trail,
 } from './components.ts';
 import type { Match } from './place.ts';
-import type { AmountChange, RunningWorkload } from './workload.ts';
+import { type AmountChange, isCut, type RunningWorkload } from './workload.ts';
 
 interface MatchedValue {
   readonly change: AmountChange;
@@ -175,14 +175,16 @@ export function matchValues(
 
 /**
  * Whether a change gives a first amount to a container next to one that has amounts and changes too. No value can show where
- * it belongs, and the other container doesn't depend on it.
+ * it belongs, so it may be skipped. That is not so next to a cut, because the sidecar may live on the amount that is cut.
  */
 export function isOfBareSidecar(change: AmountChange, { containers, changes }: RunningWorkload): boolean {
   const hasAmounts = ({ container }: AmountChange): boolean =>
     containers.some(
       ({ name, requestBytes, limitBytes }) => name === container && (requestBytes || limitBytes),
     );
-  return change.container !== undefined && !hasAmounts(change) && changes.some(hasAmounts);
+  return (
+    change.container !== undefined && !hasAmounts(change) && changes.some(hasAmounts) && !changes.some(isCut)
+  );
 }
 
 interface Value {

@@ -20,6 +20,10 @@ export interface AmountChange {
   readonly toBytes: number;
 }
 
+export function isCut({ fromBytes = 0, toBytes }: AmountChange): boolean {
+  return toBytes < fromBytes;
+}
+
 export interface RunningWorkload {
   readonly workload: WorkloadKey;
   /** The workload's containers, without injected ones. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { mayReadSeveralClusters, oneClusterThresholds, usualClusterLabels } from './cluster-selector.ts';
 import { diskOptions } from './disk-settings.ts';
+import { environmentOptions } from './environment-settings.ts';
 import { exceptionOptions } from './exception-settings.ts';
 import {
   type Combination,
@@ -133,6 +134,7 @@ export const options = {
     help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings. A request that already works stays, unless a review has --include-small.',
   }),
   ...exceptionOptions,
+  ...environmentOptions,
   ...releaseOptions,
   offNodeDrivers: option({
     flag: 'review.off-node-drivers',

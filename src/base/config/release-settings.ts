@@ -5,7 +5,7 @@ import { entryList, option } from './load.ts';
 export interface StatedRelease {
   readonly name: string;
   readonly namespace?: string | undefined;
-  /** The name of the environment, which only appears in messages. */
+  /** The name of the environment, as in `review.environment`. */
   readonly environment?: string | undefined;
   /** A folder of the repository, or the name of a chart from elsewhere. */
   readonly chart: string;

@@ -1,5 +1,6 @@
 /** Gives workloads their new amounts in a copy of the repository: find the place, change a candidate, render, compare. */
 
+import type { StatedEnvironment } from '../../base/config/environment-settings.ts';
 import type { StatedRelease } from '../../base/config/release-settings.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Reached } from './edits/overridden.ts';
@@ -10,10 +11,11 @@ import { findDeployers } from './finding/deployers.ts';
 import { findPlaces } from './finding/find.ts';
 import { isOfBareSidecar } from './finding/matching-values.ts';
 import {
+  type Deployers,
   isReached,
   type Match,
   objectIn,
-  type RenderedWorkload,
+  type Places,
   type Target,
   titleOf,
   type Unplaced,
@@ -25,6 +27,7 @@ import { byId } from './rendering/compare.ts';
 import { renderRepository, type State } from './rendering/environments.ts';
 import { Renderer } from './rendering/render.ts';
 import { type Chain, chainsOf } from './rendering/source.ts';
+import { adviseEnvironments, type EnvironmentAdvice, noAdvice } from './stated-environments.ts';
 
 export interface Outcome {
   readonly wanted: RunningWorkload;
@@ -35,6 +38,8 @@ export interface Outcome {
   readonly reason: string | undefined;
   /** The changes of an edited workload that are left to make by hand. */
   readonly leftChanges?: readonly AmountChange[];
+  /** True if it is left because nothing says which files its cluster deploys. */
+  readonly isUnplaced?: boolean;
   /** For a workload that is left unedited: the lines that probably hold its amount. */
   readonly pointers: readonly Pointer[];
 }
@@ -45,19 +50,21 @@ export interface EditedRepository {
   readonly outcomes: readonly Outcome[];
   /** Folders and files that can't be rendered, each with the cause. */
   readonly failures: readonly string[];
+  readonly advice: EnvironmentAdvice;
 }
 
 export interface Tools {
   readonly programs: Programs;
   readonly charts: readonly DownloadedChart[];
   readonly releases: readonly StatedRelease[];
+  readonly environments: readonly StatedEnvironment[];
 }
 
 /**
  * Gets the workloads that deploy the same files, and returns all workloads with their final changes. Of each group, only one
  * has changes, which are made for all.
  */
-type Settle = (groups: readonly (readonly RunningWorkload[])[]) => readonly RunningWorkload[];
+type Settle = (groups: readonly Deployers[]) => readonly RunningWorkload[];
 
 interface Progress {
   readonly state: State;
@@ -73,48 +80,48 @@ interface Progress {
 export async function editRepository(
   opened: OpenedTree,
   needs: readonly RunningWorkload[],
-  { programs, charts, releases }: Tools,
+  { programs, charts, releases, environments }: Tools,
   settle: Settle = () => needs,
 ): Promise<EditedRepository> {
   const { tree, scope } = opened;
   if (needs.every(({ changes, isCompared }) => isCompared || changes.length === 0))
-    return { tree, outcomes: [], failures: [] };
+    return { tree, outcomes: [], failures: [], advice: noAdvice };
   const renderer = new Renderer(programs, charts);
   const first = await renderRepository(renderer, opened, releases);
-  const deployers = findDeployers(needs, first, scope);
+  const deployers = findDeployers(needs, first, scope, environments);
   const byKey = new Map([...deployers].map(([{ workload }, one]) => [workloadKeyText(workload), one]));
   const running = settle(
-    [...deployers].flatMap(([one, { sharers }]) =>
-      sharers.length > 1 && sharers[0] === one ? [sharers] : [],
+    [...deployers].flatMap(([one, group]) =>
+      group.matches.length > 0 && group.sharers[0] === one ? group : [],
     ),
   );
   const found = findPlaces(running, first, scope, ({ workload }) => byKey.get(workloadKeyText(workload)));
   const places = new Map(
-    [...found].flatMap(([wanted, place]) => ('chain' in place ? [[wanted, place]] : [])),
+    [...found].flatMap(([wanted, place]) => ('found' in place ? [[wanted, place]] : [])),
   );
   const { state, files, failed } = await reachWholly(places, first, renderer, scope);
   const pointersTo = pointerSearch(first, running, scope);
   const outcomes = [...found].map(([wanted, place]): Outcome => {
     programs.requireTime();
     const failure = failed.get(wanted);
-    if (failure === undefined && 'chain' in place) return success(wanted, place, files.get(wanted) ?? []);
+    if (failure === undefined && 'found' in place) return success(wanted, place, files.get(wanted) ?? []);
     const { reason, related, isForeign }: Unplaced =
-      'chain' in place ? { reason: failure?.reason, related: [place.chain] } : place;
+      'found' in place ? { reason: failure?.reason, related: place.found.map(({ chain }) => chain) } : place;
     const pointers = isForeign ? [] : pointersTo(wanted, { related, literals: failure?.literals ?? [] });
     const cause = reason ?? (pointers.length > 0 ? 'no rendering has a workload of this name' : undefined);
-    return { wanted, status: cause === undefined ? 'absent' : 'left', files: [], reason: cause, pointers };
+    const isUnplaced = isForeign === true && related.length === 0;
+    const status = cause === undefined ? 'absent' : 'left';
+    return { wanted, status, files: [], reason: cause, pointers, isUnplaced };
   });
   const failures = chainsOf(first.roots)
     .filter(([{ failure, objects }]) => failure !== undefined && objects.length === 0)
     .map((chain) => `${titleOf(chain)}, because ${chain[0].failure}`);
-  return { tree: state.tree, outcomes, failures: [...new Set(failures)] };
+  const advice = adviseEnvironments(deployers, environments, first);
+  return { tree: state.tree, outcomes, failures: [...new Set(failures)], advice };
 }
 
-function success(
-  all: RunningWorkload,
-  { doubt, goals }: RenderedWorkload,
-  files: readonly string[],
-): Outcome {
+function success(all: RunningWorkload, { found }: Places, files: readonly string[]): Outcome {
+  const [goals, doubt] = [found.flatMap((one) => one.goals), found.map((one) => one.doubt).find(Boolean)];
   const leftChanges = all.changes.filter(
     (one) => isOfBareSidecar(one, all) && !goals.some(({ change }) => change === one),
   );
@@ -126,7 +133,7 @@ function success(
 
 /** Like `reach`, but starts over without the workloads that got only some of their changes. */
 async function reachWholly(
-  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
+  places: ReadonlyMap<RunningWorkload, Places>,
   first: State,
   renderer: Renderer,
   scope: string,
@@ -145,7 +152,7 @@ async function reachWholly(
 
 /** Runs trials until every amount is set or has failed. Each trial tries the next amount of every workload. */
 async function reach(
-  places: ReadonlyMap<RunningWorkload, RenderedWorkload>,
+  places: ReadonlyMap<RunningWorkload, Places>,
   first: State,
   renderer: Renderer,
   scope: string,
@@ -153,10 +160,11 @@ async function reach(
   const files = new Map<RunningWorkload, readonly string[]>();
   const failed = new Map<RunningWorkload, Failure>();
   const reached: Reached[] = [];
+  const all = [...places].flatMap(([wanted, { found }]) => found.map((one) => [wanted, one] as const));
   for (let state = first; ; ) {
     const chains = byId(state.roots);
     const targets = new Map<Target, RunningWorkload>();
-    for (const [wanted, found] of places) {
+    for (const [wanted, found] of all) {
       const place = {
         ...found,
         ...moved(found, chains),

@@ -28,7 +28,7 @@ export async function findHeapsAboveHeldLimits(
     running,
     chosen,
   }: { readonly running: readonly RunningWorkload[]; readonly chosen: readonly WorkloadReview[] },
-  { programs, charts, releases }: Tools,
+  { programs, charts, releases, environments }: Tools,
 ): Promise<ReadonlyMap<WorkloadReview, string>> {
   const reviews = new Map(chosen.map((one) => [workloadKeyText(one.workload), one]));
   const lowered = running.map((one) => {
@@ -37,7 +37,7 @@ export async function findHeapsAboveHeldLimits(
   });
   if (lowered.every(({ changes }) => changes.length === 0)) return new Map();
   const state = await renderRepository(new Renderer(programs, charts), opened, releases);
-  const deployers = findDeployers(lowered, state, opened.scope);
+  const deployers = findDeployers(lowered, state, opened.scope, environments);
   return new Map(
     [...findPlaces(lowered, state, opened.scope, (one) => deployers.get(one))].flatMap(
       ([{ workload }, place]) => {

@@ -3,7 +3,7 @@
  *
  * The plan judges each cluster apart. If several take a workload's amounts from one file, each container gets the highest of their
  * needs. The plan is then made again with these amounts, so that they pass its checks in every one of those clusters. If they fail
- * in one, the workload stays as it is in all.
+ * in one, the workload stays as it is in all. A cluster that only may deploy the file holds a cut back, and raises nothing.
  */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
@@ -12,6 +12,7 @@ import { enumerate } from '../../base/foundation/words.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { noteClause } from '../../explain/sizing/plan-entry.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { likelyOwnerOf } from '../../rank/cluster/workloads/workload.ts';
 import type { ScopedReview } from './choice.ts';
 import type { Decision } from './decision.ts';
 import { isSmall, patchWith, type ReviewPatch, sizedParts } from './patch-plan.ts';
@@ -33,6 +34,10 @@ export interface Fleet {
 /** The workloads that take their amounts from one file, each in another cluster. */
 export interface Sharers {
   readonly members: readonly WorkloadReview[];
+  /** Their namesakes that may deploy the file too. */
+  readonly bystanders?: readonly WorkloadReview[];
+  /** The clusters that are said to deploy the file, but have no series. */
+  readonly unmeasured?: readonly string[];
   /** Set if they must stay as they are: the reason. */
   readonly refusal?: string | undefined;
 }
@@ -40,8 +45,16 @@ export interface Sharers {
 export interface FleetPlan extends Fleet {
   /** Returns the same change in each cluster that makes it, including this one. The highest need is first. */
   togetherWith(change: ReviewPatch): readonly ReviewPatch[];
-  /** For each change that is not made because of another cluster, a sentence with its amount and the reason. */
-  readonly heldNotes: readonly string[];
+  /** If a cut is smaller because another cluster may deploy the same file, a sentence that says so. */
+  bystanderNote(change: ReviewPatch): string | undefined;
+  /** The changes that are not made because of another cluster. */
+  readonly held: readonly HeldChange[];
+}
+
+export interface HeldChange {
+  readonly workloads: readonly WorkloadReview[];
+  /** A sentence with the amounts and the reason. */
+  readonly note: string;
 }
 
 type Decide = (workload: WorkloadReview) => Decision | undefined;
@@ -100,25 +113,87 @@ export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
   const isWanted = (workload: WorkloadReview): boolean =>
     chosen.has(workload) && decide(workload)?.change !== undefined && !decide(workload)?.obstacle;
   const grouped = new Set(shared.flatMap(({ members }) => members));
-  const alone = [...chosen].filter((one) => !grouped.has(one) && fleet.unreadOf?.(one.workload).length);
+  const alone = [...chosen].filter((one) => !grouped.has(one)).map((one): Sharers => ({ members: [one] }));
+  const dependsOnOthers = ({ members, bystanders = [], unmeasured = [], refusal }: Sharers): boolean =>
+    refusal !== undefined ||
+    members.length + bystanders.length + unmeasured.length > 1 ||
+    members.some(({ workload }) => fleet.unreadOf?.(workload).length);
+  const groups = [...shared.map(withoutOwnerless), ...alone].filter(
+    (group) => group.members.some(isWanted) && dependsOnOthers(group),
+  );
   const joints = new Map(
-    [...shared, ...alone.map((one): Sharers => ({ members: [one] }))]
-      .filter(({ members }) => members.some(isWanted))
-      .map(({ members, refusal }) => [members, refusal ?? jointChange(members, chosen, fleet)]),
+    groups.map((group) => [group.members, group.refusal ?? jointChange(group, chosen, fleet)]),
   );
   const planned = joints.size === 0 ? fleet : settle(fleet, joints);
-  const groupOf = new Map([...joints.keys()].flatMap((members) => members.map((one) => [one, members])));
+  const groupOf = new Map(groups.flatMap((group) => group.members.map((one) => [one, group])));
   return {
     ...planned,
     togetherWith: (change) =>
       groupOf
         .get(change.review)
-        ?.toSorted((a, b) => neededBytes(b, decide) - neededBytes(a, decide))
+        ?.members.toSorted((a, b) => neededBytes(b, decide) - neededBytes(a, decide))
         .flatMap((one) => decisionIn(planned, one)?.change ?? []) ?? [change],
-    heldNotes: [...joints].flatMap(([members, joint]) =>
-      typeof joint === 'string' ? heldNote(members.filter(isWanted), joint, fleet) : [],
-    ),
+    bystanderNote: ({ review, requestBytes, newRequestBytes }) => {
+      const group = groupOf.get(review);
+      return group && newRequestBytes < requestBytes ? bystanderText(group, fleet) : undefined;
+    },
+    held: [...joints].flatMap(([members, joint]) => {
+      const workloads = members.filter(isWanted);
+      return typeof joint === 'string' ? { workloads, note: heldNote(workloads, joint, fleet) } : [];
+    }),
   };
+}
+
+/** A ReplicaSet whose Deployment is unknown has only the history of one revision, and no manifest of its own. */
+function isOwnerless({ workload }: WorkloadReview): boolean {
+  return workload.kind === 'ReplicaSet';
+}
+
+function withoutOwnerless(group: Sharers): Sharers {
+  const { members, bystanders = [] } = group;
+  if (members.every(isOwnerless)) return group;
+  return {
+    ...group,
+    members: members.filter((one) => !isOwnerless(one)),
+    bystanders: [...bystanders, ...members.filter(isOwnerless)],
+  };
+}
+
+/** The change that a bystander needs. Undefined if it needs what it has. */
+function bystanderNeed(workload: WorkloadReview, fleet: Fleet): ReviewPatch | undefined {
+  return isOwnerless(workload) ? undefined : needOf(decisionIn(fleet, workload));
+}
+
+/** What the bystanders need of a member's containers, up to the amounts that those have now. */
+function floorsOf(
+  member: WorkloadReview,
+  bystanders: readonly WorkloadReview[],
+  fleet: Fleet,
+): ContainerSizing[] {
+  const upTo = (bytes: number | undefined, needed = Infinity): number | undefined =>
+    bytes && Math.min(bytes, needed);
+  return bystanders.flatMap((one) => {
+    const needs = neededParts(one, bystanderNeed(one, fleet));
+    return ownParts(member).flatMap((part) => {
+      const need = needs.find(({ name }) => name === part.name);
+      if (need === undefined && needs.length > 0) return [];
+      return {
+        ...part,
+        recommendedRequestBytes: upTo(part.requestBytes, need?.recommendedRequestBytes),
+        recommendedLimitBytes: upTo(part.limitBytes, need?.recommendedLimitBytes),
+      };
+    });
+  });
+}
+
+/** Names the bystander with the highest need, if that is above the needs of all members. */
+function bystanderText({ members, bystanders = [] }: Sharers, fleet: Fleet): string | undefined {
+  const bytesOf = (one: WorkloadReview): number =>
+    bystanderNeed(one, fleet)?.newRequestBytes ?? one.requestBytes ?? Number.MAX_VALUE;
+  const [highest] = bystanders.toSorted((a, b) => bytesOf(b) - bytesOf(a));
+  if (highest === undefined || members.some((one) => bytesOf(one) >= bytesOf(highest))) return undefined;
+  const need = needText(highest, bystanderNeed(highest, fleet));
+  return `${clusterNameOf(highest, fleet)} may deploy the same file, and ${need}`;
 }
 
 function neededBytes(workload: WorkloadReview, decide: Decide): number {
@@ -133,6 +208,11 @@ function heldNote(wanted: readonly WorkloadReview[], reason: string, fleet: Flee
   return `${wanted[0] && nameInFleet(wanted[0])} would get ${enumerate(amounts)}, but ${reason}.`;
 }
 
+/** Equal for the same workload in each cluster, even if one lacks the owners of ReplicaSets. */
+export function namesakeKey({ workload }: WorkloadReview): string {
+  return nameOf({ workload: { ...likelyOwnerOf(workload), cluster: undefined } });
+}
+
 /** The name without its cluster. */
 export function nameInFleet({ workload }: WorkloadReview): string {
   return nameOf({ workload: { ...workload, cluster: undefined } });
@@ -145,22 +225,24 @@ export function withNamesakesOf(chosen: Review, review: Review): Review {
   return { ...review, all, workloads: all.filter((one) => names.has(nameInFleet(one))) };
 }
 
-function jointChange(
-  members: readonly WorkloadReview[],
-  chosen: ReadonlySet<WorkloadReview>,
-  fleet: Fleet,
-): Joint {
+function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet: Fleet): Joint {
+  const { members, bystanders = [], unmeasured = [] } = group;
   const decide: Decide = (workload) => decisionIn(fleet, workload);
   const odd = members.filter((one) => members.some((other) => !runSameAmounts(one, other)));
   if (odd.length > 0)
     return `${enumerate(clusterNames(odd, fleet))} deploy the same file, and run different amounts`;
   const blind = members.filter((one) => ownParts(one).length === 0 || one.requestBytes === undefined);
   if (blind.length > 0) return `its containers in ${enumerate(clusterNames(blind, fleet))} are unknown`;
-  const needs = members.flatMap((one) => neededParts(one, needOf(decide(one))));
+  const needs = members.flatMap((one) => [
+    ...neededParts(one, needOf(decide(one))),
+    ...floorsOf(one, bystanders, fleet),
+  ]);
   const changes = members.map((one) => changeTo(needs, one, decide(one)));
   const unread = members.flatMap(({ workload }) => fleet.unreadOf?.(workload) ?? []);
   if (unread.length > 0 && changes.some(lowersAnything))
     return `it also ran in ${enumerate([...new Set(unread)])}, where its need is unknown`;
+  if (unmeasured.length > 0 && changes.some(lowersAnything))
+    return `review.environment gives the same file to ${enumerate(unmeasured)}, whose need is unknown`;
   const isWorthwhile = ({ review, own, requestBytes, newRequestBytes }: ReviewPatch): boolean =>
     own.length > 0 &&
     chosen.has(review) &&
@@ -168,7 +250,11 @@ function jointChange(
       !isSmall({ ...review, containers: own }, requestBytes, newRequestBytes));
   if (changes.some(isWorthwhile)) return changes;
   const [highest] = members.toSorted((a, b) => neededBytes(b, decide) - neededBytes(a, decide));
-  return highest ? needText(highest, fleet) : changes;
+  if (highest === undefined) return changes;
+  return (
+    bystanderText(group, fleet) ??
+    `${clusterNameOf(highest, fleet)} ${needText(highest, needOf(decide(highest)))}`
+  );
 }
 
 function lowersAnything({ own }: ReviewPatch): boolean {
@@ -182,11 +268,10 @@ function lowersAnything({ own }: ReviewPatch): boolean {
   );
 }
 
-function needText(workload: WorkloadReview, fleet: Fleet): string {
-  const need = needOf(decisionIn(fleet, workload));
+function needText(workload: WorkloadReview, need: ReviewPatch | undefined): string {
   const amount = formatMebibytes(need?.newRequestBytes ?? workload.requestBytes ?? 0);
   const peak = workload.hourly && `, with a peak of ${formatMebibytes(workload.hourly.peakBytes)}`;
-  return `${clusterNameOf(workload, fleet)} ${need ? 'needs' : 'keeps'} ${amount}${peak ?? ''}`;
+  return `${need ? 'needs' : 'keeps'} ${amount}${peak ?? ''}`;
 }
 
 /** The change that gives each container of a member the highest of these needs. */

@@ -3,14 +3,14 @@
  * amounts do.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
+import { connectedGroups, groupBy } from '../../base/foundation/maps.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import {
   allWorkloads,
   clusterNames,
   decisionIn,
   type Fleet,
-  nameInFleet,
+  namesakeKey,
   neededParts,
   needOf,
   runSameAmounts,
@@ -22,7 +22,7 @@ type Members = readonly WorkloadReview[];
 
 /** The workloads of each name, in all clusters. */
 export function namesakesIn(fleet: Fleet): ReadonlyMap<string, Members> {
-  return groupBy(allWorkloads(fleet), nameInFleet);
+  return groupBy(allWorkloads(fleet), namesakeKey);
 }
 
 /**
@@ -34,7 +34,7 @@ export function patchSharers(fleet: Fleet): readonly Sharers[] {
   return [...namesakesIn(fleet).values()]
     .filter(({ length }) => length > 1)
     .flatMap((namesakes) => {
-      const classes = byAmounts(namesakes);
+      const classes = connectedGroups(namesakes, runSameAmounts);
       const kept = classes.find((members) => covers(members, namesakes, fleet));
       return classes.flatMap((members): Sharers[] => {
         if (!isForSeveral || members === kept) return members.length > 1 ? [{ members }] : [];
@@ -51,15 +51,6 @@ export function patchSharers(fleet: Fleet): readonly Sharers[] {
         ];
       });
     });
-}
-
-function byAmounts(namesakes: Members): readonly Members[] {
-  let classes: Members[] = [];
-  for (const workload of namesakes) {
-    const alike = classes.filter((members) => members.some((one) => runSameAmounts(one, workload)));
-    classes = [...classes.filter((members) => !alike.includes(members)), [...alike.flat(), workload]];
-  }
-  return classes;
 }
 
 /** Whether the highest needs of the members are enough for all namesakes. */

@@ -9,6 +9,7 @@ import {
   type Fleet,
   type FleetPlan,
   nameInFleet,
+  namesakeKey,
   planFleet,
 } from '../../plan/review/fleet-plan.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
@@ -56,7 +57,7 @@ export function patchSections(
       set.missingRoom.length +
       set.leaks.length +
       set.large.length +
-      plan.heldNotes.length +
+      plan.held.length +
       set.offers.length >
     0;
   if (changed.length === 0)
@@ -64,7 +65,7 @@ export function patchSections(
   const namesakes = namesakesIn(plan);
   const sections = changed
     .filter((change) => plan.togetherWith(change)[0] === change)
-    .map((change) => sectionOf(change, namesakes.get(nameInFleet(change.review)) ?? [], plan));
+    .map((change) => sectionOf(change, namesakes.get(namesakeKey(change.review)) ?? [], plan));
   const [first] = sections;
   if (sections.length === 1 && changed[0]?.injected.length === 0 && first?.patch !== undefined)
     return {
@@ -101,6 +102,7 @@ function sectionOf(change: ReviewPatch, namesakes: readonly WorkloadReview[], pl
     notes: sentences(
       together.length > 1 &&
         `For ${enumerate(clusterNames(sharers, plan))}, which have the same amounts, and may share a manifest. This is their highest need.`,
+      plan.bystanderNote(change),
       ...(together.length > 1 ? new Set(notes) : notes),
       others.length > 0 && `It is not sized for ${enumerate(others)}, where the workload has other amounts.`,
     ),
@@ -121,8 +123,8 @@ function fleetNotes(plan: FleetPlan): readonly string[] {
   const clusters = clusterNames(allWorkloads(plan), plan);
   return sentences(
     clusters.length > 0 && `Measured in ${enumerate(clusters, Infinity)}.`,
-    ...plan.heldNotes.map((note) => `Left out: ${note}`),
-    plan.heldNotes.length > 0 &&
+    ...plan.held.map(({ note }) => `Left out: ${note}`),
+    plan.held.length > 0 &&
       'If a cluster has its own overlay or values file, set its amount there. evictrank review --write does that.',
     ...comparedNotes(plan),
   );

@@ -1,6 +1,7 @@
 /** A repository that deploys `shop/api` to several clusters, and what each of them gets from it. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import type { StatedEnvironment } from '../../../src/base/config/environment-settings.ts';
 import { Programs } from '../../../src/plan/repository/files/programs.ts';
 import { saveEdits } from '../../../src/plan/repository/save.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
@@ -18,6 +19,10 @@ export interface Layout {
   /** In MiB, in the base or the common values. */
   readonly request: number;
   readonly limit?: number;
+  /** Environments that no cluster deploys. */
+  readonly unused?: readonly string[];
+  /** Further files, which may replace those of the layout. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 export function pathOf({ tool }: Pick<Layout, 'tool'>, environment: string): string {
@@ -39,10 +44,13 @@ function fleetFiles(layout: Layout): Record<string, string> {
           'base/api.yaml': deployment('api', { app: resources }),
           'base/kustomization.yaml': 'namespace: shop\nresources: [api.yaml]\n',
         };
-  for (const [index, [cluster, environment]] of Object.entries(environments).entries()) {
+  for (const environment of [...Object.values(environments), ...(layout.unused ?? [])]) {
     const path = pathOf(layout, environment);
     if (tool === 'helm') files[path] = `level: ${environment}\n`;
-    else files[`${path}/kustomization.yaml`] = 'resources:\n  - ../../base\n';
+    else files[`${path}/kustomization.yaml`] = `resources:\n  - ${path.replaceAll(/[^/]+/g, '..')}/base\n`;
+  }
+  for (const [index, [cluster, environment]] of Object.entries(environments).entries()) {
+    const path = pathOf(layout, environment);
     if (destinations === undefined) continue;
     files[`argocd/${index}.yaml`] = `apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -56,7 +64,7 @@ spec:
     ${tool === 'helm' ? `path: chart\n    helm: {releaseName: api, valueFiles: [../${path}]}` : `path: ${path}`}
 `;
   }
-  return files;
+  return { ...files, ...layout.files };
 }
 
 /** The request that each cluster deploys, in MiB. */
@@ -79,15 +87,16 @@ async function deployedRequests(root: string, layout: Layout): Promise<Record<st
 export interface Run {
   readonly selected?: string | undefined;
   readonly folder?: string;
+  readonly stated?: readonly StatedEnvironment[];
 }
 
 export function fleetRepository(layout: Layout) {
   const root = repositoryWith(fleetFiles(layout));
-  async function write(clusters: SampleClusters, { selected, folder = '.' }: Run = {}) {
-    const source = { kind: 'snapshot', file: '' } as const;
+  async function write(clusters: SampleClusters, { selected, folder = '.', stated = [] }: Run = {}) {
+    const settings = { stated: { releases: [], environments: stated }, unknownClusters: [] };
     const fleet = sampleFleet(clusters, selected);
     const proposed = await propose(
-      { folder: join(root, folder), chartsFolder: undefined, source, fleet, facts: noFacts },
+      { folder: join(root, folder), chartsFolder: undefined, ...settings, fleet, facts: noFacts },
       new Programs(await environmentWithPrograms()),
     );
     await saveEdits(proposed.tree);

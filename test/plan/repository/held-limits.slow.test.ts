@@ -20,7 +20,7 @@ test.each([
   const chosen = [{ workload: api.workload, containers } as unknown as WorkloadReview];
   const programs = new Programs(process.env);
   const opened = await openWorkingTree(root, programs);
-  const tools = { programs, charts: [], releases: [] };
+  const tools = { programs, charts: [], releases: [], environments: [] };
   const heaps = await findHeapsAboveHeldLimits(opened, { running: [api], chosen }, tools);
   expect([...heaps.values()]).toEqual(expected);
 });

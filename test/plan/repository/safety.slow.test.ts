@@ -71,6 +71,7 @@ describe('before kustomize runs', () => {
     const { outcomes } = await editRepository(await openWorkingTree(root, programs), wanted, {
       programs,
       charts: [],
+      environments: [],
       releases: [],
     });
     expect(outcomes).toMatchObject([

@@ -93,7 +93,12 @@ export async function edit(
   { charts, releases = [] }: Given = {},
 ) {
   const programs = new Programs(await environmentWithPrograms());
-  const tools = { programs, releases, charts: charts === undefined ? [] : listDownloadedCharts(charts) };
+  const tools = {
+    programs,
+    releases,
+    environments: [],
+    charts: charts === undefined ? [] : listDownloadedCharts(charts),
+  };
   return { ...(await editRepository(await openWorkingTree(path, programs), workloads, tools)), programs };
 }
 

@@ -99,7 +99,10 @@ it('edits the file, and prints the text of a pull request', async () => {
   expect(stdout).toContain('## shop/Deployment/api: 256Mi → 536Mi per pod');
   expect(stdout).toMatch(/Peak of 470Mi in \d+ hours of data, over its request in 100% of them/);
   expect(stdout).toContain('Proven by rendering. Edited: api.yaml');
-  expect(stdout).not.toMatch(/broker|cache/);
+  expect(stdout).toContain(
+    '## Not in this pull request\n\n- shop/Deployment/broker: not found in this repository. It peaks at 184% of its request.',
+  );
+  expect(stdout).not.toContain('cache');
   expect(stderr).toContain('Not found, so try another folder:\n  - shop/Deployment/broker');
 });
 
@@ -158,6 +161,16 @@ it('refuses a release with an unknown key', async () => {
     status: 2,
     stderr: expect.stringContaining('entry 1 has the unknown key valueFiles'),
   });
+});
+
+it.each([
+  ['{name: prod, cluster: a}', 'has the unknown key cluster: use name and clusters'],
+  ['{name: prod, clusters: []}', 'clusters must be a list of cluster names'],
+  ['{name: overlays/prod, clusters: [a]}', 'name must be one name'],
+  ['prod', 'must be written like {name: production'],
+])('refuses the environment %s', async (entry, problem) => {
+  const { status, stderr } = await startRepository().write(`--review.environment=${entry}`);
+  expect({ status, stderr }).toEqual({ status: 2, stderr: expect.stringContaining(problem) });
 });
 
 describe.skipIf(missingBuild() !== '')(`the process${missingBuild()}`, () => {

@@ -51,6 +51,9 @@ const store = await remembering(
     ...fleetOf('single', { prod: 200 }),
     ...fleetOf('regions', { 'prod-eu': 500, 'prod-us': 200 }),
     ...fleetOf('busy', { 'prod-eu': 850, 'prod-us': 200 }),
+    ...fleetOf('ownerless', { 'prod-eu': 200, 'prod-us': 500 }).filter(
+      ({ labels }) => labels.cluster !== 'prod-us' || !('replicaset' in labels),
+    ),
     ...fleetOf('hub', { '': 850, edge: 200 }),
     ...fleetOf('night', { dev: 1400, prod: 850 }, { dev: 5 }).map((one) => ({
       ...one,
@@ -84,7 +87,9 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     const { stdout } = await review('fleet="uneven"', '--write', root);
     const { prod = 0, staging = 0 } = await requests();
     expect([prod > 1400, staging > 200 && staging < 300]).toEqual([true, true]);
+    expect(stdout).toMatch(/^\| overlays\/staging\/\S+ +\| staging +\|$/m);
     expect(stdout.match(/^#+ .*/gm)?.slice(1)).toEqual([
+      '## Edited files',
       '## shop/Deployment/api',
       `### prod: 1024Mi → ${prod}Mi per pod`,
       `### staging: 1024Mi → ${staging}Mi per pod`,
@@ -103,12 +108,43 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     ]);
   });
 
-  it('lowers the overlay of the selected cluster, although nothing declares it', async () => {
-    const { root, requests } = repositoryOf({ 'prod-eu': 'red', 'prod-us': 'blue' });
-    await review('fleet="busy"', '--cluster=prod-us', '--write', join(root, 'overlays/blue'));
+  it('prints a setting to check, and lowers the overlay of the selected cluster only with that', async () => {
+    const { root, requests } = repositoryOf({ 'prod-eu': 'production-eu', 'prod-us': 'production-us' });
+    const selected = ['--cluster=prod-us', '--write', join(root, 'overlays/production-us')];
+    const held = await review('fleet="busy"', ...selected);
+    expect(held.stdout).toMatch(/^# 1 memory change could not be written\n/);
+    for (const text of [held.stdout, held.stderr])
+      expect(text).toContain('review.environment:\n  - name: production-eu\n    clusters: [prod-eu]\n');
+    expect(held.stdout).toMatch(/but prod-eu may deploy the same file, .* peak of 850Mi/);
+    await review(
+      'fleet="busy"',
+      ...selected,
+      '--review.environment={name: production-eu, clusters: [prod-eu]}',
+    );
     const after = await requests();
     expect(after['prod-eu']).toBe(request);
     expect(after['prod-us']).toBeLessThan(300);
+  });
+
+  it('names what is wrong in the setting, and lowers nothing for a listed cluster without series', async () => {
+    const { root, requests } = repositoryOf(shared);
+    const entries = [
+      '{name: prod, clusters: [prod-eu, prod-us, prod-ap]}',
+      '{name: qa, clusters: [prod-eu]}',
+    ];
+    const flags = entries.map((entry) => `--review.environment=${entry}`);
+    const { stderr } = await review('fleet="regions"', '--write', root, ...flags);
+    expect(stderr).toContain('lists the cluster prod-ap, which has no workloads in this store');
+    expect(stderr).toContain('has the name qa, but no overlay');
+    expect(await requests()).toMatchObject({ 'prod-eu': request });
+  });
+
+  it('keeps the request of a cluster that lacks the owners of ReplicaSets', async () => {
+    const { root, requests } = repositoryOf(shared);
+    const { stderr } = await review('fleet="ownerless"', '--write', root);
+    expect(await requests()).toMatchObject({ 'prod-us': request });
+    expect(stderr).toContain('but prod-us may deploy the same file, and keeps 1024Mi');
+    expect((await review('fleet="ownerless"', '--patch')).stdout).not.toContain('kind: Deployment');
   });
 
   it.each(['cluster="prod-us"', 'cluster=~".*-us"'])(

@@ -68,6 +68,7 @@
 - prometheus.username
 - refresh.heap-limit
 - refresh.interval
+- review.environment
 - review.exception
 - review.margin
 - review.off-node-drivers

@@ -6,7 +6,6 @@
  */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import { enumerate } from '../../../base/foundation/words.ts';
 import { memoryList, podSpecPath } from '../../../explain/sizing/workload-patch.ts';
 import {
   at,
@@ -25,7 +24,6 @@ import { type Literal, withAmount } from '../files/literals.ts';
 import { hasPart } from '../files/words.ts';
 import { type Edits, isUnder, pathFrom, readableText } from '../files/working-tree.ts';
 import { editableDocuments, lineEndOf, withoutAliasesOf, type YamlDocument } from '../files/yaml-edit.ts';
-import { isNameOf, namesIn } from '../finding/cluster-names.ts';
 import { isOperated } from '../finding/matching-values.ts';
 import { isReached, type Target } from '../finding/place.ts';
 import { amountPath, containerLists, ownerPath } from '../finding/workload.ts';
@@ -71,12 +69,10 @@ export async function* candidatesFor(search: Search): AsyncGenerator<Edits> {
   }
 }
 
-function refusalOf({ state, place, scope }: Search, file: string, text: string): string | undefined {
+function refusalOf({ state, place, goal, scope }: Search, file: string, text: string): string | undefined {
   if (!isUnder(file, place.editable)) return `${file} is outside ${place.editable}`;
-  const { strangers, chain } = place;
-  const isDeclaration = chain.slice(1).some(({ inputs }) => inputs.includes(file));
-  if (strangers && !isDeclaration && !isNameOf(strangers.cluster, namesIn(file)))
-    return `${enumerate(strangers.others)} may deploy ${file} too`;
+  const inherited = place.whyInherited?.(file, goal.change);
+  if (inherited !== undefined) return inherited;
   if (!state.tree.has(file)) return undefined;
   const locked = whyLocked(state.tree, file);
   const releases = place.chain.flatMap(({ source }) => (source.type === 'release' ? source : []));
@@ -87,7 +83,7 @@ function refusalOf({ state, place, scope }: Search, file: string, text: string):
         const { chart, layers, needsNewVersion } = source;
         if (needsNewVersion && (isUnder(file, chart.folder ?? '') || filesIn(layers).includes(file)))
           return `Flux deploys ${file} only with a new version of the chart`;
-        const sharer = possibleSharer({ source, file, text }, state, place.isNamed ? file : scope);
+        const sharer = possibleSharer({ source, file, text }, state, place.isPlaced ? file : scope);
         return (
           sharer &&
           `${sharer} may share ${file}: pass the values file of this cluster to --write, or set review.release`
@@ -107,7 +103,24 @@ function* objectEdits(search: Search): Generator<Edits> {
     return path && { path, value: amountOf(search) };
   });
   yield* aliasEdits(search, literals);
+  yield* patchExtensions(search);
   yield* patches(search, place.object, patchBody(search));
+}
+
+/** Adds the container to a patch that the overlay already has for the workload. */
+function* patchExtensions(search: Search): Generator<Edits> {
+  const { object } = search.place;
+  const pod = podSpecPath(textAt(object, 'kind') ?? '');
+  if (pod === undefined) return;
+  const list = search.goal.path.slice(0, pod.length + 1);
+  const wanted = listAt(patchBody(search), ...list);
+  yield* documentEdits(search, object, (document) => {
+    const written = listAt(document, ...list);
+    if (written.length === 0) return wanted.length > 0 ? { path: list, value: wanted } : undefined;
+    const entry = wanted.find((one) => at(one, 'name') === search.goal.change.container);
+    const isListed = written.some((one) => at(one, 'name') === search.goal.change.container);
+    return entry === undefined || isListed ? undefined : { path: [...list, written.length], value: entry };
+  });
 }
 
 async function* releaseEdits(search: Search, source: ReleaseSource): AsyncGenerator<Edits> {

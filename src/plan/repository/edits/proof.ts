@@ -9,7 +9,7 @@ import { effectiveBytes } from '../finding/workload.ts';
 import { byId, type Difference, differences } from '../rendering/compare.ts';
 import { renderAgain, type State } from '../rendering/environments.ts';
 import type { Renderer } from '../rendering/render.ts';
-import { type Chain, inputsOf, valuesKind } from '../rendering/source.ts';
+import { type Chain, inputsOf, isDefaults, valuesKind } from '../rendering/source.ts';
 
 /** A candidate edit for one amount, which a rendering has yet to prove. */
 export interface Offer extends Target {
@@ -95,9 +95,8 @@ function intentionOf(
     const goals = byObject.get(address)?.flatMap((one) => one.goals) ?? [];
     if (goals.some((goal) => isDeepStrictEqual(goal.path, path) && bytesOf(value) === goal.change.toBytes))
       return true;
-    // A chart rendered with only its defaults is not a real environment, so it may change unless it is the target.
-    const isDefaults = source.type === 'release' && source.isGuess === true && source.layers.length === 0;
-    return declarations.has(address) || (isDefaults && !rendered.has(id));
+    // A chart with only its defaults may change, unless it is the target.
+    return declarations.has(address) || (isDefaults(source) && !rendered.has(id));
   };
 }
 

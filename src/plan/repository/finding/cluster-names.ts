@@ -5,13 +5,13 @@ import type { Chain, Source } from '../rendering/source.ts';
 /** Words that stand next to a cluster's name, as in `values-prod.yaml` and `prod-kubeconfig`. */
 const filler = /^(ya?ml|json|gotmpl|values|cluster|kubeconfig|env)$/;
 
-function plainName(text: string): string {
+export function plainName(text: string): string {
   const words = wordsOf(text);
   const own = words.filter((word) => !filler.test(word));
   return (own.length > 0 ? own : words).join('-');
 }
 
-/** The names in a path or an address: `prod-eu` in `envs/prod-eu.yaml`, and in `https://prod-eu.example.org`. */
+/** The names in a path: `envs` and `prod-eu` in `envs/prod-eu.yaml`. */
 export function namesIn(text: string): string[] {
   return text
     .split('/')
@@ -25,21 +25,24 @@ export function isNameOf(cluster: string, names: readonly string[]): boolean {
   return names.includes(plainName(cluster));
 }
 
-/** How many words of the cluster's name are among these names: one for `prod-eu` and `prod`. */
-export function sharedWords(cluster: string, names: readonly string[]): number {
-  const words = wordsOf(cluster);
-  const parts = names.map(wordsOf).filter((part) => part.every((word) => words.includes(word)));
-  return new Set(parts.flat()).size;
+/** True for `prod` and the cluster `prod-eu`. */
+export function startsName(name: string, cluster: string): boolean {
+  return plainName(cluster).startsWith(`${plainName(name)}-`);
 }
 
 /** The names in the paths of a source itself. A chart's folder is left out, because all its releases share it. */
 function ownNames(source: Source): string[] {
-  const chart = source.type === 'release' ? source.chart.folder : undefined;
-  return source.homes.filter((home) => home !== chart).flatMap(namesIn);
+  if (source.type !== 'release') return source.homes.flatMap(namesIn);
+  return [source.environment ?? '', ...source.homes.filter((home) => home !== source.chart.folder)].flatMap(
+    namesIn,
+  );
 }
 
+/** An address names its cluster first, or at the end of its path. The rest is a domain, in which providers put the region. */
 export function destinationNames([{ source }]: Chain): string[] {
-  return namesIn(source.cluster ?? '');
+  const [address = '', ...path] = (source.cluster ?? '').replace(/^\w+:\/\//, '').split('/');
+  const host = address.replace(/^(api|k8s|kube|kubernetes)\.|:\d+$/g, '');
+  return [source.cluster, host, host.split('.')[0], path.at(-1)].flatMap((one) => plainName(one ?? '') || []);
 }
 
 /**

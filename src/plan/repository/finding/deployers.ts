@@ -1,47 +1,44 @@
 /**
  * Finds out which clusters deploy which rendering of a workload.
  *
- * A rendering belongs to the cluster that its declaration or its path names. A path that has a part of several names, such as
- * `overlays/prod`, belongs to all those clusters. Clusters without a rendering of their own divide the rest among them: if it has
- * fewer renderings with their amounts than there are such clusters, they share them.
+ * A cluster is placed by the first of these that applies: a declaration, the user's setting, a path with its whole name, the only
+ * path that fits its first words, and the path that the user passed for it. A cluster that isn't placed gets no edit of its own,
+ * and may deploy any file that has its amounts.
  */
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
-import { hasPart } from '../files/words.ts';
+import type { StatedEnvironment } from '../../../base/config/environment-settings.ts';
+import { connectedGroups, groupBy, valueAt } from '../../../base/foundation/maps.ts';
+import { likelyOwnerOf } from '../../../rank/cluster/workloads/workload.ts';
+import { hasPart, resemblance } from '../files/words.ts';
 import { isUnder } from '../files/working-tree.ts';
 import type { State } from '../rendering/environments.ts';
-import { type Chain, chainsOf, inputsOf, type Source } from '../rendering/source.ts';
+import { type Chain, chainsOf, inputsOf, isDefaults } from '../rendering/source.ts';
 import { areaOf } from './area.ts';
-import { destinationNames, isNameOf, pathNames, sharedWords } from './cluster-names.ts';
+import { destinationNames, isNameOf, pathNames, startsName } from './cluster-names.ts';
 import { hasAmounts, isIndirect } from './manifests.ts';
 import { type Deployers, filesKeyOf, type Match } from './place.ts';
 import type { RunningWorkload } from './workload.ts';
 
-/** How strongly a rendering points to a cluster. A part of the name counts one for each word. */
-const [byDeclaration, byPath] = [2000, 1000];
+/** A rendering that may be a workload's source, and what it says about its cluster. */
+interface Option {
+  readonly match: Match;
+  /** All names in its destination and paths. */
+  readonly names: readonly string[];
+  /** The clusters whose whole name the declaration has, or else the innermost path that has any. */
+  readonly owners: readonly string[];
+  readonly isDeclared: boolean;
+  /** True if it has the running amounts, or already the new ones. */
+  readonly fits: boolean;
+}
 
-/** A workload of one cluster, with the renderings that may be its source. */
 interface Claim {
   readonly running: RunningWorkload;
   readonly cluster: string;
-  readonly matches: readonly Match[];
-  /** The matches that point to this cluster most strongly. */
+  readonly options: readonly Option[];
+  /** The renderings that it is known to deploy. */
   readonly own: readonly Match[];
-  readonly strength: number;
-}
-
-/** What a rendering says about its cluster. */
-interface Naming {
-  readonly declared: readonly string[];
-  /** The clusters that the paths of each link name, innermost first. */
-  readonly inPaths: readonly (readonly string[])[];
-  /** All names in its destination and paths. */
-  readonly names: readonly string[];
-}
-
-interface Surroundings {
-  /** Whether other kustomizations include the rendering. It is then rendered alone only because it is the chosen folder. */
-  readonly isPart: (match: Match) => boolean;
-  readonly scope: string;
+  readonly isStated: boolean;
+  /** The renderings that it may deploy in addition. */
+  readonly doubted: readonly Match[];
 }
 
 /** Has no entry for a workload whose cluster has no name, or whose namesakes all stay as they are. */
@@ -49,171 +46,170 @@ export function findDeployers(
   running: readonly RunningWorkload[],
   state: State,
   scope: string,
+  environments: readonly StatedEnvironment[],
 ): ReadonlyMap<RunningWorkload, Deployers> {
   const named = running.filter(({ workload }) => workload.cluster !== undefined);
-  const clusters = [...new Set(named.map(({ workload }) => workload.cluster ?? ''))];
+  const clustersOf = (some: readonly RunningWorkload[]): string[] => [
+    ...new Set(some.map(({ workload }) => workload.cluster ?? '')),
+  ];
+  const [clusters, chosen] = [clustersOf(named), clustersOf(named.filter((one) => !one.isCompared))];
   const chains = chainsOf(state.roots);
   const { matchesOf } = areaOf(chains);
-  const [namings, parts] = [new Map<Chain, Naming>(), new Map<Chain, boolean>()];
-  const namingOf = ({ chain }: Match): Naming => valueAt(namings, chain, () => namingIn(chain, clusters));
+  const parts = new Map<Chain, boolean>();
+  // A kustomization that others include is rendered alone only because it is the chosen folder.
   const isPart = (match: Match): boolean =>
     valueAt(
       parts,
       match.chain,
       () => match.chain.at(-1)?.source.type === 'kustomize' && chains.some((outer) => includes(outer, match)),
     );
-  const namesakes = [...groupBy(named, ({ workload }) => `${workload.kind}/${workload.name}`).values()];
+  const claimOf = (one: RunningWorkload): Claim => {
+    const { cluster = '' } = one.workload;
+    const sought = { ...one, workload: likelyOwnerOf(one.workload) };
+    const options = matchesOf(sought).map((match) => optionOf(match, sought, clusters));
+    const whole = options.filter(({ match }) => !isPart(match));
+    const stated = environments.flatMap((entry) => (entry.clusters.includes(cluster) ? entry.name : []));
+    const passed = scope !== '.' && chosen.length === 1 && chosen[0] === cluster ? scope : undefined;
+    return { running: one, cluster, options, ...placed(one, whole, stated, passed) };
+  };
+  const namesakes = groupBy(named, ({ workload }) => {
+    const { kind, name } = likelyOwnerOf(workload);
+    return `${kind}/${name}`;
+  });
   return new Map(
-    namesakes
+    [...namesakes.values()]
       .filter((all) => all.some(({ changes, isCompared }) => changes.length > 0 && !isCompared))
-      .flatMap((all) =>
-        deployersAmong(
-          all.map((one) => claimOf(one, matchesOf(one), namingOf)),
-          { isPart, scope },
-        ),
-      ),
+      .flatMap((all) => deployersAmong(all.map(claimOf), isPart)),
   );
 }
 
-function namingIn(chain: Chain, clusters: readonly string[]): Naming {
-  const [destination, paths] = [destinationNames(chain), pathNames(chain)];
+function optionOf(match: Match, running: RunningWorkload, clusters: readonly string[]): Option {
+  const [destination, paths] = [destinationNames(match.chain), pathNames(match.chain)];
   const namedBy = (names: readonly string[]): string[] => clusters.filter((one) => isNameOf(one, names));
-  return {
-    declared: namedBy(destination),
-    inPaths: paths.map(namedBy),
-    names: [...destination, ...paths.flat()],
-  };
-}
-
-/** The clusters whose whole name the declaration has, or else the innermost path that has any. */
-function ownersOf({ declared, inPaths }: Naming, workloadName: string): readonly string[] {
+  const declared = namedBy(destination);
   // The folder of an application says nothing about a cluster that happens to have its name.
-  const owners = inPaths.map((all) => all.filter((one) => !hasPart(workloadName, one)));
-  return [declared, ...owners].find(({ length }) => length > 0) ?? [];
+  const inPaths = paths.map((names) => namedBy(names).filter((one) => !hasPart(running.workload.name, one)));
+  return {
+    match,
+    names: [...paths.flat(), ...destination],
+    owners: [declared, ...inPaths].find(({ length }) => length > 0) ?? [],
+    isDeclared: declared.length > 0,
+    fits: isIndirect(match, running) || hasAmounts(match, running, true),
+  };
 }
 
-function claimOf(
-  running: RunningWorkload,
-  matches: readonly Match[],
-  namingOf: (match: Match) => Naming,
-): Claim {
-  const { cluster = '', name, namespace } = running.workload;
-  const namings = matches.map(namingOf);
-  const isTelling = (word: string): boolean =>
-    !hasPart(name, word) && word !== namespace && !namings.every(({ names }) => names.includes(word));
-  const strengths = namings.map((naming) => {
-    const owners = ownersOf(naming, name);
-    const strength = naming.declared.length > 0 ? byDeclaration : byPath;
-    if (owners.includes(cluster)) return strength;
-    // The overlay `prod` may also serve `prod-us`, even if one cluster is called `prod`.
-    const isTaken = owners.some((one) => strength === byDeclaration || !hasPart(cluster, one));
-    if (isTaken) return -1;
-    return owners.length > 0 ? 1 : sharedWords(cluster, naming.names.filter(isTelling));
-  });
-  const strength = Math.max(0, ...strengths);
+/** @param passed the path that the user passed for this cluster alone. */
+function placed(
+  { workload }: RunningWorkload,
+  options: readonly Option[],
+  statedNames: readonly string[],
+  passed: string | undefined,
+): Pick<Claim, 'own' | 'isStated' | 'doubted'> {
+  const { cluster = '' } = workload;
+  const named = options.filter(({ owners }) => owners.includes(cluster));
+  const declared = named.filter(({ isDeclared }) => isDeclared);
+  const scoreOf = ({ names }: Option): number => statedNames.filter((name) => isNameOf(name, names)).length;
+  const best = Math.max(1, ...options.map(scoreOf));
+  const stated = preferring(
+    options.filter((one) => scoreOf(one) === best),
+    [(one) => named.includes(one), (one) => one.owners.length === 0, (one) => one.fits],
+  );
+  const chosen = options.filter(
+    ({ match }) => passed !== undefined && inputsOf(match.chain).some((file) => isUnder(file, passed)),
+  );
+  const own = [
+    declared,
+    stated,
+    named,
+    byFirstWords(workload, options),
+    ifSameFiles(preferring(chosen, [(one) => one.fits])),
+  ].find(({ length }) => length > 0);
+  // If the setting contradicts a declaration, its files keep what the cluster needs too.
+  const doubted = own === undefined ? options : stated.filter((one) => !own.includes(one));
   return {
-    running,
-    cluster,
-    matches: matches.filter((_, index) => strengths[index] !== -1),
-    own: matches.filter((_, index) => strength > 0 && strengths[index] === strength),
-    strength,
+    own: (own ?? []).map(({ match }) => match),
+    isStated: own === stated,
+    doubted: doubted.map(({ match }) => match),
   };
+}
+
+function byFirstWords(
+  { cluster = '', name, namespace }: RunningWorkload['workload'],
+  options: readonly Option[],
+): readonly Option[] {
+  const isTelling = (one: string): boolean => !hasPart(name, one) && one !== namespace;
+  // The overlay `prod` may also serve `prod-us`, even if one cluster is called `prod`.
+  const fitting = options.filter(
+    ({ names, owners, isDeclared }) =>
+      names.some((one) => isTelling(one) && startsName(one, cluster)) &&
+      owners.every((owner) => !isDeclared && startsName(owner, cluster)),
+  );
+  const isRival = (other: string): boolean =>
+    isTelling(other) &&
+    resemblance(other, cluster) > 0 &&
+    !fitting.some(({ names }) => names.includes(other));
+  return options.some(({ names }) => names.some(isRival)) ? [] : ifSameFiles(fitting);
+}
+
+/** Narrows the options by each wish that any of them meets. */
+function preferring(
+  all: readonly Option[],
+  wishes: readonly ((one: Option) => boolean)[],
+): readonly Option[] {
+  return wishes.reduce((left, wish) => (left.some(wish) ? left.filter(wish) : left), all);
+}
+
+function ifSameFiles(options: readonly Option[]): readonly Option[] {
+  return new Set(options.map(({ match }) => filesKeyOf(match))).size === 1 ? options : [];
 }
 
 function deployersAmong(
   claims: readonly Claim[],
-  surroundings: Surroundings,
+  isPart: (match: Match) => boolean,
 ): (readonly [RunningWorkload, Deployers])[] {
-  const homeless = claims.filter(({ own }) => own.length === 0);
-  const owned = new Set(claims.flatMap(({ own }) => own));
-  const sources = new Map(
-    claims.map((claim) => [
-      claim,
-      claim.own.length > 0
-        ? { possible: claim.own, shared: claim.own, isLost: false }
-        : unnamedSources(claim, homeless, owned, surroundings),
-    ]),
-  );
-  const keysOf = (claim: Claim): string[] => sources.get(claim)?.shared.map(filesKeyOf) ?? [];
-  const groups = connected(
-    claims,
-    (a, b) => a.cluster !== b.cluster && keysOf(a).some((key) => keysOf(b).includes(key)),
-  );
-  return groups.flatMap((group) =>
-    group.map((claim) => {
-      const possible = sources.get(claim)?.possible ?? [];
-      const strangers = homeless.filter(
-        (other) =>
-          sources.get(other)?.isLost &&
-          other.cluster !== claim.cluster &&
-          !group.includes(other) &&
-          haveSameAmounts(other.running, claim.running),
-      );
+  const isAlone = claims.every(({ cluster }) => cluster === claims[0]?.cluster);
+  const isFree = ({ match, owners }: Option): boolean =>
+    owners.length === 0 && !claims.some(({ own }) => own.includes(match));
+  // Nothing needs to place a cluster if no other runs the workload, or if the repository has only one source for it.
+  const sourcesOf = ({ own, options }: Claim): readonly Match[] => {
+    if (own.length > 0) return own;
+    const real = preferring(options, [({ match }) => !isPart(match) && !isDefaults(match.chain[0].source)]);
+    return isAlone || ifSameFiles(real).length > 0 ? options.filter(isFree).map(({ match }) => match) : [];
+  };
+  const sources = new Map(claims.map((claim) => [claim, sourcesOf(claim)]));
+  const overlap = (a: readonly Match[] = [], b: readonly Match[] = []): boolean =>
+    a.some((one) => b.some((other) => filesKeyOf(one) === filesKeyOf(other)));
+  const fitting = ({ options }: Claim): Match[] => options.flatMap(({ match, fits }) => (fits ? match : []));
+  const mayDeploy = (other: Claim, files: readonly Match[], claim: Claim): boolean =>
+    other.cluster !== claim.cluster &&
+    overlap(other.doubted, files) &&
+    (overlap(fitting(other), files) || haveSameRequests(other.running, claim.running));
+  const shares = (a: Claim, b: Claim): boolean =>
+    overlap(sources.get(a), sources.get(b)) && (a.own.length > 0 || mayDeploy(a, sources.get(b) ?? [], b));
+  const groups = connectedGroups(claims, (a, b) => a.cluster !== b.cluster && shares(a, b) && shares(b, a));
+  return groups.flatMap((group) => {
+    const all = group.flatMap((claim) => sources.get(claim) ?? []);
+    const bystanders = claims.filter(
+      (other) => !group.includes(other) && group.some((claim) => mayDeploy(other, all, claim)),
+    );
+    return group.map((claim) => {
+      const own = sources.get(claim) ?? [];
       // A part belongs to the clusters of the kustomizations that include it.
-      const parts = claim.matches.filter(
-        (part) => surroundings.isPart(part) && possible.some((outer) => includes(outer.chain, part)),
+      const parts = claim.options.filter(
+        ({ match }) => isPart(match) && own.some((outer) => includes(outer.chain, match)),
       );
-      const keys = new Set(possible.map(filesKeyOf));
-      const copies = group
-        .flatMap((one) => sources.get(one)?.possible ?? [])
-        .filter((match) => keys.has(filesKeyOf(match)));
+      const copies = all.filter((match) => overlap([match], own));
       const deployers: Deployers = {
         sharers: group.map((one) => one.running),
-        matches: [...new Set([...possible, ...parts, ...copies])],
-        isNamed: claim.own.length > 0,
-        strangers: claim.strength < byPath ? [] : [...new Set(strangers.map(({ cluster }) => cluster))],
+        bystanders: bystanders.map((one) => one.running),
+        matches: [...new Set([...own, ...parts.map(({ match }) => match), ...copies])],
+        stated: claim.isStated ? [...groupBy(new Set(copies), filesKeyOf).values()] : [],
+        isPlaced: claim.own.length > 0,
+        choices: own.length > 0 ? [] : preferring(claim.options, [(one) => one.fits]).map((one) => one.match),
       };
       return [claim.running, deployers] as const;
-    }),
-  );
-}
-
-interface Sources {
-  /** The renderings that may be edited for the workload. */
-  readonly possible: readonly Match[];
-  /** Those that must be sized for it, whichever cluster they are edited for. */
-  readonly shared: readonly Match[];
-  /** True if the repository doesn't show what its cluster deploys. */
-  readonly isLost: boolean;
-}
-
-/** The sources of a workload that no rendering points to. */
-function unnamedSources(
-  claim: Claim,
-  homeless: readonly Claim[],
-  owned: ReadonlySet<Match>,
-  { isPart, scope }: Surroundings,
-): Sources {
-  const alike = homeless.filter(
-    ({ running, matches }) =>
-      haveSameAmounts(running, claim.running) && matches.some((one) => claim.matches.includes(one)),
-  );
-  const fits = (match: Match, running: RunningWorkload): boolean =>
-    isIndirect(match, running) || hasAmounts(match, running, true);
-  const isUnchanged = (match: Match): boolean => fits(match, { ...claim.running, changes: [] });
-  const fitting = claim.matches.filter(
-    (match) => !isPart(match) && (isUnchanged(match) || alike.some((one) => fits(match, one.running))),
-  );
-  const free = fitting.filter((match) => !owned.has(match) && !isDefaults(match.chain[0].source));
-  const possible = claim.matches.filter((match) => !owned.has(match));
-  if (free.length === 0)
-    return { possible: [...new Set([...possible, ...fitting])], shared: fitting, isLost: true };
-  // A cluster whose new amounts are already written needs no rendering with the running ones.
-  const waiting = alike.filter(({ running }) => !free.some((one) => !isUnchanged(one) && fits(one, running)));
-  const isShared =
-    new Set(free.filter(isUnchanged).map(filesKeyOf)).size <
-      new Set(waiting.map(({ cluster }) => cluster)).size ||
-    new Set(free.map(filesKeyOf)).size < new Set(alike.map(({ cluster }) => cluster)).size;
-  if (isShared) return { possible, shared: free, isLost: false };
-  // Each cluster has a rendering, and the user names that of the chosen clusters by its folder.
-  const chosen = free.filter(({ chain }) => inputsOf(chain).some((file) => isUnder(file, scope)));
-  const isNamed = !claim.running.isCompared && new Set(chosen.map(filesKeyOf)).size === 1;
-  return { possible, shared: isNamed ? chosen : [], isLost: false };
-}
-
-/** A chart that is rendered without values is no environment. */
-function isDefaults(source: Source): boolean {
-  return source.type === 'release' && source.isGuess === true && source.layers.length === 0;
+    });
+  });
 }
 
 function includes(outer: Chain, { chain }: Match): boolean {
@@ -222,18 +218,8 @@ function includes(outer: Chain, { chain }: Match): boolean {
 }
 
 /** Unknown containers may have any amounts. */
-function haveSameAmounts(a: RunningWorkload, b: RunningWorkload): boolean {
-  return a.containers.every(({ name, requestBytes, limitBytes }) => {
-    const other = b.containers.find((one) => one.name === name);
-    return other === undefined || (other.requestBytes === requestBytes && other.limitBytes === limitBytes);
-  });
-}
-
-function connected<Item>(items: readonly Item[], isLinked: (a: Item, b: Item) => boolean): Item[][] {
-  let groups: Item[][] = [];
-  for (const item of items) {
-    const linked = groups.filter((group) => group.some((other) => isLinked(item, other)));
-    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), item]];
-  }
-  return groups;
+function haveSameRequests(a: RunningWorkload, b: RunningWorkload): boolean {
+  return a.containers.every(({ name, requestBytes }) =>
+    b.containers.every((other) => other.name !== name || other.requestBytes === requestBytes),
+  );
 }

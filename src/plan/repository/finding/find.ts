@@ -8,6 +8,7 @@ import { isUnder, readableText } from '../files/working-tree.ts';
 import type { State } from '../rendering/environments.ts';
 import { type Chain, chainsOf, inputsOf } from '../rendering/source.ts';
 import { type Area, areaOf } from './area.ts';
+import { inheritanceCheck } from './bases.ts';
 import { doubtOf, undeclaredDoubt, unexplainedAmount } from './doubts.ts';
 import { heapObstacle } from './heaps.ts';
 import { driftText, goalsOf, hasAmounts, isIndirect, isManifestOf, isValues } from './manifests.ts';
@@ -16,6 +17,7 @@ import { copiesOf, foreignPlace, ownMatches } from './own-renderings.ts';
 import {
   type Deployers,
   type Match,
+  type Places,
   type RenderedWorkload,
   titleOf,
   type Unplaced,
@@ -35,13 +37,13 @@ interface Found extends Match {
   readonly goals: readonly WantedAmount[];
 }
 
-/** Finds the rendered object of each workload that has changes, or the reason why there is none. */
+/** Finds the rendered objects of each workload that has changes, or the reason why there is none. */
 export function findPlaces(
   running: readonly RunningWorkload[],
   state: State,
   scope: string,
   deployersOf: (wanted: RunningWorkload) => Deployers | undefined,
-): ReadonlyMap<RunningWorkload, RenderedWorkload | Unplaced> {
+): ReadonlyMap<RunningWorkload, Places | Unplaced> {
   const all = chainsOf(state.roots);
   const chosen = areaOf(
     all.filter((chain) => chain.some(({ source }) => source.homes.some((home) => isUnder(home, scope)))),
@@ -55,9 +57,11 @@ export function findPlaces(
     );
   const byCluster = groupBy(running, ({ workload }) => workload.cluster ?? '');
 
-  const placeOf = (wanted: RunningWorkload): RenderedWorkload | Unplaced => {
+  const placeOf = (
+    wanted: RunningWorkload,
+    deployers: Deployers | undefined,
+  ): RenderedWorkload | Unplaced => {
     const { cluster = '' } = wanted.workload;
-    const deployers = deployersOf(wanted);
     const context = { running: byCluster.get(cluster) ?? [], deployers, state };
     const inner = findAmong(chosen, wanted, context);
     const isOuter = 'reason' in inner && inner.reason === undefined;
@@ -87,26 +91,31 @@ export function findPlaces(
       heap ??
       (doubt && unexplained && `${unexplained}, and ${doubt}`);
     if (obstacle !== undefined) return { reason: obstacle, heap, related: [found.chain] };
+    const twins = [...(twin ? [twin] : []), ...copies];
     return {
       ...found,
       editable: isOuter ? scope : '.',
-      twins: [...(twin ? [twin] : []), ...copies],
-      isNamed: deployers?.isNamed === true,
-      strangers: deployers?.strangers.length ? { cluster, others: deployers.strangers } : undefined,
-      doubt: doubt ?? unexplained ?? strangerDoubt(wanted, deployers),
+      twins,
+      isPlaced: deployers?.isPlaced === true,
+      whyInherited: deployers && inheritanceCheck([found, ...twins], all, deployers),
+      doubt: doubt ?? unexplained,
     };
   };
+  const placesOf = (wanted: RunningWorkload): Places | Unplaced => {
+    const deployers = deployersOf(wanted);
+    const places =
+      deployers !== undefined && deployers.stated.length > 1
+        ? deployers.stated.map((matches) => placeOf(wanted, { ...deployers, matches }))
+        : [placeOf(wanted, deployers)];
+    // A rendering outside the chosen folder has no reason, or is foreign.
+    const found = places.filter((one) => 'chain' in one);
+    const missed = places.filter((one) => 'reason' in one);
+    const failure = missed.find(({ reason, isForeign }) => found.length === 0 || (reason && !isForeign));
+    return failure ?? { found };
+  };
   return new Map(
-    running.filter(({ changes }) => changes.length > 0).map((wanted) => [wanted, placeOf(wanted)]),
+    running.filter(({ changes }) => changes.length > 0).map((wanted) => [wanted, placesOf(wanted)]),
   );
-}
-
-/** A folder that is named after one cluster may also serve another, such as its standby. */
-function strangerDoubt({ changes }: RunningWorkload, deployers: Deployers | undefined): string | undefined {
-  const isCut = changes.some(({ fromBytes = 0, toBytes }) => toBytes < fromBytes);
-  return isCut && deployers?.strangers.length
-    ? `${enumerate(deployers.strangers)} may deploy it too, and it is not sized for that`
-    : undefined;
 }
 
 function obstacleOf({ chain }: Match, { tree }: State): string | undefined {

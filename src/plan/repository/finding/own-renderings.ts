@@ -31,8 +31,8 @@ export function foreignPlace(
 ): Unplaced | undefined {
   if (foreign === undefined || deployers === undefined) return undefined;
   const related = deployers.matches.map(({ chain }) => chain);
-  const own = related[0]
-    ? `, and ${workload.cluster} deploys ${titleOf(related[0])}: pass that to --write`
-    : '';
-  return { reason: `${titleOf(foreign.chain)} is for another cluster${own}`, related, isForeign: true };
+  const reason = related[0]
+    ? `${titleOf(foreign.chain)} is for another cluster, and ${workload.cluster} deploys ${titleOf(related[0])}: pass that to --write`
+    : `nothing says which files ${workload.cluster} deploys: set review.environment`;
+  return { reason, related, isForeign: true };
 }

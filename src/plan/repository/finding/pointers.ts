@@ -135,6 +135,9 @@ export function pointerSearch(
       return [...new Set(best.map(({ mention }) => mention))]
         .slice(0, maxPointers)
         .map(({ file, line }) => ({ file, line, hasAmount: true }));
+    // An amount that comes from a template must not be added to the declaration.
+    const hasAmount = wanted.changes.some(({ fromBytes }) => fromBytes);
+    if (hasAmount && related.some(templateInputsOf)) return [];
     const places = (related.length > 0 ? [...subject.inputs] : unread).flatMap((file) =>
       valueAt(outlines, file, () => outlineOf(tree.glance(file))).flatMap((line) => {
         const score = keyScore(line, file, subject) ?? declarationScore(line, subject);
@@ -145,6 +148,10 @@ export function pointerSearch(
       .slice(0, 1)
       .map(({ file, line }) => ({ file, line: line.number, hasAmount: false }));
   };
+}
+
+function templateInputsOf([{ source }]: Chain): readonly string[] | undefined {
+  return source.type === 'release' ? source.templateInputs : undefined;
 }
 
 function highest<Scored extends { readonly score: number }>(all: readonly Scored[]): Scored[] {
@@ -167,7 +174,7 @@ function subjectOf(
       (source.declaredBy ?? []).flatMap((one) => textAt(one, 'metadata', 'name') ?? []),
     ),
     neighbors: componentsOf(inNamespace, names),
-    inputs: new Set(related.flatMap(inputsOf)),
+    inputs: new Set([...related.flatMap(inputsOf), ...related.flatMap((one) => templateInputsOf(one) ?? [])]),
     valuesFiles: new Set(
       releases.flatMap(({ inputs }) => inputs).filter((file) => !/(^|\/)templates\//.test(file)),
     ),

@@ -51,6 +51,7 @@ export function statedSources(tree: WorkingTree, stated: readonly StatedRelease[
       title,
       name,
       namespace,
+      environment,
       chart,
       layers: files.map((file) => ({ file })),
       isStated: true,

@@ -29,7 +29,7 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
       title: `HelmRelease ${name}`,
       name: textAt(spec, 'releaseName') ?? (target === undefined ? name : `${target}-${name}`),
       namespace: target ?? textAt(object, 'metadata', 'namespace'),
-      cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
+      cluster: remoteCluster(spec),
       chart,
       layers: [
         ...files.map((file) => ({ file })),
@@ -47,6 +47,10 @@ export function helmRelease(object: unknown, surroundings: Surroundings): Source
         : 'some of its values are encrypted or not in the repository',
     }),
   ];
+}
+
+function remoteCluster(spec: unknown): string | undefined {
+  return ['secretRef', 'configMapRef'].map((key) => textAt(spec, 'kubeConfig', key, 'name')).find(Boolean);
 }
 
 /** The patches of a post-renderer. `patchesStrategicMerge` and `patchesJson6902` exist only in API versions before v2. */
@@ -94,7 +98,7 @@ export function fluxKustomization(object: unknown, surroundings: Surroundings): 
       type: 'kustomize',
       title: folder,
       homes: [folder],
-      cluster: textAt(spec, 'kubeConfig', 'secretRef', 'name'),
+      cluster: remoteCluster(spec),
       folder,
       // Flux sets the namespace inside the build, where it decides which generated ConfigMap a name refers to.
       overlay: { ...overlayOf(spec), ...(namespace && { namespace }) },

@@ -23,7 +23,7 @@ import {
   type ValuesLayer,
   valuesKind,
 } from './source.ts';
-import { openVariable, substituted } from './variables.ts';
+import { memoryVariables, openVariable, substituted } from './variables.ts';
 
 /** The folder for the kustomization that Flux or Argo CD would generate. It exists only in temporary copies. */
 const overlayFolder = '.evictrank';
@@ -128,6 +128,9 @@ export class Renderer {
     return {
       objects,
       doubts: new Map(doubts),
+      withVariables: new Set(
+        objects.filter((_, index) => variables?.isOn && memoryVariables(placed[index]).length > 0).map(keyOf),
+      ),
       sources: inflating.flatMap((one) => inflatedCharts(tree, one, outer)),
     };
   }

@@ -61,6 +61,10 @@ export interface ReleaseSource extends Common {
   readonly name: string | undefined;
   /** The name is empty if the chart is unknown. */
   readonly chart: { readonly name: string; readonly version?: string | undefined; readonly folder?: string };
+  /** Its environment in a helmfile or in the user's settings. */
+  readonly environment?: string | undefined;
+  /** Set if templates that are not run make some of its values: the files that those templates read. */
+  readonly templateInputs?: readonly string[] | undefined;
   /** The layers of values. Later layers take precedence. */
   readonly layers: readonly ValuesLayer[];
   /** `name=value`, as for `helm --set`. */
@@ -92,6 +96,8 @@ export interface Output {
   readonly failure?: string | undefined;
   /** Why single objects may be deployed differently, by their key. */
   readonly doubts?: ReadonlyMap<string, string>;
+  /** The keys of the objects that take an amount of memory from a variable. */
+  readonly withVariables?: ReadonlySet<string>;
   /** Sources that are declared in its files and not by an object. */
   readonly sources?: readonly Source[];
 }
@@ -115,6 +121,11 @@ export function chainsOf(renderings: readonly Rendering[], parents: readonly Ren
 
 export function inputsOf(chain: Chain): string[] {
   return [...new Set(chain.flatMap(({ inputs }) => inputs))];
+}
+
+/** A chart that is rendered with only its defaults is no environment. */
+export function isDefaults(source: Source): boolean {
+  return source.type === 'release' && source.isGuess === true && source.layers.length === 0;
 }
 
 /** What helm gets for a chart that nothing in the repository installs. */

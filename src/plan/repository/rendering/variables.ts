@@ -14,13 +14,17 @@ export function substituted(object: unknown, { values }: Variables): unknown {
   );
 }
 
-/** The name of a variable that decides an amount of memory, and that the cluster may set. */
-export function openVariable(object: unknown, { values, isComplete }: Variables): string | undefined {
-  if (isComplete) return undefined;
+/** The names of the variables that decide an amount of memory. */
+export function memoryVariables(object: unknown): string[] {
   return descendants(object)
     .filter(({ path }) => /mem/i.test(String(path.at(-1))))
     .flatMap(({ value }) => (typeof value === 'string' ? [...value.matchAll(variable)] : []))
-    .find(([, name = '']) => textAt(values, name) === undefined)?.[1];
+    .map(([, name = '']) => name);
+}
+
+/** The name of a variable that decides an amount of memory, and that the cluster may set. */
+export function openVariable(object: unknown, { values, isComplete }: Variables): string | undefined {
+  return isComplete ? undefined : memoryVariables(object).find((name) => textAt(values, name) === undefined);
 }
 
 /** The variable whose default starts at an offset. */

@@ -1,8 +1,12 @@
 /** What `review --write` tells the user about the workloads that are not in the pull request. */
 
-import { enumerate, sentences } from '../../../base/foundation/words.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { memoryList } from '../../../explain/sizing/workload-patch.ts';
-import { nameOf } from '../../../plan/review/review.ts';
+import { percent } from '../../../plan/review/findings.ts';
+import type { FleetPlan } from '../../../plan/review/fleet-plan.ts';
+import { entryOf } from '../../../plan/review/plan.ts';
+import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { OtherResource } from '../../../sources/pods/other-resources.ts';
 import type { Section } from '../../report/report.ts';
@@ -21,8 +25,10 @@ interface Remainder {
  * If a workload was left unedited and has no line with an amount to change, the user must add a whole `resources` block. Returns
  * the pod to copy that block from, or else undefined.
  */
-export function podToCopy({ status, pointers, change }: Proposal): Pod | undefined {
-  return status === 'left' && !pointers.some(({ hasAmount }) => hasAmount) ? change.pods[0]?.pod : undefined;
+export function podToCopy({ status, isUnplaced, pointers, change }: Proposal): Pod | undefined {
+  return status === 'left' && !isUnplaced && !pointers.some(({ hasAmount }) => hasAmount)
+    ? change.pods[0]?.pod
+    : undefined;
 }
 
 /** Groups the workloads by what the user still has to do. */
@@ -31,7 +37,8 @@ export function notEditedGroups({ proposals, failures, otherResources }: Remaind
     proposals.filter((one) => one.status === status);
   const namesOf = (all: readonly Proposal[]): string[] =>
     sentences(all.length > 0 && all.map(namesIn).join(', '));
-  const [present, absent, left] = [withStatus('present'), withStatus('absent'), withStatus('left')];
+  const [present, absent] = [withStatus('present'), withStatus('absent')];
+  const left = withStatus('left').filter(({ isUnplaced }) => !isUnplaced);
   const unread = absent.length + left.length > 0 ? failures : [];
   return [
     {
@@ -43,6 +50,7 @@ export function notEditedGroups({ proposals, failures, otherResources }: Remaind
         ),
       ],
     },
+    { title: 'Waiting for review.environment', lines: namesOf(proposals.filter((one) => one.isUnplaced)) },
     { title: 'Deploy what is already in the repository', lines: namesOf(present) },
     {
       title: `Not found${failures.length > 0 ? ' in what could be read' : ''}, so try another folder`,
@@ -59,6 +67,51 @@ export function notEditedGroups({ proposals, failures, otherResources }: Remaind
 }
 
 const maxUnreadFiles = 3;
+
+/** No repository has what a provider manages. */
+export function isAddOn({ reach }: WorkloadReview): boolean {
+  return reach.setter?.kind === 'provider';
+}
+
+/** The changes that a pull request lacks, worst first: OOM kills, and then the highest ratio. */
+export function leftOverLines(proposals: readonly Proposal[], plan: FleetPlan): readonly string[] {
+  const unwritten = proposals
+    .filter(({ status }) => status === 'left' || status === 'absent')
+    .map((one) => ({
+      workloads: one.together.map(({ review }) => review),
+      note:
+        one.status === 'absent' || one.isUnplaced
+          ? `${namesIn(one)}: ${one.reason ?? 'not found in this repository'}.`
+          : leftNote(one, undefined),
+    }));
+  const listed = new Set(proposals.flatMap(({ together }) => together.map(({ review }) => review)));
+  const blocked = plan.chosen.workloads.flatMap((one) => {
+    const { status = 'ready', note } = entryOf(one, plan.chosen) ?? {};
+    const isShort = (ratioOf(one) > 1 || Boolean(one.oomKills)) && !listed.has(one) && !isAddOn(one);
+    return status !== 'ready' && note && isShort
+      ? { workloads: [one], note: `${nameOf(one)}: ${note}.` }
+      : [];
+  });
+  const all = [...unwritten, ...plan.held, ...blocked].map(({ workloads, note }) => ({
+    note,
+    ratio: Math.max(...workloads.map(ratioOf)),
+    kills: workloads.reduce((sum, { oomKills = 0 }) => sum + oomKills, 0),
+  }));
+  const descending = { isDescending: true };
+  const byRatio = sortBy(all, ({ ratio }) => ratio, descending);
+  return sortBy(byRatio, ({ kills }) => kills, descending).map(({ note, ratio, kills }) =>
+    sentences(
+      note,
+      ratio > 1 && Number.isFinite(ratio) && `It peaks at ${percent(ratio)} of its request.`,
+      kills > 0 && `It had ${count(kills, 'OOM kill')}.`,
+    ).join(' '),
+  );
+}
+
+/** Without a request, any peak is infinitely above it. */
+function ratioOf({ hourly, requestBytes }: WorkloadReview): number {
+  return hourly?.peakBytes && requestBytes !== undefined ? hourly.peakBytes / requestBytes : 0;
+}
 
 function namesIn({ together }: Proposal): string {
   return together.map(({ review }) => nameOf(review)).join(', ');

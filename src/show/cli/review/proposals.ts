@@ -1,5 +1,10 @@
 /** Makes the edits of `review --write` in a copy of the repository, for every cluster that deploys it. */
-import { type EditedRepository, editRepository, type Outcome } from '../../../plan/repository/edit.ts';
+import {
+  type EditedRepository,
+  editRepository,
+  type Outcome,
+  type Tools,
+} from '../../../plan/repository/edit.ts';
 import type { Programs } from '../../../plan/repository/files/programs.ts';
 import { openWorkingTree } from '../../../plan/repository/files/working-tree.ts';
 import { type RunningWorkload, runningWorkload } from '../../../plan/repository/finding/workload.ts';
@@ -19,7 +24,6 @@ import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
-import type { Source } from '../../../sources/source.ts';
 
 export interface Proposal extends Outcome {
   readonly change: ReviewPatch;
@@ -34,24 +38,22 @@ interface Proposed extends Omit<EditedRepository, 'outcomes'> {
   readonly heaps: ReadonlyMap<WorkloadReview, string>;
 }
 
-interface Request {
+export interface ProposalRequest {
   readonly folder: string;
   readonly chartsFolder: string | undefined;
-  readonly source: Source;
+  readonly stated: Pick<Tools, 'releases' | 'environments'>;
+  /** The clusters in `review.environment` that the store doesn't have. */
+  readonly unknownClusters: readonly string[];
   readonly fleet: Fleet;
   readonly facts: Pick<ReviewFacts, 'defaultRequestsBytes'>;
 }
 
 /** @throws RepositoryError */
-export async function propose(request: Request, programs: Programs): Promise<Proposed> {
-  const { folder, chartsFolder, source, fleet, facts } = request;
+export async function propose(request: ProposalRequest, programs: Programs): Promise<Proposed> {
+  const { folder, chartsFolder, stated, unknownClusters, fleet, facts } = request;
   const opened = await openWorkingTree(folder, programs);
   const charts = chartsFolder === undefined ? [] : listDownloadedCharts(chartsFolder);
-  const tools = {
-    programs,
-    charts,
-    releases: source.kind === 'prometheus' ? source.config.reviewReleases : [],
-  };
+  const tools = { programs, charts, ...stated };
   const all = allWorkloads(fleet);
   const compared = new Set(fleet.compared?.workloads);
   const unnamed = (one: WorkloadReview, change?: ReviewPatch): RunningWorkload =>
@@ -67,6 +69,12 @@ export async function propose(request: Request, programs: Programs): Promise<Pro
   const reviewOf = ({ workload }: RunningWorkload): WorkloadReview | undefined =>
     reviews.get(workloadKeyText(workload));
 
+  const isListedWith = (name: string, sharers: readonly RunningWorkload[]): boolean =>
+    stated.environments.some(
+      ({ clusters }) =>
+        clusters.includes(name) && sharers.some(({ workload }) => clusters.includes(workload.cluster ?? '')),
+    );
+
   const own = all.filter((one) => !compared.has(one)).map((one) => unnamed(one));
   const heaps = await findHeapsAboveHeldLimits(
     opened,
@@ -81,7 +89,11 @@ export async function propose(request: Request, programs: Programs): Promise<Pro
   const { outcomes, ...rest } = await editRepository(opened, needs, tools, (groups) => {
     plan = planFleet(
       fleet,
-      groups.map((group) => ({ members: group.flatMap((one) => reviewOf(one) ?? []) })),
+      groups.map(({ sharers, bystanders }) => ({
+        members: sharers.flatMap((one) => reviewOf(one) ?? []),
+        bystanders: bystanders.flatMap((one) => reviewOf(one) ?? []),
+        unmeasured: unknownClusters.filter((name) => isListedWith(name, sharers)),
+      })),
     );
     changes = editsOf(plan);
     return all.map((one) => running(one, changes.get(one)));

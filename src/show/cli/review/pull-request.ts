@@ -1,4 +1,4 @@
-/** The text of the pull request that `review --write` prepares, in Markdown. It has only the workloads that are edited. */
+/** The text of the pull request that `review --write` prepares, in Markdown. */
 
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { groupBy } from '../../../base/foundation/maps.ts';
@@ -32,6 +32,7 @@ import { sumsOf } from '../../report/text.ts';
 import { uncheckedNote } from '../../report/unchecked.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 import { sidecarNote } from './change-text.ts';
+import type { SettingProposal } from './environment-text.ts';
 import type { Proposal } from './proposals.ts';
 
 interface PullRequest {
@@ -40,6 +41,11 @@ interface PullRequest {
   readonly edited: readonly Proposal[];
   /** Undefined if unknown. */
   readonly evictions: EvictionHistory | undefined;
+  /** The changes that are needed and not written, worst first. */
+  readonly leftOver: readonly string[];
+  readonly setting: SettingProposal | undefined;
+  /** What is wrong with the user's setting. */
+  readonly mistakes: readonly string[];
 }
 
 export function isEdited({ status }: Outcome): boolean {
@@ -67,10 +73,16 @@ function byWorkload(proposals: readonly Proposal[]): ReadonlyMap<string, readonl
   return groupBy(proposals, ({ change }) => nameInFleet(change.review));
 }
 
-/** Empty if nothing is edited. */
+/** Empty if nothing is edited, and nothing is left to do. */
 export function pullRequestText(request: PullRequest): string {
-  const { snapshot, plan, edited } = request;
-  if (edited.length === 0) return '';
+  const { snapshot, plan, edited, leftOver } = request;
+  if (edited.length === 0)
+    return leftOver.length === 0
+      ? ''
+      : joined([
+          `# ${count(leftOver.length, 'memory change')} could not be written`,
+          ...leftOverBlocks(request),
+        ]);
   const clusters = clusterNames(allWorkloads(plan), plan);
   const workloads = [...byWorkload(edited).values()].map((proposals) =>
     sortBy(proposals, ({ together }) => clustersOf(together, plan)),
@@ -90,11 +102,49 @@ export function pullRequestText(request: PullRequest): string {
     list([...rolloutRemarks(plan.chosen), ...comparedNotes(plan)]),
     `Based on the ${windowName(plan.chosen.dataSeconds ?? snapshot.windowSeconds)} window until ${time} UTC${measured}.`,
     escapeMarkdown(uncheckedNote(plan.chosen) ?? ''),
+    ...(clusters.length > 1 ? ['## Edited files', filesTable(request)] : []),
+    ...sentences(leftOver.length > 0 && '## Not in this pull request'),
+    ...leftOverBlocks(request),
     ...workloads.flatMap((proposals) =>
       proposals.flatMap((one, index) => sectionOf(one, index === 0, request)),
     ),
   ];
+  return joined(blocks);
+}
+
+function joined(blocks: readonly string[]): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
+}
+
+const maxLeftOver = 30;
+
+function leftOverBlocks({ leftOver, setting, mistakes }: PullRequest): readonly string[] {
+  const more = leftOver.length - maxLeftOver;
+  return [
+    ...mistakes.map(escapeMarkdown),
+    ...(setting ? [escapeMarkdown(setting.sentence), ['```yaml', ...setting.yaml, '```'].join('\n')] : []),
+    list(sentences(...leftOver.slice(0, maxLeftOver), more > 0 && `and ${more} more`)),
+  ];
+}
+
+/** Lets a reviewer check which clusters each file was sized for. */
+function filesTable({ edited, plan }: PullRequest): string {
+  const uses = edited.flatMap(({ files, together }) => files.map((file) => ({ file, together })));
+  const rows = [...groupBy(uses, ({ file }) => file)].map(([file, all]) => ({
+    file,
+    clusters: clustersOf(
+      all.flatMap(({ together }) => together),
+      plan,
+    ),
+  }));
+  const columns: readonly Column<(typeof rows)[number]>[] = [
+    { title: 'File', text: ({ file }) => file },
+    { title: 'Deployed by', text: ({ clusters }) => clusters },
+  ];
+  return markdownTable(
+    columns,
+    sortBy(rows, ({ file }) => file),
+  ).join('\n');
 }
 
 function clustersOf(changes: readonly ReviewPatch[], plan: FleetPlan): string {
@@ -131,6 +181,7 @@ function sectionOf(proposal: Proposal, isFirst: boolean, request: PullRequest): 
   const notes = sentences(
     together.length > 1 &&
       `These clusters deploy the same file, so it gets the highest need, which ${clustersOf(together.slice(0, 1), request.plan)} has.`,
+    request.plan.bystanderNote(change)?.concat('.'),
     ...changeNotes(change).map((note) => note.trim()),
     sidecarNote(proposal),
     ...new Set(together.flatMap(({ review }) => restartNotes(review))),

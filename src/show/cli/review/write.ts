@@ -3,6 +3,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type Command, Option } from 'commander';
+import { openSelector } from '../../../base/config/cluster-selector.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { describeFileFailure } from '../../../base/foundation/files.ts';
 import { withCleanup } from '../../../base/foundation/scratch-folder.ts';
@@ -10,7 +11,8 @@ import { printable } from '../../../base/foundation/text.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import { PrometheusError } from '../../../base/prometheus/failures.ts';
 import { Programs } from '../../../plan/repository/files/programs.ts';
-import { isNameOf, namesIn, sharedWords } from '../../../plan/repository/finding/cluster-names.ts';
+import { hasPart } from '../../../plan/repository/files/words.ts';
+import { isNameOf, namesIn } from '../../../plan/repository/finding/cluster-names.ts';
 import { diffOf, saveEdits } from '../../../plan/repository/save.ts';
 import { allWorkloads, clusterNames, type Fleet } from '../../../plan/review/fleet-plan.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
@@ -19,7 +21,7 @@ import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
-import { withPrometheus } from '../../../sources/backend.ts';
+import { matchersOf, withPrometheus } from '../../../sources/backend.ts';
 import { findEndHistory } from '../../../sources/incidents/series-ends.ts';
 import { readOtherResources } from '../../../sources/pods/other-resources.ts';
 import type { Source } from '../../../sources/source.ts';
@@ -32,8 +34,9 @@ import { sourceContext } from '../load-source.ts';
 import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
 import { bullets } from '../terminal/table.ts';
 import { layoutOf } from '../terminal/terminal.ts';
-import { notEditedGroups, podToCopy } from './not-edited.ts';
-import { type Proposal, propose } from './proposals.ts';
+import { settingMistakes, settingProposal } from './environment-text.ts';
+import { isAddOn, leftOverLines, notEditedGroups, podToCopy } from './not-edited.ts';
+import { type Proposal, type ProposalRequest, propose } from './proposals.ts';
 import { isEdited, pullRequestText, summaryOf } from './pull-request.ts';
 
 export interface WriteOptions extends OutputOptions {
@@ -124,16 +127,20 @@ function isOwnFolder(folder: string, fleet: Fleet): boolean {
       remedy: `choose it with --cluster ${owner}, or name another folder`,
     });
   // The folder `prod` may also serve `prod-us`.
-  return !known.some((cluster) => cluster !== owner && sharedWords(cluster, [owner]) > 0);
+  return !known.some((cluster) => cluster !== owner && hasPart(cluster, owner));
 }
 
 async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: CommandContext): Promise<void> {
   const { snapshot } = reviewed;
   const { terminal } = context;
   const programs = new Programs(terminal.environment);
-  const request = { ...reviewed, folder: given.write ?? '.', chartsFolder: given.charts };
-  const { tree, plan, proposals, failures, heaps } = await propose(request, programs);
+  const settings = settingsOf(reviewed);
+  const request = { ...reviewed, ...settings, folder: given.write ?? '.', chartsFolder: given.charts };
+  const { tree, plan, proposals, failures, heaps, advice } = await propose(request, programs);
   const { chosen } = plan;
+  const heldNotes = plan.held.map(({ note }) => note);
+  const setting = settingProposal(advice);
+  const mistakes = settingMistakes(advice, settings.unknownClusters);
   const finish = async (announce: () => void): Promise<void> =>
     given.dryRun ? announce() : await saveEdits(tree, announce);
   if (given.output === 'json' || given.output === 'yaml') {
@@ -142,11 +149,18 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
       workloads: proposals.flatMap((one) => rowsOf(one, plan)),
       notRendered: failures,
       open: openRows(plan),
-      ...(plan.heldNotes.length > 0 && { keptForOtherClusters: plan.heldNotes }),
+      ...(heldNotes.length > 0 && { keptForOtherClusters: heldNotes }),
+      ...(setting && { proposedEnvironments: advice.proposed }),
     };
+    mistakes.forEach(context.note);
     return await finish(() => print(terminal, given.output, dataFormats(data)));
   }
   const edited = proposals.filter(isEdited);
+  const isSetElsewhere = (one: WorkloadReview): boolean => entryOf(one, chosen)?.status === 'set_elsewhere';
+  // A workload whose amount is set elsewhere is not reported as "Not found", because "Set elsewhere" says where to change it.
+  const sought = proposals.filter(
+    ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
+  );
   const nowMs = snapshot.evaluatedAtMs;
   const pods = proposals.flatMap((one) => podToCopy(one) ?? []);
   const otherResources =
@@ -166,7 +180,15 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
       edited.length === 0
         ? undefined
         : await askOptionally(reviewed, context, (backend) => findEndHistory(backend, range));
-    const text = pullRequestText({ snapshot, plan, edited, evictions });
+    const text = pullRequestText({
+      snapshot,
+      plan,
+      edited,
+      evictions,
+      leftOver: leftOverLines(sought, plan),
+      setting,
+      mistakes,
+    });
     await finish(() => terminal.write(text));
   }
   const set = planPatchSet(chosen);
@@ -174,29 +196,42 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
   const unproven = edited.flatMap(({ change, reason }) =>
     showsDiff && reason ? `${nameOf(change.review)}: ${reason}` : [],
   );
-  const isSetElsewhere = (one: WorkloadReview): boolean => entryOf(one, chosen)?.status === 'set_elsewhere';
   const isSetThere = (one: WorkloadReview): boolean =>
     isSetElsewhere(one) && edited.some(({ together }) => together.some(({ review }) => review === one));
-  // A workload whose amount is set elsewhere is not reported as "Not found", because "Set elsewhere" says where to change it.
-  const sought = proposals.filter(
-    ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
-  );
   context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(sought)}`);
   context.tellNotes();
   const groups = [
     { title: 'Unproven, so check the edit', lines: unproven },
     ...notEditedGroups({ proposals: sought, failures, otherResources }),
-    { title: 'Kept for another cluster', lines: plan.heldNotes },
+    { title: 'Kept for another cluster', lines: heldNotes },
     { title: 'Lower the heap first', lines: [...heaps].map(([one, heap]) => `${nameOf(one)}: ${heap}`) },
     ...notReadyGroups(
       chosen,
-      chosen.workloads.filter((one) => !isSetThere(one) && !heaps.has(one)),
+      chosen.workloads.filter((one) => !isSetThere(one) && !heaps.has(one) && !isAddOn(one)),
     ),
   ];
   const layout = layoutOf(terminal);
   for (const { title, lines } of groups)
     if (lines.length > 0) terminal.note(`${[`${title}:`, ...bullets(lines, layout)].join('\n')}\n`);
-  cautionNotes(chosen, { ...set, risky }).forEach(context.note);
+  [...cautionNotes(chosen, { ...set, risky }), ...mistakes].forEach(context.note);
+  if (setting === undefined) return;
+  context.note(setting.sentence);
+  context.tellNotes();
+  terminal.note(`${setting.yaml.map(printable).join('\n')}\n`);
+}
+
+function settingsOf({ source, fleet }: Reviewed): Pick<ProposalRequest, 'stated' | 'unknownClusters'> {
+  if (source.kind !== 'prometheus')
+    return { stated: { releases: [], environments: [] }, unknownClusters: [] };
+  const { reviewReleases: releases, reviewEnvironments: environments } = source.config;
+  // With some clusters selected, the others are read only if they run the same workloads.
+  const isNarrowed = openSelector({ ...source.config, prometheusSelector: matchersOf(source) })?.isNarrowed;
+  const known = clusterNames(allWorkloads(fleet), fleet);
+  const listed = new Set(isNarrowed ? [] : environments.flatMap(({ clusters }) => clusters));
+  return {
+    stated: { releases, environments },
+    unknownClusters: [...listed].filter((name) => !known.includes(name)),
+  };
 }
 
 /** One row for each cluster that deploys the edited files. */

@@ -23,6 +23,8 @@ export type DecidedBy = 'no_stats' | 'exceeds_request' | 'priority' | 'over_requ
 export interface Standing {
   readonly group: ComparatorGroup;
   readonly rank: number | undefined;
+  /** Set if a pod of unknown priority may be evicted earlier, so that the rank is only the earliest possible. */
+  readonly rankIsLowerBound?: true;
   /** True: another pod has the same rank. */
   readonly tied: boolean;
   /** undefined for the last evictable pod and for protected ones. */

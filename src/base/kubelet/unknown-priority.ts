@@ -50,11 +50,23 @@ export function rankPods<T extends PodToRank>(
         compareByPolicy({ ...latest, priority: Number.POSITIVE_INFINITY }, other, policy) > 0,
     );
   });
-  return order.map(({ candidate: { pod }, standing }, i) => {
-    if (isOpen[i]) return { candidate: pod, standing: { ...withoutRank, group: standing.group } };
+  const standings = order.map(({ standing }, i): Standing => {
+    if (isOpen[i]) return { ...withoutRank, group: standing.group };
     const isGuessed = isOpen[i + 1] && standing.decidedBy === 'priority';
-    return { candidate: pod, standing: isGuessed ? { ...standing, decidedBy: undefined } : standing };
+    return isGuessed ? { ...standing, decidedBy: undefined } : standing;
   });
+  const withBound = boundMarker(standings);
+  return order.map(({ candidate: { pod } }, i) => ({
+    candidate: pod,
+    standing: withBound(standings[i] as Standing),
+  }));
+}
+
+/** Returns a function that marks a place of this order if its rank is only the earliest possible. */
+export function boundMarker(order: readonly Place[]): <T extends Place>(place: T) => T {
+  const openGroups = new Set(order.filter(isRankOpen).map(({ group }) => group));
+  return (place) =>
+    place.rank && openGroups.has(place.group) ? { ...place, rankIsLowerBound: true } : place;
 }
 
 const withoutRank: Omit<Standing, 'group'> = { rank: undefined, tied: false, decidedBy: undefined };
@@ -63,6 +75,7 @@ const withoutRank: Omit<Standing, 'group'> = { rank: undefined, tied: false, dec
 export interface Place {
   readonly group?: Standing['group'] | null | undefined;
   readonly rank?: number | null | undefined;
+  readonly rankIsLowerBound?: true | undefined;
 }
 
 /** Whether the pod can be evicted, and has no rank because its priority is unknown. */

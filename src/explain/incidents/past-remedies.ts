@@ -49,12 +49,15 @@ import {
   unexplainedBytes,
 } from './incident.ts';
 import type { ScrapedEviction } from './pod-end.ts';
+import { growthOf, type ReplayedShortage, worstShortage } from './replayed-shortage.ts';
 
 interface PastRemedies {
   /** Each remedy is enough by itself. The one that removes the cause comes first. */
   readonly remedies: readonly string[];
   /** Sentences on what the replay assumed, and on what did not help. */
   readonly replay: readonly string[];
+  /** The worst shortage of the replay, as a scenario for the simulator. */
+  readonly replayed?: ReplayedShortage;
 }
 
 /** The pod whose growth used up the memory. */
@@ -150,6 +153,7 @@ export function planPastRemedies(
       isOwnNeed && lessGrowth,
       isMeasured && lessSystem === undefined && moreMemoryText(missingBytes),
     ),
+    replayed: worstShortage(found, shortages),
     replay: sentences(
       leak && `${growthAdvice(leak)} A higher priority would only evict other pods.`,
       !isUsageKnown &&
@@ -244,13 +248,6 @@ function withoutGrowth(
   return question
     ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${stepText(question)}`
     : `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`;
-}
-
-function growthOf({ usage, extraPodUsageBytes, extraNodeUsageBytes = 0 }: Shortage): number {
-  return [...(usage ?? [])].reduce(
-    (sum, [{ pod }, bytes = 0]) => sum + bytes - (pod.usageBytes ?? 0),
-    extraPodUsageBytes + extraNodeUsageBytes,
-  );
 }
 
 function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead }: Trial): string {

@@ -17,7 +17,6 @@ import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { tightAmount } from '../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { rivalsOf } from '../../rank/ranking/uncertain-order.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
 /** The default thresholds of EvictrankWorkloadOverRequest. */
@@ -113,7 +112,7 @@ function exposureOf(
   });
   const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, ranked, rank }) => {
     // An alert states the rank as a fact, so a rank that unknown priorities may change is left out.
-    if (rivalsOf(node.pods, ranked).length > 0) return [];
+    if (ranked.now.rankIsLowerBound) return [];
     const { headroom } = node.signals['memory.available'];
     return rank && isAmongFirst(rank) && headroom !== undefined && !isEvictionOff(node)
       ? { rank, headroomBytes: Math.max(0, headroom) }

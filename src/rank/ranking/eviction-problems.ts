@@ -1,6 +1,6 @@
 import { memoryThreshold } from '../../base/kubelet/headroom.ts';
 import type { Node } from '../cluster/nodes/cluster.ts';
-import { platforms } from '../cluster/nodes/platform.ts';
+import { k3sFlavorOf, platforms } from '../cluster/nodes/platform.ts';
 import { firstFew, type InputProblem, problem } from '../cluster/problems/problem.ts';
 import { exceptionReasons } from './memory-eviction.ts';
 import type { ThresholdOf } from './node-thresholds.ts';
@@ -31,15 +31,18 @@ export function evictionProblems(nodes: readonly Node[], thresholdOf: ThresholdO
           "set memory.available in the kubelet's evictionHard, or --kubelet.memory-threshold if the kubelet has a threshold",
       }),
     ),
-    ...about(
-      all.filter(
-        ({ node, thresholdSource }) => thresholdSource === 'default' && node.kubeletVersion?.includes('+k3s'),
+    ...(['k3s', 'RKE2'] as const).flatMap((flavor) =>
+      about(
+        all.filter(
+          ({ node, thresholdSource }) =>
+            thresholdSource === 'default' && k3sFlavorOf(node.kubeletVersion) === flavor,
+        ),
+        (names) => ({
+          kind: 'threshold_doubtful',
+          message: `a memory threshold is assumed on ${names}, but ${flavor} sets none by default. Without one, the kubelet evicts nothing for memory`,
+          remedy: stateThreshold,
+        }),
       ),
-      (names) => ({
-        kind: 'threshold_doubtful',
-        message: `a memory threshold is assumed on ${names}, but k3s sets none by default. Without one, the kubelet evicts nothing for memory`,
-        remedy: stateThreshold,
-      }),
     ),
     ...about(
       all.filter(

@@ -153,7 +153,7 @@ function onBasis(
   usageBytes: number | undefined,
   requestBytes: number | undefined,
 ): PodOnBasis {
-  return {
+  const place = {
     group: standing?.group,
     rank: standing?.rank,
     tied: standing?.tied ?? false,
@@ -162,6 +162,7 @@ function onBasis(
     overRequestBytes: subtract(usageBytes, requestBytes),
     usageRequestRatio: divide(usageBytes, requestBytes),
   };
+  return standing?.rankIsLowerBound ? { ...place, rankIsLowerBound: true } : place;
 }
 
 function divide(a: number | undefined, b: number | undefined): number | undefined {

@@ -1,5 +1,6 @@
 /** How much of the window has been read, and whether that is enough to know a peak. */
 
+import { windowName } from '../../base/foundation/words.ts';
 import type { Coverage } from '../ledger/pod-history.ts';
 
 export interface WindowCoverage extends Pick<Coverage, 'unchecked' | 'dataSeconds'> {
@@ -28,6 +29,11 @@ export function periodSeconds(
   snapshot: Pick<Coverage, 'dataSeconds'> & { readonly windowSeconds: number },
 ): number {
   return snapshot.dataSeconds ?? snapshot.windowSeconds;
+}
+
+/** Names that period before a noun: `7-day`, `36-hour`. */
+export function periodName(snapshot: Parameters<typeof periodSeconds>[0]): string {
+  return windowName(periodSeconds(snapshot));
 }
 
 interface ServedCoverage extends WindowCoverage {

@@ -34,6 +34,13 @@ export const bytes = z.number();
 export const bytesOrNull = bytes.nullable();
 export const sentences = z.array(z.string());
 
+export const rankIsLowerBound = z
+  .literal(true)
+  .optional()
+  .describe(
+    'Set if a pod of unknown priority may be evicted earlier. The rank is then the earliest possible.',
+  );
+
 export const kernelRank = z
   .int()
   .nullable()

@@ -21,6 +21,10 @@ export const matchList = z
     matches: z
       .array(match)
       .describe(`Nodes, workloads, then pods: the ${maxMatchesPerType} nearest names of each.`),
+    truncated: z
+      .array(z.object({ type: match.shape.type, total: z.int() }))
+      .optional()
+      .describe('The types that have more matches than are listed.'),
   })
   .register(answerSchemas, { id: 'MatchList' });
 export type MatchList = z.infer<typeof matchList>;
@@ -36,12 +40,11 @@ export function matchListOf(snapshot: Snapshot, text: string, inCluster?: string
   const { nodes } = snapshot;
   const part = text.trim().toLowerCase();
   const isSearched = searchMatcher(text);
+  const isInScope = (one: Named): boolean =>
+    one.cluster === (inCluster ?? one.cluster) || afterCluster(part, one.cluster) !== undefined;
   // Names that start with the text come first, the shortest first, so that an exact match is never cut off.
-  const nearest = (type: Match['type'], found: readonly Named[]): Unwritten<Match>[] =>
+  const nearest = (type: Match['type'], found: Named[]): Unwritten<Match>[] =>
     found
-      .filter(
-        (one) => one.cluster === (inCluster ?? one.cluster) || afterCluster(part, one.cluster) !== undefined,
-      )
       .sort(
         (a, b) =>
           Number(b.name.startsWith(part)) - Number(a.name.startsWith(part)) || a.name.length - b.name.length,
@@ -63,11 +66,16 @@ export function matchListOf(snapshot: Snapshot, text: string, inCluster?: string
     .map(({ workload }) => workload)
     .filter((workload) => isSearched({ ...workload, workload }));
   const foundPods = nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod).filter(isSearched));
+  const all = [
+    { type: 'node', found: foundNodes.filter(isInScope) },
+    { type: 'workload', found: foundWorkloads.filter(isInScope) },
+    { type: 'pod', found: foundPods.filter(isInScope) },
+  ] as const;
+  const truncated = all
+    .map(({ type, found }) => ({ type, total: found.length }))
+    .filter(({ total }) => total > maxMatchesPerType);
   return {
-    matches: [
-      ...nearest('node', foundNodes),
-      ...nearest('workload', foundWorkloads),
-      ...nearest('pod', foundPods),
-    ],
+    matches: all.flatMap(({ type, found }) => nearest(type, found)),
+    ...(truncated.length > 0 && { truncated }),
   };
 }

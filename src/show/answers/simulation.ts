@@ -12,6 +12,7 @@ import {
   kernelRank,
   memorySignal,
   name,
+  rankIsLowerBound,
   readInput,
   requestSchemas,
   sentences,
@@ -69,6 +70,7 @@ const simulatedPodFields = {
   group: group.nullable().describe('null if the rank of the pod is unknown.'),
   decidedBy: decidedBy.nullable(),
   rank: z.int().nullable().describe('With the changes, like usage and request.'),
+  rankIsLowerBound,
   usageBytes: bytesOrNull,
   requestBytes: bytesOrNull,
 };

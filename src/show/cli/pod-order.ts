@@ -6,6 +6,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { judgePod, urgencyLookup } from '../../explain/advice/threats/judge-pod.ts';
 import { comparableDistance } from '../../explain/advice/threats/threat.ts';
 import { kernelRankLookup } from '../../rank/ranking/kernel-order.ts';
+import { rankKey } from '../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { podOrders } from '../answers/pods/pods.ts';
 import type { PlaceRow } from '../answers/signals/disk-and-pids.ts';
@@ -33,7 +34,7 @@ const orders = {
   name: { ofMemory: podOrders.pod, ofPlace: (row) => `${row.namespace}/${row.pod}` },
   node: { column: 'node', ofMemory: podOrders.node, ofPlace: (row) => row.node },
   priority: { column: 'priority', ofMemory: podOrders.priority, ofPlace: (row) => row.priority },
-  rank: { ofMemory: podOrders.rank, ofPlace: (row) => row.rank },
+  rank: { ofMemory: podOrders.rank, ofPlace: (row) => rankKey(row) ?? null },
   used: { column: 'used', ofMemory: podOrders.usage, ofPlace: (row) => row.usage, ...amount },
   request: { column: 'request', ofMemory: podOrders.request, ofPlace: (row) => row.request, ...amount },
   qos: { ofMemory: podOrders.qos_class },
@@ -88,13 +89,18 @@ export function sortByKernel(pods: readonly FoundPod[]): readonly FoundPod[] {
 /** Sorts by time to impact, like the list of dangers. Rank and distance are those of each pod's nearest threat. */
 export function sortByDanger(pods: readonly FoundPod[], order: PodOrder | undefined): readonly FoundPod[] {
   const urgencyOf = urgencyLookup([...new Set(pods.map(({ node }) => node))]);
-  const byRank = (some: readonly FoundPod[]): FoundPod[] =>
-    sortBy(some, (found) => (podDanger(found) ?? found.ranked.now).rank);
+  const byRank = (some: readonly FoundPod[]): FoundPod[] => sortBy(some, (found) => rankOfDanger(found));
   const nextFirst = sortBy(byRank(pods), ({ ranked }) => urgencyOf(ranked));
   if (order === undefined) return nextFirst;
   if (order === orders.distance) return sortBy(nextFirst, nearestDistance);
   if (order === orders.rank) return byRank(nextFirst);
   return sortBy(nextFirst, ({ ranked }) => order.ofMemory(ranked, 'now'), order);
+}
+
+/** A limit has no order, so its pod comes last. */
+function rankOfDanger(found: FoundPod): number | undefined {
+  const place = podDanger(found) ?? found.ranked.now;
+  return place.rank === undefined ? undefined : rankKey(place);
 }
 
 function nearestDistance(found: FoundPod): number | undefined {

@@ -1,7 +1,8 @@
 /** The comments above one patch: what it changes, and its risks. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import { count, enumerate, sentences } from '../../base/foundation/words.ts';
+import { enumerate, sentences } from '../../base/foundation/words.ts';
+import { lowConfidenceText } from '../../explain/advice/words/peak-name.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
@@ -18,10 +19,7 @@ import { patchReason } from './patch-reason.ts';
 export function confidenceNotes({ review }: ReviewPatch): readonly string[] {
   const { confidence, hourly, replicas, seenReplicas } = review;
   const pods = seenReplicas < replicas ? `, and ${seenReplicas} of ${replicas} pods` : '';
-  return sentences(
-    confidence === 'low' &&
-      `low confidence: based on ${count(hourly?.observedHours ?? 0, 'hour')} of data${pods}`,
-  );
+  return sentences(confidence === 'low' && `${lowConfidenceText(hourly?.observedHours ?? 0)}${pods}`);
 }
 
 export function riskNotes(change: ReviewPatch): readonly string[] {

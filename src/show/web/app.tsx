@@ -1,5 +1,5 @@
 import { type ComponentType, render } from 'preact';
-import { count, windowName } from '../../base/foundation/words.ts';
+import { count } from '../../base/foundation/words.ts';
 import { isDataGap } from '../../rank/cluster/problems/problem.ts';
 import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/window-coverage.ts';
 import type { Status } from '../answers/status.ts';
@@ -164,7 +164,7 @@ function ServiceNotice() {
   return (
     <Notice title={`${progress.charAt(0).toUpperCase()}${progress.slice(1)}`}>
       {data.problems.find(({ kind }) => kind === 'window_query_failed')?.message ??
-        `${windowName(data.windowSeconds)} peaks and recommended requests are unknown until then.`}
+        'Peaks and recommended requests are unknown until then.'}
     </Notice>
   );
 }

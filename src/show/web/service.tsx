@@ -1,7 +1,7 @@
 /** Requests to the service: its status every few seconds, everything else whenever there is new data. */
 import { type ComponentChildren, createContext } from 'preact';
-import { useContext, useEffect, useRef, useState } from 'preact/hooks';
-import { arePeaksKnown } from '../../rank/ranking/window-coverage.ts';
+import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { arePeaksKnown, periodName } from '../../rank/ranking/window-coverage.ts';
 import type { ProblemDetails } from '../answers/schema.ts';
 import type { Status } from '../answers/status.ts';
 
@@ -22,12 +22,13 @@ const timeoutMs = 30_000;
  * Sends a POST if there is a body, and otherwise a GET.
  * @throws ProblemError if the request is rejected, or another error if the service does not respond.
  */
-async function request<T>(path: string, body?: string): Promise<T> {
+async function request<T>(path: string, body?: string, cancel?: AbortSignal): Promise<T> {
+  const timeout = AbortSignal.timeout(timeoutMs);
   const response = await fetch(path, {
     method: body === undefined ? 'GET' : 'POST',
     headers: { 'content-type': 'application/json' },
     body: body ?? null,
-    signal: AbortSignal.timeout(timeoutMs),
+    signal: cancel ? AbortSignal.any([cancel, timeout]) : timeout,
   });
   if (response.ok) return (await response.json()) as T;
   throw await problemIn(response);
@@ -65,6 +66,12 @@ export function useService(): ServiceState {
 /** False until most of the window has been read. Until then, peaks and recommendations are unknown. */
 export function useHistoryKnown(): boolean {
   return arePeaksKnown(useService().status?.data ?? { windowCoverageRatio: 0 });
+}
+
+/** Names the period of the peaks: the window, or the part of it that has data. */
+export function usePeriodName(): string {
+  const data = useService().status?.data;
+  return data ? periodName(data) : 'known';
 }
 
 const pollMs = 5_000;
@@ -105,6 +112,10 @@ export interface Resource<T> {
   readonly error: Error | undefined;
 }
 
+/** A verdict waits while one of its facts is loading. */
+export const isLoading = ({ data, error }: Resource<unknown>): boolean =>
+  data === undefined && error === undefined;
+
 const nothing = { data: undefined, error: undefined };
 
 /**
@@ -118,17 +129,21 @@ export function useResource<T>(path: string | undefined, body?: string, version?
   const turns = useRef({ asked: 0, answered: 0 }).current;
   const failedIn = useRef('');
   if (answer.error !== undefined) failedIn.current = generation;
+  // Requests that nobody waits for would hold the few connections that a browser opens to one host.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each question has its own requests
+  const requests = useMemo(() => new AbortController(), [question]);
+  useEffect(() => () => requests.abort(), [requests]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new generation may have another answer
   useEffect(() => {
     if (path === undefined) return;
     const turn = ++turns.asked;
     // A request counts until a newer one has ended. Otherwise, one that takes longer than a refresh would load forever.
     const settle: typeof setAnswer = (next) => {
-      if (turn < turns.answered) return;
+      if (turn < turns.answered || requests.signal.aborted) return;
       turns.answered = turn;
       setAnswer(next);
     };
-    request<T>(path, body).then(
+    request<T>(path, body, requests.signal).then(
       (data) => settle({ question, data, error: undefined }),
       (error: Error) =>
         settle((before) => {

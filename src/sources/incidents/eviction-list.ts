@@ -10,7 +10,7 @@ import { withPrometheus } from '../backend.ts';
 import { partsByPrefix, prefixOfPod } from '../ledger/selection.ts';
 import type { PrometheusSource, SourceContext, SourceWithoutHistory } from '../source.ts';
 import type { HistoryContext } from './object-ends.ts';
-import { uncheckedInPeriod } from './period-facts.ts';
+import { factsOfPeriod } from './period-facts.ts';
 import {
   type EndSearch,
   ifPrometheusIsFound,
@@ -96,9 +96,9 @@ function listFromBoth(
 ): Promise<FoundEvictions> {
   return withPrometheus(prometheus, context, async (backend) => {
     const reported = await readObjectsBehind(prometheus, search, context);
-    const [history, unchecked] = await Promise.all([
+    const [history, { unchecked }] = await Promise.all([
       findEndHistory(backend, search, reported.ends),
-      uncheckedInPeriod(backend, search),
+      factsOfPeriod(backend, search),
     ]);
     const onlyReported = onlyReportedIn(history.ends, search);
     const caveats = sentences(

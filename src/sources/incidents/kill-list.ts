@@ -24,7 +24,7 @@ import { createShortageReader } from '../outlook/shortages.ts';
 import type { PrometheusSource, SourceWithoutHistory } from '../source.ts';
 import type { KnownKills } from './known-kills.ts';
 import { type HistoryContext, readObjectEnds } from './object-ends.ts';
-import { uncheckedInPeriod } from './period-facts.ts';
+import { factsOfPeriod } from './period-facts.ts';
 import { type EndSearch, ifPrometheusIsFound, inPeriod, readObjectsBehind } from './records.ts';
 import { examineKills, findScrapedKills, maxExaminedKills } from './series-kills.ts';
 import { requireStoredPods } from './stored-pods.ts';
@@ -37,6 +37,8 @@ export interface FoundKills {
   readonly isComplete: boolean;
   /** The unchecked facts that may hide kills. */
   readonly unchecked?: readonly Unchecked[];
+  /** The length of the store's data, if that is shorter than the period. */
+  readonly dataSeconds?: number | undefined;
 }
 
 const onlyLast =
@@ -114,11 +116,11 @@ export async function withMissedKills(
   known?: KnownKills,
 ): Promise<FoundKills> {
   const ofCluster = { ...backend, scope: inCluster(backend.scope, search.cluster) };
-  const [withRuns, unchecked] = await Promise.all([
+  const [withRuns, facts] = await Promise.all([
     withFailedRuns(found, backend, search, known),
-    uncheckedInPeriod(ofCluster, search, ['oom_kills', 'sidecar_kills']),
+    factsOfPeriod(ofCluster, search, ['oom_kills', 'sidecar_kills']),
   ]);
-  return { ...withRuns, unchecked };
+  return { ...withRuns, ...facts };
 }
 
 /**

@@ -5,19 +5,27 @@ import { askFacts } from '../../rank/inputs/facts/signs.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 
+export interface PeriodFacts {
+  readonly unchecked: readonly Unchecked[];
+  /** The length of the store's data, if that is shorter than the period. */
+  readonly dataSeconds?: number | undefined;
+}
+
 /** Finds out which of these facts are unchecked, and how much of a period has data. A failed query leaves them unchecked. */
-export async function uncheckedInPeriod(
+export async function factsOfPeriod(
   backend: Backend,
   { sinceMs, nowMs }: SearchRange,
   ids: readonly FactId[] = [],
-): Promise<readonly Unchecked[]> {
+): Promise<PeriodFacts> {
   const windowMs = nowMs - sinceMs;
   try {
     const found = await askFacts({ ...backend, timeMs: nowMs, windowMs }, ['history', ...ids]);
-    const dataMs = nowMs - (found.dataSinceMs ?? -Infinity);
-    return [...shortHistory(dataSecondsOf(dataMs, windowMs), windowMs), ...found.unchecked];
+    const dataSeconds = dataSecondsOf(nowMs - (found.dataSinceMs ?? -Infinity), windowMs);
+    return { unchecked: [...shortHistory(dataSeconds, windowMs), ...found.unchecked], dataSeconds };
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
-    return ids.map((fact) => ({ fact, reason: `A query failed: ${error.message}`, step: 'try again' }));
+    return {
+      unchecked: ids.map((fact) => ({ fact, reason: `A query failed: ${error.message}`, step: 'try again' })),
+    };
   }
 }

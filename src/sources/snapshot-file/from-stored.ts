@@ -1,6 +1,7 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
 
 import { extend } from '../../base/foundation/objects.ts';
+import { boundMarker } from '../../base/kubelet/unknown-priority.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
@@ -57,7 +58,7 @@ function readRankedNode(ranked: StoredRankedNode): RankedNode {
         diskAndPidSource: ranked.pressureSource,
       }),
       podCounts: pick(ranked.podCounts, sameFields.podCounts),
-      pods: ranked.pods.map(readRankedPod),
+      pods: readRankedPods(ranked.pods),
       ...(scheduling && {
         scheduling: extend(pick(scheduling, sameFields.scheduling), {
           pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
@@ -77,16 +78,19 @@ function readNode(node: StoredNode): RankedNode['node'] {
 }
 
 /** Per-pod objects are built by literals, which are faster and smaller than picked fields. */
-function readRankedPod(ranked: StoredRankedPod): RankedPod {
-  return {
+function readRankedPods(pods: readonly StoredRankedPod[]): RankedPod[] {
+  // Which ranks are lower bounds follows from the order, so it is not stored.
+  const markNow = boundMarker(pods.map(({ now }) => now));
+  const markPeak = boundMarker(pods.map(({ peak }) => peak));
+  return pods.map((ranked) => ({
     pod: readPod(ranked.pod),
-    now: readPlace(ranked.now),
-    peak: readPlace(ranked.peak),
+    now: markNow(readPlace(ranked.now)),
+    peak: markPeak(readPlace(ranked.peak)),
     distanceBytes: ranked.distanceBytes,
     distanceAtMostBytes: ranked.distanceAtMostBytes,
     timeOverRequestRatio: ranked.timeOverRequestRatio,
     observedHours: ranked.observedHours,
-  };
+  }));
 }
 
 function readPlace(place: StoredPlace): PodOnBasis {

@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest';
 import { planRequest } from '../../../src/explain/advice/planner/pod-request.ts';
 import { killFix } from '../../../src/explain/advice/remedies/kill-fix.ts';
+import { reviewWords } from '../../../src/explain/commands/spelling.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { largeRaiseOf, largeRaiseReview } from '../../../src/explain/sizing/large-raise.ts';
 import { findOtherDays } from '../../../src/explain/sizing/ordinary-days.ts';
 import { ownerQuestion } from '../../../src/explain/sizing/owner-question.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
+import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
 import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
@@ -122,8 +124,10 @@ test('in a fleet, a command that lists no workloads still agrees for only one cl
     kind: 'Deployment',
     name,
   }));
-  expect(largeRaiseReview(workloads, true).join(' ')).toBe('evictrank review --cluster=eu --include-large');
-  expect(largeRaiseReview(workloads).join(' ')).toBe('evictrank review --include-large');
+  const nodes = ['eu', 'us'].map((cluster) => ({ node: { cluster } }) as RankedNode);
+  const command = largeRaiseReview(workloads);
+  expect(reviewWords(command, { nodes }).join(' ')).toBe('evictrank review --cluster=eu --include-large');
+  expect(reviewWords(command, {}).join(' ')).toBe('evictrank review --include-large');
 });
 
 test('the API, the alerts and the pod ask about a large raise, and the metrics keep its amount', () => {

@@ -71,7 +71,7 @@ describe("a team's report", () => {
     const [top = ''] = reviewHtml(reportOf(), 0).split('<body>')[1]?.split('In total') ?? [];
     const text = top.replaceAll(/<[^>]+>/g, ' ').replaceAll(/\s+/g, ' ');
     expect(text).toContain(
-      '465 MiB requested now 529 MiB requested by the most pods of a day 300 MiB requested too much 65 MiB requested too little',
+      "465 MiB requested now 529 MiB requested at the day's highest pod count 300 MiB requested too much 65 MiB requested too little",
     );
     expect(text).toMatch(/Change first .*payments\/\S+ pod request 50Mi → 115Mi/);
   });

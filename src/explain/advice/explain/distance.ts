@@ -2,7 +2,6 @@ import { size } from '../../../base/foundation/words.ts';
 import { type NearestThreshold, nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
-import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import type { NodeOrder } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
 import { verbsFor } from '../words/tense.ts';
@@ -50,7 +49,7 @@ function sentenceOf(
   const soft = node.softThreshold === undefined ? '' : ` ${softText(node.softThreshold)}.`;
   const { distanceBytes } = ranked;
   const distance =
-    distanceBytes && rivalsOf(node.pods, ranked).length > 0
+    distanceBytes && ranked.now.rankIsLowerBound
       ? `At least another ${size(distanceBytes)}. It is more if pods of unknown priority are evicted before it.`
       : howFar(ranked, rank - 1, nearest, isPast);
   return `${distance}${assumption}${soft}`;

@@ -3,6 +3,7 @@ import { explainQosClass } from '../../../base/kubelet/qos.ts';
 import type { PodDetail } from '../../../rank/cluster/pods/pod-detail.ts';
 import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { arePeaksKnown, historyProgress } from '../../../rank/ranking/window-coverage.ts';
@@ -56,8 +57,8 @@ export function explainPod(
           summarize(ranked, node, now, { isPast }),
           ranked.now.rank !== undefined && uncertainRankText([{ ranked, node }]),
         ).join(' '),
-    now: explainBasis(ranked, 'now', now, isPast),
-    peak: explainBasis(ranked, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
+    now: explainBasis({ ranked, node }, 'now', now, isPast),
+    peak: explainBasis({ ranked, node }, 'peak', hasPeaks ? rankNodeAgain(node, 'peak') : undefined, isPast),
     distance: explainDistance(ranked, node, now, isPast),
     actions: isKnown
       ? podActions({ ranked, node }, snapshot, detail.spec, detail.bounds)
@@ -89,7 +90,12 @@ function hasHiddenResources({ pod }: RankedPod, detail: ExplanationExtras['detai
 
 export type BasisExplanation = ReturnType<typeof explainBasis>;
 
-function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefined, isPast: boolean) {
+function explainBasis(
+  { ranked, node }: FoundPod,
+  basis: Basis,
+  order: NodeOrder | undefined,
+  isPast: boolean,
+) {
   const { group, rank, usageBytes } = ranked[basis];
   const entry = order && findPod(order, ranked);
   const evictable = order && evictableOf(order);
@@ -98,10 +104,11 @@ function explainBasis(ranked: RankedPod, basis: Basis, order: NodeOrder | undefi
     basis,
     group,
     rank,
+    ...boundOf(ranked[basis]),
     rankedPods: evictable?.length,
     usageBytes,
     values: entry && comparedValues(entry.candidate),
-    neighbors: order && entry ? findNeighbors(order, entry, isPast) : [],
+    neighbors: order && entry && !lacksThreshold(node) ? findNeighbors(order, entry, isPast) : [],
     tiedWith: tied.filter((one) => one !== entry).map(({ candidate }) => nameOf(candidate)),
   };
 }
@@ -114,7 +121,7 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
   return sentences(
     isRanked(node) &&
       !node.complete &&
-      'Some pods of this node are missing from the data, so it may be evicted later than shown.',
+      `Some pods of this node are missing from the data, so it may be ${lacksThreshold(node) ? 'killed' : 'evicted'} later than shown.`,
     ...workloadCautions(summaryOfPod(ranked, snapshot)),
     orderWarning(node.node.orderDoubts),
     pageCacheNote(node),

@@ -3,7 +3,7 @@
 import { count, enumerate, ordinalWord, sentences, size } from '../../../base/foundation/words.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
-import { atLatest, mayOvertake } from '../../../base/kubelet/unknown-priority.ts';
+import { atLatest } from '../../../base/kubelet/unknown-priority.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { evictableOf, findPod, type NodeOrder } from '../nodes/node-order.ts';
@@ -27,7 +27,7 @@ export function summarize(
   const tied = evictable.filter(({ standing }) => standing.rank === rank).length - 1;
   const place = rank === evictable.length ? 'Last' : ordinalWord(rank);
   const shared = tied === 0 ? '' : ` (tied with ${count(tied, 'other')})`;
-  const isEarliest = evictable.some((other) => mayOvertake(other.standing, entry.standing));
+  const isEarliest = entry.standing.rankIsLowerBound;
   const head =
     evictable.length === 1
       ? `The only pod on ${node.node.name} that the kubelet could evict`

@@ -55,7 +55,7 @@ export function nameOf({ namespace, name }: Pick<PodToRank, 'namespace' | 'name'
   return `${namespace}/${name}`;
 }
 
-export interface RankOnNode extends Pick<Standing, 'group' | 'rank' | 'tied'> {
+export interface RankOnNode extends Pick<Standing, 'group' | 'rank' | 'rankIsLowerBound' | 'tied'> {
   /** The number of evictable pods on the node. */
   readonly rankedPods: number;
 }

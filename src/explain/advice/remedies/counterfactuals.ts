@@ -3,6 +3,7 @@
 import { ordinal, requestText, size } from '../../../base/foundation/words.ts';
 import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';
@@ -85,7 +86,7 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
     const standing = findPod(order, ranked)?.standing;
     if (standing === undefined) throw new RangeError('a ranked pod lost its rank');
     const { group, rank, tied } = standing;
-    return { group, rank, tied, rankedPods: evictableOf(order).length };
+    return { group, rank, ...boundOf(standing), tied, rankedPods: evictableOf(order).length };
   };
   return {
     change,
@@ -100,9 +101,9 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
 /** `5th of 23`, `never evicted`, `unknown`. */
 export function placeText(place: RankOnNode | undefined): string {
   if (place === undefined || isRankOpen(place)) return 'unknown';
-  const { rank, rankedPods, tied } = place;
+  const { rank, rankedPods, tied, rankIsLowerBound } = place;
   if (rank === undefined) return 'never evicted';
-  return `${ordinal(rank)} of ${rankedPods}${tied ? ' (shared)' : ''}`;
+  return `${ordinal(rank)} of ${rankedPods}${rankIsLowerBound ? ' at the earliest' : ''}${tied ? ' (shared)' : ''}`;
 }
 
 /** Whether the node has room for that request; undefined = unknown. */

@@ -83,13 +83,18 @@ export function simulateWithinLimits(
   { scenario, atLimit, notes }: LimitedScenario,
 ): LimitedSimulation {
   const outcome = outcomeOf(node, scenario, atLimit);
-  const unchanged = outcomeOf(node, { ...scenario, pods: [] }, []);
+  const without = (change: PodChange): Outcome =>
+    outcomeOf(
+      node,
+      { ...scenario, pods: scenario.pods?.filter((other) => other !== change) },
+      atLimit.filter((kill) => podNameText(kill) !== podNameText(change)),
+    );
   const changed = (scenario.pods ?? []).filter(
     ({ priority, requestBytes, usageBytes }) => (priority ?? requestBytes ?? usageBytes) !== undefined,
   );
   return {
     ...outcome,
-    podOutcomes: changed.map((pod) => describePodOutcome(pod, outcome, unchanged)),
+    podOutcomes: changed.map((pod) => describePodOutcome(pod, outcome, without(pod))),
     notes: [...outcome.oomKills.map(describeKill), ...otherShortages(node), ...notes, ...outcome.notes],
   };
 }

@@ -27,6 +27,7 @@ import {
   type RankablePod,
 } from '../../../rank/cluster/pods/memory-candidates.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
@@ -229,6 +230,7 @@ interface SimulatedPod {
   readonly group: ComparatorGroup | null;
   readonly decidedBy: DecidedBy | null;
   readonly rank: number | null;
+  readonly rankIsLowerBound?: true;
   readonly usageBytes: number | null;
   readonly requestBytes: number | null;
 }
@@ -236,7 +238,7 @@ interface SimulatedPod {
 function simulatedPod({ candidate, standing }: RankedCandidate<PodCandidate>): SimulatedPod {
   const { group, decidedBy = null, rank = null } = standing;
   const { namespace, name: pod, usage: usageBytes = null, request: requestBytes } = candidate;
-  return { namespace, pod, group, decidedBy, rank, usageBytes, requestBytes };
+  return { namespace, pod, group, decidedBy, rank, ...boundOf(standing), usageBytes, requestBytes };
 }
 
 function unplacedPod({ namespace, name: pod, usageBytes }: RankablePod): SimulatedPod {

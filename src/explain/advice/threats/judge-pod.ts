@@ -4,6 +4,7 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { kernelOrder } from '../../../rank/ranking/kernel-order.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
 import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
@@ -93,7 +94,7 @@ function threatsOf(found: FoundPod, ofSignals: readonly SignalJudge[]): PodThrea
   return [...[...limits, ...(signal ? [signal] : [])].sort(nearestFirst), ...others];
 }
 
-type Standing = Pick<PodThreat, 'rank' | 'tied' | 'distance'>;
+type Standing = Pick<PodThreat, 'rank' | 'rankIsLowerBound' | 'tied' | 'distance'>;
 
 const unranked: Standing = { rank: undefined, tied: false, distance: undefined };
 
@@ -109,7 +110,7 @@ function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
   function standingOf(ranked: RankedPod): Standing {
     const place = isMemory ? { now: ranked.now, distance: ranked.distanceBytes } : places.get(ranked.pod);
     if (place === undefined || row.isOff) return unranked;
-    return { rank: place.now.rank, tied: place.now.tied, distance: place.distance };
+    return { rank: place.now.rank, ...boundOf(place.now), tied: place.now.tied, distance: place.distance };
   }
   return (ranked) => {
     const isHit = hit.includes(ranked.pod);

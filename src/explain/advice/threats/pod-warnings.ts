@@ -7,7 +7,6 @@ import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { isDiskOrPidSignal, SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';
-import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { isDanger, verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
 import { diskCulpritOf } from '../causes/disk-culprit.ts';
 import { amountText } from '../words/signal-wording.ts';
@@ -71,7 +70,7 @@ function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly Pressu
       return [{ cause: signal, sentence: `${head} The pod's rank for that is unknown.` }];
     const { distance } = place;
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
-    const earliest = rivalsOf(row.order ?? [], place).length > 0 ? ' at the earliest' : '';
+    const earliest = place.now.rankIsLowerBound ? ' at the earliest' : '';
     const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${earliest}${when}.`;
     const due = distance === 0 && `The threshold ${is} met.`;
     const culprit = diskCulpritOf(node, row);

@@ -64,6 +64,7 @@ export interface PodThreat extends Threat {
   readonly ofNode: NodeThreat | undefined;
   /** The pod's rank in the eviction order of the signal. Undefined if it is unknown, and for a limit. */
   readonly rank: number | undefined;
+  readonly rankIsLowerBound?: true;
   readonly tied: boolean;
   /** How much more can be used, at least, in the unit of the cause; 0 = it can happen now. */
   readonly distance: number | undefined;

@@ -16,3 +16,8 @@ export function peakName(
   const span = hours > 48 ? count(Math.ceil(hours / 24), 'day') : count(hours, 'hour');
   return `peak so far (at most ${span} of data)`;
 }
+
+/** The caveat of an amount that rests on a short history. */
+export function lowConfidenceText(observedHours: number): string {
+  return `low confidence: based on ${count(observedHours, 'hour')} of data`;
+}

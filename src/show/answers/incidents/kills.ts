@@ -42,6 +42,10 @@ export const killList = z
     isCollected: z
       .boolean()
       .describe('False if the series that show kills are missing. An empty list then proves nothing.'),
+    dataSeconds: z
+      .number()
+      .optional()
+      .describe('From the API: the length of the data, if that is shorter than the period.'),
     caveats: sentences.describe('What can be missed, and how to tell an unknown cause.'),
   })
   .register(answerSchemas, { id: 'KillList' });

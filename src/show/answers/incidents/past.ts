@@ -9,6 +9,7 @@ import { noEvictionError } from '../../../explain/incidents/last-end.ts';
 import type { PastShortage } from '../../../explain/incidents/past-shortage.ts';
 import type { ScrapedEviction } from '../../../explain/incidents/pod-end.ts';
 import { podOrWorkloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PodInOrder } from '../../../rank/ranking/signal-row.ts';
 import {
@@ -18,6 +19,7 @@ import {
   cluster,
   clusterField,
   group,
+  rankIsLowerBound,
   sentences,
   time,
   type Unwritten,
@@ -172,6 +174,7 @@ const pastShortage = z.object({
     .array(
       z.object({
         rank: z.int().nullable(),
+        rankIsLowerBound,
         namespace: z.string(),
         pod: z.string(),
         group: group.nullable(),
@@ -207,6 +210,14 @@ export const pastEviction = z
       'Changes that would each have kept the pod until the end of the incident, the cause first. Those about memory are tested in the simulator.',
     ),
     replay: sentences.describe('What the remedies were tested against, and what did not help.'),
+    replayed: z
+      .object({
+        extraPodUsageBytes: bytes,
+        extraNodeUsageBytes: bytes,
+        pods: z.array(z.object({ namespace: z.string(), pod: z.string(), usageBytes: bytes.optional() })),
+      })
+      .optional()
+      .describe('The worst shortage of that test, as a simulation at the time `after` takes it.'),
     caveats: sentences.describe('Problems with the data that may make this explanation wrong.'),
   })
   .register(answerSchemas, { id: 'PastEviction' });
@@ -228,6 +239,7 @@ function placeOf({
 }: PodInOrder): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
   return {
     rank: now.rank,
+    ...boundOf(now),
     group: now.group,
     namespace: pod.namespace,
     pod: pod.name,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { extend } from '../../../base/foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import {
   describeSystemUse,
   findSystemUse,
@@ -116,6 +117,10 @@ export const nodeList = z
           .object({ namespace: z.string(), pod: z.string() })
           .nullable()
           .describe('Evicted first for memory.'),
+        mayGoFirst: z
+          .object({ namespace: z.string(), pod: z.string() })
+          .optional()
+          .describe('Instead of firstToGo, if either this pod or one of unknown priority is evicted first.'),
       }),
     ),
     evaluatedAt: time,
@@ -184,9 +189,19 @@ function nodeRowOf(
     peakBytes: ranked.peakBytes,
     ...ranked.podCounts,
     firstToGo: isEvictionOff(ranked) ? undefined : ranked.podCounts.firstToGo,
+    ...mayGoFirst(ranked),
     qosClasses: countQosClasses(ranked),
     qosOrderInversions: countQosInversions(ranked),
   });
+}
+
+function mayGoFirst(ranked: RankedNode): Pick<NodeRow, 'mayGoFirst'> {
+  const [first] = ranked.pods;
+  if (first === undefined || isEvictionOff(ranked)) return {};
+  const { pod, now } = first;
+  return now.rankIsLowerBound || isRankOpen(now)
+    ? { mayGoFirst: { namespace: pod.namespace, pod: pod.name } }
+    : {};
 }
 
 const nodePod = z

@@ -7,6 +7,7 @@ import { nearestLimitDanger } from '../../../explain/advice/threats/near-limit.t
 import { limitsOf } from '../../../explain/advice/threats/own-limits.ts';
 import { podWarnings, pressureWarnings } from '../../../explain/advice/threats/pod-warnings.ts';
 import type { MemoryByContainer } from '../../../rank/cluster/pods/container-memory.ts';
+import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { verdictOf } from '../../../rank/ranking/worst-signal.ts';
@@ -20,6 +21,7 @@ import {
   decidedBy,
   group,
   qosClass,
+  rankIsLowerBound,
   sentences,
   type Unwritten,
   workload,
@@ -58,6 +60,7 @@ const basisExplanation = z
     basis,
     group: group.nullable(),
     rank: z.int().nullable(),
+    rankIsLowerBound,
     rankedPods: z.int().nullable(),
     usageBytes: bytesOrNull,
     values: comparedValues.nullable(),
@@ -67,7 +70,7 @@ const basisExplanation = z
   .register(answerSchemas, { id: 'BasisExplanation' });
 
 const place = z
-  .object({ group, rank: z.int().nullable(), tied: z.boolean(), rankedPods: z.int() })
+  .object({ group, rank: z.int().nullable(), rankIsLowerBound, tied: z.boolean(), rankedPods: z.int() })
   .register(answerSchemas, { id: 'Place' });
 
 const counterfactual = z
@@ -150,6 +153,10 @@ export const podExplanation = z
     node: z.string(),
     priorityClass: z.string().nullable(),
     workload,
+    isEvictionOff: z
+      .literal(true)
+      .optional()
+      .describe('Set if its node has no memory threshold, so that its rank has no effect.'),
     rankedPodsOnNode: z.int().describe('Pods on the node that have a rank.'),
     timeOverRequestRatio: z.number().nullable(),
     peakRequestRatio: podHistory.shape.peakRequestRatio,
@@ -219,6 +226,7 @@ export function explainedPod(
     node: pod.node,
     priorityClass: pod.priorityClass,
     workload: pod.workload,
+    ...(lacksThreshold(found.node) && { isEvictionOff: true as const }),
     rankedPodsOnNode: found.node.pods.filter(({ now }) => now.rank !== undefined || isRankOpen(now)).length,
     timeOverRequestRatio,
     peakRequestRatio: found.ranked.peak.usageRequestRatio,

@@ -1,11 +1,10 @@
-/** The fields of a pod's row that come from its history, in the API and in `evictrank pods`. */
 import { z } from 'zod';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { shortHistoryHours, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isClearlyHigher, type WorkloadPeak } from '../../../rank/ranking/workload-standings.ts';
-import { bytesOrNull, group, type Unwritten } from '../schema.ts';
+import { bytesOrNull, group, rankIsLowerBound, type Unwritten } from '../schema.ts';
 
 export const podHistory = z.object({
   peakBytes: bytesOrNull.describe('Highest working set in the window. Null until the history is read.'),
@@ -15,6 +14,7 @@ export const podHistory = z.object({
     .nullable()
     .describe('Share of the hours with data in which the pod exceeded its request.'),
   peakRank: z.int().nullable().describe('Rank if every pod of the node is at its peak.'),
+  peakRankIsLowerBound: rankIsLowerBound,
   peakTied: z.boolean(),
   peakGroup: group.nullable(),
 });
@@ -51,6 +51,7 @@ export function podHistoryOf({ peak, timeOverRequestRatio }: RankedPod): Unwritt
     peakRequestRatio: peak.usageRequestRatio,
     timeOverRequestRatio,
     peakRank: peak.rank,
+    ...(peak.rankIsLowerBound && { peakRankIsLowerBound: true }),
     peakTied: peak.tied,
     peakGroup: peak.group,
   };

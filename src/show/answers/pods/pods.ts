@@ -8,6 +8,7 @@ import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
 import { lacksThreshold, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
+import { rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import {
@@ -35,7 +36,7 @@ type SortValue = (ranked: RankedPod, basis: Basis) => SortKey;
 export const podOrders = {
   node: ({ pod }) => pod.node,
   pod: ({ pod }) => `${pod.namespace}/${pod.name}`,
-  rank: (ranked, basis) => ranked[basis].rank,
+  rank: (ranked, basis) => rankKey(ranked[basis]),
   distance: ({ distanceBytes, distanceAtMostBytes }) => distanceBytes ?? distanceAtMostBytes,
   group: (ranked, basis) => groups.indexOf(ranked[basis].group ?? 'protected'),
   priority: ({ pod }) => pod.priority,
@@ -48,7 +49,7 @@ export const podOrders = {
   peak_request_ratio: ({ pod, peak }) =>
     pod.requestBytes === 0 && peak.usageBytes ? Number.MAX_VALUE : peak.usageRequestRatio,
   time_over_request: ({ timeOverRequestRatio }) => timeOverRequestRatio,
-  peak_rank: ({ peak }) => peak.rank,
+  peak_rank: ({ peak }) => rankKey(peak),
 } satisfies Readonly<Record<string, SortValue>>;
 type Order = keyof typeof podOrders;
 const orderNames = [...(Object.keys(podOrders) as Order[]), 'headroom' as const, 'danger' as const];

@@ -6,6 +6,7 @@ import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../../../base/kubelet/t
 import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { diskUseOf } from '../../../explain/advice/causes/disk-use.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf, unknownPods } from '../../../rank/ranking/signal-row.ts';
 import { nearestSignal, worstSignal } from '../../../rank/ranking/worst-signal.ts';
@@ -15,6 +16,7 @@ import {
   bytesOrNull,
   clusterField,
   group,
+  rankIsLowerBound,
   type Unwritten,
   written,
 } from '../schema.ts';
@@ -39,6 +41,7 @@ export const storageLimit = z
 const signalPod = z
   .object({
     rank: z.int().nullable(),
+    rankIsLowerBound,
     namespace: z.string(),
     pod: z.string(),
     group,
@@ -96,6 +99,7 @@ function signalPodOf({ pod, now, usage, request = 0, distance }: PodInOrder): Un
   const { namespace, name, priority } = pod;
   return {
     rank: now.rank,
+    ...boundOf(now),
     namespace,
     pod: name,
     group: now.group as SignalPod['group'],

@@ -11,6 +11,7 @@ import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
 import { memoryExceptionOf, memoryExceptions } from '../../../rank/ranking/memory-eviction.ts';
 import { thresholdSources } from '../../../rank/ranking/node-thresholds.ts';
+import { boundOf, rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { isHeadroomUpperBound } from '../../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -25,6 +26,7 @@ import {
   kernelRank,
   memorySignal,
   qosClass,
+  rankIsLowerBound,
   type Unwritten,
   written,
 } from '../schema.ts';
@@ -36,6 +38,7 @@ export const orderedPodFields = {
     .describe(
       '1 is evicted first; null for pods that are never evicted, on nodes that are not ranked, and if it depends on the unknown priority of the pod.',
     ),
+  rankIsLowerBound,
   namespace: z.string(),
   pod: z.string(),
   group: group.nullable(),
@@ -67,6 +70,7 @@ export function orderedPodOf(ranked: RankedPod, basis: Basis): Unwritten<Ordered
   const { rank, group, decidedBy, tied, usageBytes, overRequestBytes } = ranked[basis];
   return {
     rank,
+    ...boundOf(ranked[basis]),
     namespace: pod.namespace,
     pod: pod.name,
     group,
@@ -201,8 +205,8 @@ export function memoryOrderOf(ranked: RankedNode, basis: Basis, snapshot: Snapsh
 
 export function podsInOrder({ pods }: RankedNode, basis: Basis): readonly RankedPod[] {
   if (basis === 'now') return pods;
-  // Infinity minus itself is NaN, so pods without a rank get the largest safe integer.
-  const rankOf = ({ peak }: RankedPod): number => peak.rank ?? Number.MAX_SAFE_INTEGER;
+  // Infinity minus itself is NaN, so pods that are never evicted get the largest safe integer.
+  const rankOf = ({ peak }: RankedPod): number => rankKey(peak) ?? Number.MAX_SAFE_INTEGER;
   return pods.toSorted(
     (a, b) =>
       rankOf(a) - rankOf(b) ||

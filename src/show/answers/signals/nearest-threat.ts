@@ -16,6 +16,7 @@ import {
 } from '../../../explain/advice/threats/threat.ts';
 import { signalUnits } from '../../../explain/advice/words/signal-wording.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import {
   type NodeState,
@@ -26,7 +27,7 @@ import {
 } from '../../../rank/ranking/signal-row.ts';
 import { certainlyFirst } from '../../../rank/ranking/uncertain-order.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
-import { answerSchemas, type Unwritten } from '../schema.ts';
+import { answerSchemas, rankIsLowerBound, type Unwritten } from '../schema.ts';
 
 export const dangerCause = z
   .enum(threatCauses)
@@ -42,6 +43,7 @@ const podDangerSchema = z
   .object({
     ...commonFields,
     rank: z.int().nullable().describe('In the order of the signal; null for a limit.'),
+    rankIsLowerBound,
     tied: z.boolean(),
     distance: z.number().nullable().describe('How much more can be used, at least; 0 = it can happen now.'),
   })
@@ -66,7 +68,7 @@ export const nodeDangerField = z
   .describe('The worst signal if it is in danger, then the nearest limit of a pod, then memory.')
   .register(answerSchemas, { id: 'NodeDanger' });
 
-type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'tied' | 'distance'>;
+type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'rankIsLowerBound' | 'tied' | 'distance'>;
 
 export interface PodInDanger {
   readonly ranked: RankedPod;
@@ -94,7 +96,14 @@ export function podDanger(found: FoundPod): PodDanger | undefined {
   const { state, isOff } = rowOf(node, 'memory.available');
   if (threat !== undefined || isOff || isCriticalPod(ranked.pod)) return threat;
   const { rank, tied } = ranked.now;
-  return { cause: 'memory.available', state, rank, tied, distance: ranked.distanceBytes };
+  return {
+    cause: 'memory.available',
+    state,
+    rank,
+    ...boundOf(ranked.now),
+    tied,
+    distance: ranked.distanceBytes,
+  };
 }
 
 /** The pods whose node has a signal in danger, or that are near a limit. */
@@ -128,7 +137,7 @@ export function podDangerFacts(found: FoundPod): Unwritten<PodDangerFacts> | und
   const danger = podDanger(found);
   if (danger === undefined) return undefined;
   const { cause, state, rank, tied, distance } = danger;
-  return { cause, state, unit: unitOfCause(cause), rank, tied, distance };
+  return { cause, state, unit: unitOfCause(cause), rank, ...boundOf(danger), tied, distance };
 }
 
 export function nodeDangerFacts(ranked: RankedNode): Unwritten<z.infer<typeof nodeDangerField>> {

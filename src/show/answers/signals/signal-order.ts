@@ -14,6 +14,7 @@ import { type DiskUse, diskUseOf } from '../../../explain/advice/causes/disk-use
 import { describePastSignal } from '../../../explain/advice/nodes/past-state.ts';
 import { describeSignal } from '../../../explain/advice/nodes/signal-sentences.ts';
 import { nodeActions, signalActions } from '../../../explain/advice/planner/actions.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { unranked } from '../../../rank/ranking/signal-order.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';
@@ -151,6 +152,7 @@ function rankRowOf({ pod, now, usage, request, distance }: PodInOrder, signal: D
   const isBytes = resource === 'ephemeral-storage';
   return written<RankRow>({
     rank: now.rank,
+    ...boundOf(now),
     namespace: pod.namespace,
     pod: pod.name,
     group: now.group,

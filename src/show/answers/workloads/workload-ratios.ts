@@ -7,6 +7,7 @@ import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import {
   highestRatioFirst,
   isNeverEvicted,
+  isOnlyKilled,
   type WorkloadStanding,
   workloadStandings,
 } from '../../../rank/ranking/workload-standings.ts';
@@ -17,6 +18,7 @@ import {
   clusterField,
   group,
   qosClass,
+  rankIsLowerBound,
   type Unwritten,
 } from '../schema.ts';
 
@@ -33,6 +35,15 @@ export const standingRow = z.object({
   rank: z.int().nullable().describe('The earliest of its pods.'),
 });
 
+/** What limits the meaning of a workload's rank. */
+export const rankCaveats = z.object({
+  rankIsLowerBound,
+  isEvictionOff: z
+    .literal(true)
+    .optional()
+    .describe('Set if none of its nodes has a memory threshold, so that its rank has no effect.'),
+});
+
 const ratioRow = z.object({
   cluster,
   namespace: z.string(),
@@ -42,6 +53,7 @@ const ratioRow = z.object({
   requestBytes: bytesOrNull,
   peakBytes: bytesOrNull.describe('The highest working set of any of its pods, replaced pods included.'),
   ...standingRow.shape,
+  ...rankCaveats.shape,
   isOfRunningPods: z
     .boolean()
     .describe('The peak of replaced pods is unknown, so peak and ratio are lower bounds.'),
@@ -95,6 +107,7 @@ export function workloadRatiosOf(snapshot: Snapshot, query: RatioChoice): Unwrit
       workload: name,
       replicas: pods.length,
       ...figures,
+      ...(isOnlyKilled(pods, snapshot) && { isEvictionOff: true as const }),
     }),
   );
   const staticPods = snapshot.nodes.flatMap(({ pods }) =>

@@ -20,17 +20,18 @@ import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { historyProgress, isHistoryKnown } from '../../../rank/ranking/window-coverage.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
-import { isNeverEvicted, standingIn } from '../../../rank/ranking/workload-standings.ts';
+import { isNeverEvicted, isOnlyKilled, standingIn } from '../../../rank/ranking/workload-standings.ts';
 import { podPeaks } from '../pods/pods.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
 import { planFields, planRow, planTotals } from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
 import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
-import { standingRow } from './workload-ratios.ts';
+import { rankCaveats, standingRow } from './workload-ratios.ts';
 
 const ratioCondition = z.enum(['over_request', 'far_below_request']);
 export type RatioCondition = z.infer<typeof ratioCondition>;
@@ -96,6 +97,7 @@ const workloadRow = z.object({
   ...standingRow.shape,
   runDays: z.int().optional().describe('Days with a run, only for a job.'),
   dailyRequestedBytes: bytesOrNull.describe('By the most pods that it had at once in the last day.'),
+  ...rankCaveats.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -221,13 +223,21 @@ interface Reviewed {
 /** Static pods and single runs of a family have no standing, so their pod gives class, group and rank. */
 function standingFields(
   summary: WorkloadSummary,
-  [first]: Reviewed['pods'],
+  pods: Reviewed['pods'],
   snapshot: Snapshot,
-): Unwritten<z.infer<typeof standingRow>> {
+): Unwritten<z.infer<typeof standingRow> & z.infer<typeof rankCaveats>> {
+  const [first] = pods;
   const standing = standingIn(snapshot, summary.workload);
   const { group, rank } = standing ?? first?.now ?? {};
   const { ratio } = workloadRatio({ ...summary, higherPodRatio: standing?.higherPod && standing.ratio });
-  return { ratio: ratio ?? undefined, qosClass: (standing ?? first?.pod)?.qosClass, group, rank };
+  return {
+    ratio: ratio ?? undefined,
+    qosClass: (standing ?? first?.pod)?.qosClass,
+    group,
+    rank,
+    ...boundOf(standing ?? first?.now),
+    ...(isOnlyKilled(pods, snapshot) && { isEvictionOff: true }),
+  };
 }
 
 type ReviewedSnapshot = ReturnType<typeof reviewSnapshot>;

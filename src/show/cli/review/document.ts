@@ -10,7 +10,7 @@ import { boundsExceededByReview } from '../../../plan/review/raises.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { amountsOf, limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
 import { factRows } from '../../../rank/inputs/facts/rows.ts';
-import { earliestRank } from '../../../rank/ranking/workload-standings.ts';
+import { earliestPlace } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { planFields } from '../../answers/workloads/plan.ts';
@@ -133,7 +133,7 @@ export function reviewCsv(
       ...planFields(entryOf(one, review)),
       peakRequestRatio:
         one.hourly && one.requestBytes ? Number((one.hourly.peakBytes / one.requestBytes).toFixed(3)) : null,
-      rank: earliestRank(one.pods) ?? null,
+      rank: earliestPlace(one.pods).rank ?? null,
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
     })),

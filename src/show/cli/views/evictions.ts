@@ -9,7 +9,7 @@ import { type Answer, findingFormats, joinFindings } from '../terminal/output.ts
 import { field, verdictLines, withDetails } from '../terminal/screen.ts';
 import { type Column, mebibytes } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
-import { podColumns, rankText } from './pods.ts';
+import { podColumns, rankCell } from './pods.ts';
 
 export const csvColumns = [
   'after',
@@ -48,7 +48,7 @@ export const evictionColumns: readonly Column<EvictionRow>[] = [
 ];
 
 const orderColumns: readonly Column<PastEviction['order'][number]>[] = [
-  { title: '#', align: 'right', text: rankText },
+  { title: '#', align: 'right', text: rankCell },
   ...[podColumns.name, podColumns.priority, podColumns.used, podColumns.request],
 ];
 const memoryColumns: readonly Column<PastEviction['memory']['points'][number]>[] = [
@@ -175,7 +175,7 @@ function shortageFindings({ signal, order, points }: NonNullable<PastEviction['p
     head: orderTitle,
     rows: order.slice(0, shownPods),
     columns: [
-      { title: '#', align: 'right', text: rankText },
+      { title: '#', align: 'right', text: rankCell },
       { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
       { title: 'PRIORITY', align: 'right', text: ({ priority }) => String(priority ?? '?') },
       { title: 'DISK USED', align: 'right', text: ({ usage }) => mebibytes(usage) },

@@ -32,7 +32,7 @@ import {
   timeColors,
 } from './dangers.ts';
 import { killOrderLines } from './kill-order.ts';
-import { rankText } from './pods.ts';
+import { rankCell } from './pods.ts';
 import { queueRows, replicasName, restLines } from './queue-rows.ts';
 
 export interface NodeFacts {
@@ -229,7 +229,7 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
   });
   const hasRequests = signal === 'memory.available' || signal.endsWith('fs.available');
   return [
-    column('#', ({ now }) => rankText(now)),
+    column('#', ({ now }) => rankCell(now)),
     {
       title: 'EVICTION ORDER',
       isName: true,

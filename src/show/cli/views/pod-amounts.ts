@@ -15,7 +15,6 @@ import { momentOf } from '../../../explain/incidents/pod-end.ts';
 import { growthText } from '../../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
-import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
 import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import { bar, chartWidth, fills, sparkline } from '../terminal/charts.ts';
 import { commandField, field } from '../terminal/screen.ts';
@@ -78,13 +77,12 @@ function ratioText({
     : `${ofPod}.`;
 }
 
-function classText({ found: { ranked, node } }: PodFacts): string {
+function classText({ found: { ranked } }: PodFacts): string {
   const { group, rank } = ranked.now;
   return sentences(
     ranked.pod.qosClass ?? 'Unknown',
     group && `group "${groupNames[group]}"`,
-    rank !== undefined &&
-      `rank ${rank} for memory${rivalsOf(node.pods, ranked).length > 0 ? ' at the earliest' : ''}`,
+    rank !== undefined && `rank ${rank} for memory${ranked.now.rankIsLowerBound ? ' at the earliest' : ''}`,
     isRankOpen(ranked.now) && 'rank unknown',
   ).join(', ');
 }

@@ -83,13 +83,19 @@ export function detailBlocks(facts: PodFacts, layout: Layout): readonly Block[] 
 type Section = readonly [title: string, lines: readonly string[]];
 
 function standing(
-  { group, rank, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,
+  { group, rank, rankIsLowerBound, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,
   { uses }: Verbs,
 ): string {
   const usage =
     usageBytes === undefined ? 'its usage is not known' : `it ${uses} ${readableBytes(usageBytes)}`;
   if (group === undefined || rankedPods === undefined) return `not ranked, ${usage}.`;
-  const place = placeText({ group, rank, rankedPods, tied: tiedWith.length > 0 });
+  const place = placeText({
+    group,
+    rank,
+    ...(rankIsLowerBound && { rankIsLowerBound }),
+    rankedPods,
+    tied: tiedWith.length > 0,
+  });
   const details =
     values === undefined ? [] : [...aboveOrBelow(values.overRequestBytes), priorityText(values)];
   return `${place}; ${[usage, ...details].join(', ')}.`;

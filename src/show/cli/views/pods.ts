@@ -1,13 +1,13 @@
 import { formatBounds } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { isLimit } from '../../../explain/advice/threats/threat.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
+import { rankText, type ShownPlace } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
+import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
 import type { PodHistory } from '../../answers/pods/pod-history.ts';
 import { clusterField, written } from '../../answers/schema.ts';
 import { nodeFacts, type OrderedPod, orderedPodOf } from '../../answers/signals/memory-order.ts';
@@ -45,15 +45,9 @@ export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: 
     .sort((a, b) => distanceOf(a) - distanceOf(b) || (a.rank ?? 0) - (b.rank ?? 0));
 }
 
-interface Place {
-  readonly group: ComparatorGroup | null | undefined;
-  readonly rank?: number | null | undefined;
-  readonly tied?: boolean | undefined;
-}
-
-export function rankText(place: Place): string {
-  if (isRankOpen(place)) return '?';
-  return place.rank ? `${place.rank}${place.tied ? '=' : ''}` : '-';
+/** The next column already says that a pod is never evicted. */
+export function rankCell(place: ShownPlace): string {
+  return rankText(place, '-');
 }
 
 function percent(ratio: number | null = null): string {
@@ -65,7 +59,7 @@ export const podColumns = {
   rank: {
     title: '#',
     align: 'right',
-    text: rankText,
+    text: rankCell,
   },
   name: { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   priority: {
@@ -124,9 +118,7 @@ const memoryColumns: readonly Column<PodRow>[] = [rank, distance, limitColumn];
 const dangerColumns: readonly Column<PodRow>[] = [
   {
     ...rank,
-    text: ofDanger(rank, (danger) =>
-      isLimit(danger.cause) ? '-' : `${danger.rank ?? '?'}${danger.tied ? '=' : ''}`,
-    ),
+    text: ofDanger(rank, (danger) => (isLimit(danger.cause) ? '-' : rankCell(danger))),
   },
   {
     ...distance,
@@ -169,8 +161,7 @@ export const historyColumns = {
     title: 'PEAK-RANK',
     dropOrder: 8,
     align: 'right',
-    text: ({ peakGroup, peakRank, peakTied }) =>
-      rankText({ group: peakGroup, rank: peakRank, tied: peakTied }),
+    text: (row) => rankCell(peakPlaceOf(row)),
   },
 } as const satisfies Record<string, Column<OrderedPod & Partial<PodHistory>>>;
 

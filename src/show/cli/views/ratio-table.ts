@@ -12,7 +12,7 @@ import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.
 import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { nodeColumn } from './nodes.ts';
-import { historyColumns, kernelColumn, type PodRow, podColumns, rankText } from './pods.ts';
+import { historyColumns, kernelColumn, type PodRow, podColumns, rankCell } from './pods.ts';
 
 /** A pod in the table of ratios. The two added fields are for a pod whose history is shorter than the window. */
 export type RatioRow = Omit<PodRow, 'limitedBy'> & {
@@ -121,7 +121,7 @@ export function workloadTable(
       shortTitle: 'GROUP',
       text: (row) => (row.pods.length > 0 ? groupText(row) : 'no pod'),
     },
-    { title: 'RANK', align: 'right', text: rankText },
+    { title: 'RANK', align: 'right', text: (row) => (row.pods.length > 0 ? rankCell(row) : '-') },
   ];
   return table(columns, rows, layout);
 }

@@ -12,6 +12,7 @@ import type { SignalSimulation } from '../../answers/signals/signal-simulation.t
 import { type Answer, csvText, dataFormats, nameLines } from '../terminal/output.ts';
 import { type Column, sizeCell, table, wrap } from '../terminal/table.ts';
 import { nodeColumn } from './nodes.ts';
+import { rankCell } from './pods.ts';
 import type { Selection } from './selection.ts';
 import { amountCell, distanceCell, nearLimitLines } from './signal-cells.ts';
 
@@ -19,7 +20,7 @@ const columns: readonly Column<PlaceRow>[] = [
   { title: 'POD', isName: true, text: ({ namespace, pod }) => `${namespace}/${pod}` },
   { title: 'PRIORITY', align: 'right', dropOrder: 2, text: ({ priority }) => String(priority ?? '?') },
   nodeColumn,
-  { title: '#', align: 'right', text: ({ rank, tied }) => `${rank ?? '?'}${tied ? '=' : ''}` },
+  { title: '#', align: 'right', text: rankCell },
   {
     title: 'EVICTED AFTER',
     align: 'right',

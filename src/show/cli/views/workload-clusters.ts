@@ -1,7 +1,6 @@
 /** One workload in several clusters, side by side. */
 
 import { sortBy } from '../../../base/foundation/sort.ts';
-import { windowName } from '../../../base/foundation/words.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { kubectl } from '../../../explain/commands/spelling.ts';
@@ -9,6 +8,7 @@ import { podVerdict } from '../../../explain/dangers/pod-verdict.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { periodName } from '../../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { planFields } from '../../answers/workloads/plan.ts';
 import { clustersLead, shortStepText } from '../../answers/workloads/workload-lead.ts';
@@ -51,7 +51,7 @@ export function clustersText({ name, summaries, snapshot }: ClustersFacts, layou
     ...(names.size > 1 ? [ifSeveralNames] : []),
     { title: 'REQUEST', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
     {
-      title: `${windowName(snapshot.windowSeconds)} PEAK`,
+      title: `${periodName(snapshot)} PEAK`,
       shortTitle: 'PEAK',
       align: 'right',
       text: ({ peakBytes }) => mebibytes(peakBytes),

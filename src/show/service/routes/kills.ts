@@ -33,7 +33,11 @@ export const listKills = operation({
       const kills = await findKills(backend, search, { isWanted, known });
       return withMissedKills(kills, backend, { ...search, cluster }, known);
     });
-    const list = killListOf(found.kills, found.caveats, found.unchecked);
+    const { dataSeconds } = found;
+    const list = {
+      ...killListOf(found.kills, found.caveats, found.unchecked),
+      ...(dataSeconds && { dataSeconds }),
+    };
     const [last] = found.kills;
     if (name === undefined || last === undefined) return list;
     const { snapshot } = deps.state();

@@ -23,7 +23,8 @@ function StatusView({ status: { version, data, stale, lastRefresh } }: { readonl
   const { durationSeconds } = lastRefresh;
   const hasFailed = lastRefresh.outcome === 'failed';
   // Old data shows nothing about the present. The notice at the top has the cause.
-  const isCurrent = useService().lostSinceMs === undefined && !stale && !hasFailed;
+  const isConnected = useService().lostSinceMs === undefined;
+  const isCurrent = isConnected && !stale && !hasFailed;
   const gaps = data?.problems.filter(isDataGap) ?? [];
   const isComplete = data?.facts?.every(({ state }) => state === 'read') ?? true;
   return (
@@ -35,7 +36,7 @@ function StatusView({ status: { version, data, stale, lastRefresh } }: { readonl
             durationSeconds === null
               ? null
               : `${hasFailed ? 'failed after' : 'took'} ${durationSeconds.toFixed(1)} s`,
-          Age: data !== null && durationText(data.ageSeconds),
+          Age: data !== null && (isConnected ? durationText(data.ageSeconds) : null),
           'History read': data !== null && historyText(data),
         }}
       />
@@ -51,6 +52,14 @@ function StatusView({ status: { version, data, stale, lastRefresh } }: { readonl
           </ul>
         </Card>
       )}
+      {data?.problems
+        .filter((one) => !isDataGap(one))
+        .map(({ message, remedy }) => (
+          <Card key={message} title="No memory threshold">
+            <p>{sentence(message)}</p>
+            <p class="minor">{sentence(remedy)}</p>
+          </Card>
+        ))}
       {data?.facts && <FactList facts={data.facts} />}
     </>
   );

@@ -1,4 +1,4 @@
-import { periodText } from '../../../base/foundation/words.ts';
+import { periodText, requestText } from '../../../base/foundation/words.ts';
 import { noRemedyText, otherCauseText, signalText } from '../../../explain/incidents/history-wording.ts';
 import type { PastEviction } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
@@ -11,6 +11,7 @@ import { evictionQueue } from '../parts/queue-layout.ts';
 import { ShortageHour, ShortageOrder } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
 import { orderColumns } from './pod-columns.tsx';
+import { podParameter } from './scenario.tsx';
 
 /** Why one pod was evicted, what used up the memory, and what would have prevented it. */
 export function EvictionPage({ address }: { readonly address: Address }) {
@@ -27,6 +28,20 @@ export function EvictionPage({ address }: { readonly address: Address }) {
       </Answer>
     </>
   );
+}
+
+/** The simulation has the shortage that the remedies were tested against, because the last scrape alone may evict nothing. */
+function simulationAddress({ node, cluster, after, replayed }: PastEviction): string {
+  const amount = (bytes = 0): string | undefined => (bytes > 0 ? requestText(bytes) : undefined);
+  return formatAddress(['nodes', node, 'simulate'], {
+    cluster,
+    at: after,
+    'extra-pod-usage': amount(replayed?.extraPodUsageBytes),
+    'extra-node-usage': amount(replayed?.extraNodeUsageBytes),
+    pod: replayed?.pods.map(({ namespace, pod, usageBytes }) =>
+      podParameter({ name: `${namespace}/${pod}`, usage: amount(usageBytes) }),
+    ),
+  });
 }
 
 function Explained({ eviction }: { readonly eviction: PastEviction }) {
@@ -90,9 +105,7 @@ function Explained({ eviction }: { readonly eviction: PastEviction }) {
             {remedies.length > 0 ? <Sentences sentences={remedies} /> : <p>{noRemedyText}</p>}
             {otherCause === undefined && (
               <p>
-                <a href={formatAddress(['nodes', node, 'simulate'], scope)}>
-                  Simulate other changes at that time
-                </a>
+                <a href={simulationAddress(eviction)}>Simulate other changes at that time</a>
               </p>
             )}
             {eviction.replay.length > 0 && (

@@ -11,9 +11,10 @@ import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { IncidentRow } from '../parts/incident-row.tsx';
-import { type Ends, type Incident, incidentsOf } from '../parts/incidents.ts';
+import { type Ends, type Incident, incidentsOf, isDated } from '../parts/incidents.ts';
 import { PageHead, Sentences } from '../parts/layout.tsx';
 import { useNowMs } from '../parts/time.tsx';
+import { totalText } from '../parts/week.ts';
 import { useResource } from '../service.tsx';
 
 const rowsAtOnce = 30;
@@ -37,14 +38,16 @@ export function HistoryPage({ address }: { readonly address: Address }) {
   const namespaces = new Set(
     [...evictions, ...kills, { namespace }].map((row) => row.namespace).filter(Boolean),
   );
-  const areKillsUnknown = killed.data?.isCollected === false && ends.kills.length === 0;
+  const killTotal = totalText(ends.kills.length, killed.data?.isCollected === false);
+  const areKillsUnknown = killTotal === null;
+  const dataSeconds = killed.data?.dataSeconds;
   const totals = [
     evicted.data &&
       count(
-        ends.unattributed.reduce((sum, row) => sum + row.count, ends.evictions.length),
+        ends.unattributed.filter(isDated).reduce((sum, row) => sum + row.count, ends.evictions.length),
         'eviction',
       ),
-    killed.data && !areKillsUnknown && count(ends.kills.length, 'OOM kill'),
+    killed.data && !areKillsUnknown && `${killTotal} OOM kill${ends.kills.length === 1 ? '' : 's'}`,
   ].filter(Boolean);
   const caveats = new Set([evicted, killed].flatMap(({ data }) => data?.caveats ?? []));
   return (
@@ -81,7 +84,8 @@ export function HistoryPage({ address }: { readonly address: Address }) {
           onChange={(next) => replaceParameters(address, { namespace: next })}
         />
         <p role="status">
-          {totals.length > 0 && `${totals.join(' and ')} found`}
+          {totals.length > 0 &&
+            `${totals.join(' and ')} found${dataSeconds ? ` in the ${spanText(1000 * dataSeconds)} with data` : ''}`}
           {areKillsUnknown && `${totals.length > 0 ? '. ' : ''}OOM kills are unknown.`}
         </p>
       </div>

@@ -1,24 +1,30 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { EvictionMessage, MessageFinding } from '../../answers/incidents/eviction-message.ts';
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { EvictionNotice } from '../parts/evicted-pods.tsx';
 import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
-import { useResource } from '../service.tsx';
+import { isLoading, useResource } from '../service.tsx';
+
+/** Kept so that the back button returns to the explanation. */
+let lastMessage = '';
 
 /** Explains a pasted text of the kubelet. The text is not kept in the address, because it can be very long. */
 export function MessagePage({ address }: { readonly address: Address }): JSX.Element {
-  const [message, setMessage] = useState('');
+  const [message, setMessage] = useState(lastMessage);
+  lastMessage = message;
   const { data, error } = useResource<EvictionMessage>(
     message === '' ? undefined : apiPath(['eviction-messages']),
     JSON.stringify({ message }),
   );
   const { cluster } = address.scope;
   const namesPod = data !== undefined && [data, ...('others' in data ? data.others : [])].some(podOf);
-  const evictions = useResource<EvictionList>(
+  const evicted = useResource<EvictionList>(
     namesPod ? apiPath(['evictions'], { since: '7d', cluster }) : undefined,
-  ).data?.evictions;
+  );
+  const evictions = evicted.data?.evictions;
   return (
     <>
       <PageHead title="Explain a message" trail={[['History', viewAddress('evictions', address.scope)]]} />
@@ -34,6 +40,7 @@ export function MessagePage({ address }: { readonly address: Address }): JSX.Ele
           <textarea
             name="message"
             rows={5}
+            defaultValue={message}
             required
             spellcheck={false}
             placeholder="The node was low on resource: memory. …"
@@ -46,7 +53,7 @@ export function MessagePage({ address }: { readonly address: Address }): JSX.Ele
         </div>
       </form>
       {message !== '' &&
-        (data === undefined ? (
+        (data === undefined || (namesPod && isLoading(evicted)) ? (
           <Absent error={error} what="explanation" />
         ) : (
           [data, ...('others' in data ? data.others : [])].map((one) => (
@@ -61,13 +68,26 @@ type Finding = EvictionMessage | MessageFinding;
 
 const podOf = (meaning: Finding): string | null => (meaning.kind === 'node_pressure' ? meaning.pod : null);
 
-/** The newest eviction of the pod that a message is about. */
+/** The newest eviction of a pod with that name, unless it was for another resource. */
 function knownEviction(meaning: Finding, evictions: readonly EvictionRow[] = []): EvictionRow | undefined {
-  const name = podOf(meaning);
-  return evictions.find(({ namespace, pod }) => name === pod || name === `${namespace}/${pod}`);
+  if (meaning.kind !== 'node_pressure') return undefined;
+  const { pod: name, resource } = meaning;
+  const isForResource = ({ signal, possibleSignals }: EvictionRow): boolean =>
+    (signal === null ? possibleSignals : [signal])?.some(
+      (one) => resourceOf(one) === (resource ?? resourceOf(one)),
+    ) ?? true;
+  return evictions.find(
+    (one) => [one.pod, `${one.namespace}/${one.pod}`].includes(name ?? '') && isForResource(one),
+  );
 }
 
-/** The remedies of a message follow from its text alone, so those of a known eviction replace them. */
+const resourceOf = (signal: string): string | undefined =>
+  Object.entries(SIGNALS).find(([name]) => name === signal)?.[1].resource;
+
+/**
+ * The remedies of a message follow from its text alone, so those of a known eviction replace them. If the text has no namespace,
+ * that eviction may be another pod's, and both are shown.
+ */
 function Meaning({
   meaning,
   known,
@@ -75,6 +95,7 @@ function Meaning({
   readonly meaning: Finding;
   readonly known: EvictionRow | undefined;
 }): JSX.Element {
+  const isSure = podOf(meaning)?.includes('/');
   return (
     <Card title={'pod' in meaning && meaning.pod ? `Pod ${meaning.pod}` : 'Explanation'}>
       <p role="status">{meaning.summary}</p>
@@ -88,11 +109,13 @@ function Meaning({
       {'reasons' in meaning && (
         <>
           <Sentences title="Why this pod" sentences={meaning.reasons} />
-          {known ? (
-            <EvictionNotice eviction={known} />
-          ) : (
-            <Sentences title="What would have helped" sentences={meaning.remedies} />
+          {known && (
+            <EvictionNotice
+              eviction={known}
+              subject={isSure ? 'This pod' : `${known.namespace}/${known.pod}`}
+            />
           )}
+          {!(known && isSure) && <Sentences title="What would have helped" sentences={meaning.remedies} />}
           <Sentences title="Caveats" sentences={meaning.caveats} />
         </>
       )}

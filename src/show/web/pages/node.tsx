@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { sortBy } from '../../../base/foundation/sort.ts';
-import { count, windowName } from '../../../base/foundation/words.ts';
+import { count } from '../../../base/foundation/words.ts';
 import { describeDays } from '../../../explain/advice/nodes/node-outlook.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { thresholdNames } from '../../../explain/advice/words/wording.ts';
@@ -29,7 +29,7 @@ import { SignalOrder, Signals } from '../parts/signals.tsx';
 import { Table } from '../parts/table.tsx';
 import { isLimit } from '../parts/threat.tsx';
 import { TimePicker } from '../parts/time.tsx';
-import { useHistoryKnown, useResource } from '../service.tsx';
+import { useHistoryKnown, usePeriodName, useResource } from '../service.tsx';
 import { killOrderColumns, orderColumns } from './pod-columns.tsx';
 
 /** Shows the node's dangers, each with the queue of pods and a command that helps, then the last hour and the eviction order. */
@@ -221,6 +221,7 @@ function Remarks({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
 
 function Memory({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
   const { thresholdSource } = node;
+  const period = usePeriodName();
   const threshold = `Eviction threshold${thresholdSource === null ? '' : `, ${thresholdNames[thresholdSource]}`}`;
   return (
     <>
@@ -232,10 +233,9 @@ function Memory({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
           ),
           Capacity: <Bytes value={node.capacityBytes} />,
           Allocatable: <Bytes value={node.allocatableBytes} />,
-          [`First at ${windowName(node.windowSeconds)} peaks`]: node.history !== null &&
-            node.firstAtPeaks !== null && (
-              <PodLink {...node.firstAtPeaks} cluster={node.cluster} at={scope.at} />
-            ),
+          [`First at ${period} peaks`]: node.history !== null && node.firstAtPeaks !== null && (
+            <PodLink {...node.firstAtPeaks} cluster={node.cluster} at={scope.at} />
+          ),
         }}
       />
       {node.history !== null && <p>{describeDays(node.history, node.memoryException !== 'threshold_off')}</p>}
@@ -266,6 +266,7 @@ function KillOrder({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
 function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly address: Address }) {
   const { path, parameters, scope } = address;
   const isHistoryKnown = useHistoryKnown();
+  const period = usePeriodName();
   const basis = (isHistoryKnown && parameters.get('basis')) || 'now';
   const atPeaks = useResource<NodeDetail>(basis === 'now' ? undefined : apiPath(path, { ...scope, basis }));
   const shown = basis === 'now' ? node : atPeaks.data;
@@ -279,7 +280,7 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
             value={basis}
             options={[
               ['now', scope.at === null ? 'With current use' : 'With the use at that time'],
-              ['peak', `With ${windowName(node.windowSeconds)} peaks`],
+              ['peak', `With ${period} peaks`],
             ]}
             onChange={(next) => replaceParameters(address, { basis: next })}
           />

@@ -66,9 +66,10 @@ export function NodesPage({ address }: { readonly address: Address }) {
 }
 
 /** The pod that ends first for the node's worst signal. The kernel may have two candidates. */
-function nextPods({ signal, nextPod, firstKilled }: NodeRow): NodeRow['firstKilled'] {
+function nextPods({ signal, nextPod, firstKilled, mayGoFirst }: NodeRow): NodeRow['firstKilled'] {
   if (nextPod !== null) return [nextPod];
-  return signal === 'memory.available' ? firstKilled : [];
+  if (signal !== 'memory.available') return [];
+  return mayGoFirst ? [mayGoFirst] : firstKilled;
 }
 
 const nextNames = (row: NodeRow): string =>
@@ -104,7 +105,7 @@ function WorstHeadroom(row: WorstSignal) {
 }
 
 function FirstInLine(row: NodeRow) {
-  const { nextPod, cluster, complete, groups, orderWarning, memoryException, signal } = row;
+  const { nextPod, cluster, complete, groups, orderWarning, memoryException, signal, mayGoFirst } = row;
   const isMemory = signal === 'memory.available';
   const [first, other] = nextPods(row);
   if (first === undefined) {
@@ -114,13 +115,14 @@ function FirstInLine(row: NodeRow) {
   }
   return (
     <>
-      {nextPod === null && <span class="minor">OOM kill: </span>}
+      {nextPod === null && !mayGoFirst && <span class="minor">OOM kill: </span>}
       {orderWarning !== null && isMemory && (
         <span class="minor" title={orderWarning}>
           uncertain:{' '}
         </span>
       )}
       <PodLink {...first} cluster={cluster} />
+      {mayGoFirst && isMemory && <span class="minor">, or a pod of unknown priority</span>}
       {other && (
         <>
           {' '}

@@ -8,7 +8,7 @@ import { Figure } from '../parts/figure.tsx';
 import { Absent, Answer, PageHead } from '../parts/layout.tsx';
 import { NodeGrid } from '../parts/node-grid.tsx';
 import { DayBars, Timeline } from '../parts/timeline.tsx';
-import { useWeek, type WeekOfEnds } from '../parts/week.ts';
+import { totalText, useWeek, type WeekOfEnds } from '../parts/week.ts';
 import { useResource } from '../service.tsx';
 import { OverviewRequests } from './overview-requests.tsx';
 
@@ -33,15 +33,17 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
   const { now, soon, any_time: anyTime } = list.dangerCounts;
   const atRisk = soon + anyTime;
   const history = viewAddress('evictions', { cluster });
-  const ended = (noun: string, { data: ends, error }: WeekOfEnds, tone: string) => {
+  const ended = (noun: string, { data: ends, error, isPartial }: WeekOfEnds, tone: string) => {
     const total = ends?.reduce((sum, { count }) => sum + count, 0);
+    const value = total === undefined ? (error ? null : '…') : totalText(total, isPartial);
+    const period = week.period ? ` in ${week.period}` : '';
     return (
       <Figure
-        value={total === undefined ? (error ? null : '…') : wholeText(total)}
-        label={`${noun}${total === 1 ? '' : 's'} this week`}
+        value={value ?? '?'}
+        label={value === null ? `${noun}s are unknown` : `${noun}${total === 1 ? '' : 's'}${period}`}
         href={history}
       >
-        {ends && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
+        {ends && value !== null && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
       </Figure>
     );
   };

@@ -2,11 +2,12 @@ import type { ComponentChildren } from 'preact';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { hoursText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { Basis } from '../../../rank/ranking/ranked-node.ts';
+import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
 import type { PodHistory } from '../../answers/pods/pod-history.ts';
 import type { PodList } from '../../answers/pods/pods.ts';
 import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
-import { GroupChip, NodeLink, PodLink } from '../parts/names.tsx';
+import { GroupChip, NodeLink, PodLink, Rank } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
 
@@ -23,7 +24,7 @@ const columns = {
     width: '52px',
     order: 'rank',
     isSmallestFirst: true,
-    cell: ({ rank, tied }) => rankCell(rank, tied),
+    cell: (row) => <Rank {...row} />,
   },
   pod: {
     label: 'Pod',
@@ -70,7 +71,7 @@ export const killOrderColumns: readonly Column<PodRow>[] = [
   {
     label: '#',
     kind: 'number' as const,
-    cell: ({ kernelRank = null }: PodRow) => rankCell(kernelRank, false),
+    cell: ({ kernelRank = null }: PodRow) => kernelRank ?? '?',
   },
   columns.pod,
   columns.used,
@@ -136,7 +137,7 @@ const allListColumns: readonly Column<ListedPod>[] = [
     label: 'Rank at peak',
     width: '64px',
     order: 'peak_rank',
-    cell: ({ peakRank, peakTied }) => rankCell(peakRank, peakTied),
+    cell: (row) => <Rank {...peakPlaceOf(row)} />,
   },
   {
     label: 'Node',
@@ -191,10 +192,6 @@ function PeakRatio({
 function percentCell(ratio: number | null, overAbove: number): ComponentChildren {
   if (ratio === null) return <Unknown />;
   return <span class={ratio > overAbove ? overClass : ''}>{percentText(ratio)}</span>;
-}
-
-function rankCell(rank: number | null, isTied: boolean): ComponentChildren {
-  return rank === null ? <Unknown text="no rank" /> : `${rank}${isTied ? '=' : ''}`;
 }
 
 /** Only dangers other than the eviction for memory get a chip that names their cause. */

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { requestText, windowName } from '../../../base/foundation/words.ts';
+import { requestText } from '../../../base/foundation/words.ts';
 import { isHelpful } from '../../../explain/advice/remedies/helpful-change.ts';
 import { preemptionEffect } from '../../../explain/advice/remedies/side-effects.ts';
+import { rankText } from '../../../rank/ranking/rank-text.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
@@ -9,7 +10,7 @@ import { UsageBar } from '../parts/bars.tsx';
 import { Card } from '../parts/layout.tsx';
 import { GroupChip } from '../parts/names.tsx';
 import { type Column, Table } from '../parts/table.tsx';
-import { useHistoryKnown, useService } from '../service.tsx';
+import { useHistoryKnown, usePeriodName } from '../service.tsx';
 import { type PodChange, podParameter } from './scenario.tsx';
 
 type Counterfactual = PodExplanation['explanation']['counterfactuals'][number];
@@ -22,8 +23,15 @@ export interface PodProps {
 /** Why the pod has its rank for memory, now and at peaks, and what would change it. */
 export function MemoryOrder({ pod: { explanation, ...pod }, scope }: PodProps) {
   const isHistoryKnown = useHistoryKnown();
-  const windowSeconds = useService().status?.data?.windowSeconds ?? 0;
+  const period = usePeriodName();
   const isPast = scope.at !== null;
+  if (pod.isEvictionOff)
+    return (
+      <p>
+        {explanation.distance.sentence}{' '}
+        {pod.now.rank && `Its rank would be ${rankText(pod.now)} if the kubelet had a memory threshold.`}
+      </p>
+    );
   return (
     <>
       <p>{explanation.distance.sentence}</p>
@@ -36,7 +44,7 @@ export function MemoryOrder({ pod: { explanation, ...pod }, scope }: PodProps) {
         />
         {isHistoryKnown && (
           <Place
-            title={`With all pods at their ${windowName(windowSeconds)} peaks`}
+            title={`With all pods at their ${period} peaks`}
             isPast={isPast}
             place={pod.peak}
             explanation={explanation.peak}
@@ -66,7 +74,7 @@ function Place({
   title,
   isPast,
   place,
-  explanation: { rank, rankedPods, neighbors, tiedWith },
+  explanation: { rankedPods, neighbors, tiedWith },
   children,
 }: {
   readonly title: string;
@@ -77,7 +85,11 @@ function Place({
 }) {
   return (
     <Card title={title} tools={<GroupChip group={place.group} />}>
-      <p class="lead">{rank === null ? 'No rank' : `Rank ${rank} of ${rankedPods}`}</p>
+      <p class="lead">
+        {place.group === 'protected'
+          ? 'No rank'
+          : `Rank ${rankText({ ...place, tied: false })}${rankedPods ? ` of ${rankedPods}` : ''}`}
+      </p>
       <UsageBar usageBytes={place.usageBytes} requestBytes={place.requestBytes} />
       <p>
         {isPast ? 'Used' : 'Uses'} <Bytes value={place.usageBytes} /> of <Bytes value={place.requestBytes} />{' '}
@@ -153,7 +165,7 @@ function PlaceText({ place }: { readonly place: Counterfactual['peak'] }) {
   if (place === null) return <Unknown />;
   return (
     <>
-      {place.rank !== null && `${place.rank} of ${place.rankedPods}`} <GroupChip group={place.group} />
+      {place.rank !== null && `${rankText(place)} of ${place.rankedPods}`} <GroupChip group={place.group} />
     </>
   );
 }

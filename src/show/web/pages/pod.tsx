@@ -4,16 +4,18 @@ import { requestText } from '../../../base/foundation/words.ts';
 import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
+import type { KillList } from '../../answers/incidents/kills.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import type { PodLead } from '../../answers/pods/pod-lead.ts';
 import type { PodPeaks } from '../../answers/pods/pods.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
+import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { CommandStep } from '../parts/actions.tsx';
 import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
-import { EvictedPod } from '../parts/evicted-pods.tsx';
+import { EvictionNotice, useEvictions } from '../parts/evicted-pods.tsx';
 import { KilledPod, Kills, LastKill } from '../parts/kills.tsx';
 import {
   Absent,
@@ -31,7 +33,7 @@ import { PeakChart } from '../parts/peak-chart.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { dangerQueue } from '../parts/queue-layout.ts';
 import { TimePicker } from '../parts/time.tsx';
-import { ProblemError, useHistoryKnown, useResource } from '../service.tsx';
+import { isLoading, ProblemError, useHistoryKnown, useResource } from '../service.tsx';
 import { MemoryOrder, type PodProps, shortageAddress } from './pod-order.tsx';
 import { Resources } from './pod-resources.tsx';
 
@@ -54,16 +56,33 @@ export function PodPage({ address }: { readonly address: Address }) {
         <TimePicker address={address} />
       </PageHead>
       {data !== undefined && <Explained pod={data} scope={scope} />}
-      {isGone && (
-        <>
-          <KilledPod namespace={namespace} name={pod} cluster={scope.cluster} />
-          <EvictedPod namespace={namespace} pod={pod} cluster={scope.cluster} />
-          <Notice>
-            {sentence(error.message)} <a href={podsOfNamespace}>See the pods in {namespace}</a>
-          </Notice>
-        </>
-      )}
+      {isGone && <GonePod namespace={namespace} pod={pod} scope={scope} message={error.message} />}
       {data === undefined && !isGone && <Absent error={error} what="pod" />}
+    </>
+  );
+}
+
+interface GonePodProps extends Pick<PodProps, 'scope'> {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly message: string;
+}
+
+/** Leads from a pod that is gone to its kill or eviction. It says nothing until both have been read. */
+function GonePod({ namespace, pod, scope: { cluster }, message }: GonePodProps) {
+  const killed = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name: pod }));
+  const evicted = useEvictions({ cluster, namespace });
+  if (isLoading(killed) || isLoading(evicted)) return <Absent error={undefined} what="the pod's history" />;
+  const eviction = evicted.data?.evictions.find((one) => one.pod === pod);
+  return (
+    <>
+      {killed.data && <KilledPod list={killed.data} name={pod} />}
+      {eviction && <EvictionNotice eviction={eviction} />}
+      <AbsentEnds evictions={evicted} kills={killed} />
+      <Notice>
+        {sentence(message)}{' '}
+        <a href={formatAddress(['pods'], { namespace, cluster })}>See the pods in {namespace}</a>
+      </Notice>
     </>
   );
 }
@@ -88,7 +107,9 @@ function Explained({ pod, scope }: PodProps) {
   return (
     <>
       <Lead pod={pod}>
-        {isKilled && <LastKill cluster={scope.cluster} namespace={namespace} name={pod.workload.name} />}
+        {isKilled && (
+          <LastKill cluster={scope.cluster} namespace={namespace} name={pod.pod} owner={pod.workload.name} />
+        )}
         {isAboutLimit ? peaks : <OwnQueue pod={pod} scope={scope} kind={verdict?.kind ?? 'memory'} />}
       </Lead>
       {explanation.cautions.map((text) => (

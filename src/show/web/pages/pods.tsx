@@ -129,14 +129,20 @@ function usePods(query: Readonly<Record<string, string>>) {
     apiPath(['pods'], { ...query, limit: String(4 * stepRows), offset: String(offset) }),
   );
   const question = JSON.stringify(query);
+  const filter = JSON.stringify({ ...query, sort: '' });
   // Keeps the last answer until the next one arrives: its rows reach beyond the view.
-  const last = useRef<{ readonly question: string; readonly offset: number; readonly list: PodList }>(
-    undefined,
-  );
-  if (data !== undefined) last.current = { question, offset, list: data };
+  const last = useRef<{
+    readonly question: string;
+    readonly filter: string;
+    readonly offset: number;
+    readonly list: PodList;
+  }>(undefined);
+  if (data !== undefined) last.current = { question, filter, offset, list: data };
   const known = last.current?.question === question ? last.current : undefined;
+  // Another order has the same pods, so the table stays, and its heading keeps the focus.
+  const isResorted = error === undefined && last.current?.filter === filter;
   return {
-    list: known?.list,
+    list: isResorted ? last.current?.list : known?.list,
     priorities: last.current?.list.priorities ?? [],
     namespaces: last.current?.list.namespaces ?? [],
     rowAt: (index: number) => known?.list.pods[index - known.offset],

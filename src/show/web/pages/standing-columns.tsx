@@ -1,10 +1,29 @@
 /** The columns that every table of workloads has next to the ratio. */
+import { rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { WorkloadRatioRow } from '../../answers/workloads/workload-ratios.ts';
 import { Unknown } from '../parts/amount.tsx';
-import { GroupChip } from '../parts/names.tsx';
+import { GroupChip, Rank } from '../parts/names.tsx';
 import type { Column } from '../parts/table.tsx';
 
-type Standing = Pick<WorkloadRatioRow, 'replicas' | 'qosClass' | 'group' | 'rank'>;
+type Standing = Pick<
+  WorkloadRatioRow,
+  'replicas' | 'qosClass' | 'group' | 'rank' | 'rankIsLowerBound' | 'isEvictionOff'
+>;
+
+function EarliestRank(row: Standing) {
+  if (row.replicas === 0) return <Unknown text="no pod now" />;
+  return (
+    <>
+      <Rank {...row} />
+      {row.isEvictionOff && (
+        <span class="small" title="Its nodes have no memory threshold, so only the kernel kills">
+          {' '}
+          no effect
+        </span>
+      )}
+    </>
+  );
+}
 
 export const standingColumns: readonly Column<Standing>[] = [
   {
@@ -24,7 +43,7 @@ export const standingColumns: readonly Column<Standing>[] = [
     kind: 'number',
     width: '72px',
     isSmallestFirst: true,
-    value: ({ rank }) => rank,
-    cell: ({ rank }) => rank ?? <Unknown text="no rank" />,
+    value: (row) => (row.replicas > 0 ? rankKey(row) : null),
+    cell: (row) => <EarliestRank {...row} />,
   },
 ];

@@ -109,7 +109,8 @@ export const workloadColumns: readonly Column<WorkloadRow>[] = [
     label: 'Peak / request',
     kind: 'number',
     width: '100px',
-    value: (row) => (row.requestBytes === 0 ? Number.MAX_VALUE : row.ratio),
+    // Workloads without a request follow the ratios above 100%, as on the overview.
+    value: (row) => (row.requestBytes === 0 ? 1 + Number.EPSILON : row.ratio),
     cell: (row) => (
       <>
         {requestRatioText(row)}

@@ -2,9 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { dayMs } from '../../../base/foundation/time.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
-import { spanText } from '../../../explain/dangers/wording.ts';
+import { lowConfidenceText } from '../../../explain/advice/words/peak-name.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import type { KillLead } from '../../answers/incidents/kill-lead.ts';
@@ -25,15 +24,27 @@ import { CommandStep } from '../parts/actions.tsx';
 import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
 import { KillCause, KillTable } from '../parts/kills.tsx';
-import { Absent, Answer, Card, capitalized, Facts, Notice, PageHead, Sentences } from '../parts/layout.tsx';
+import {
+  Absent,
+  Answer,
+  Card,
+  capitalized,
+  Facts,
+  Notice,
+  PageHead,
+  Sentences,
+  sentence,
+} from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { AdviceDetails } from '../parts/request-advice.tsx';
 import { Table } from '../parts/table.tsx';
-import { useResource, useService } from '../service.tsx';
+import { periodOfKills } from '../parts/week.ts';
+import { isLoading, type Resource, useResource, useService } from '../service.tsx';
 import { replicaColumns } from './pod-columns.tsx';
 import { standingColumns } from './standing-columns.tsx';
 import { ClusterTable, isInSeveralClusters } from './workload-clusters.tsx';
+import { WorkloadTroubles } from './workload-troubles.tsx';
 
 const maxPods = 20;
 
@@ -84,7 +95,6 @@ function InOneCluster({
   readonly clusters: ComponentChildren;
 }): ComponentChildren {
   const { cluster, namespace, workload } = wanted;
-  const dataSeconds = useService().status?.data?.dataSeconds ?? Infinity;
   const { data: list, error: listError } = useResource<WorkloadList>(
     apiPath(['workloads'], { ...wanted, include: 'idle' }),
   );
@@ -92,7 +102,8 @@ function InOneCluster({
   const namesakes = others.filter((one) => one.workload === row?.workload);
   const kind = namesakes.length > 0 ? row?.workloadKind : wanted.kind;
   const name = `${kind ? `${namespace}/${kind}/` : ''}${ownerNameOf(workload)}`;
-  const { data: killed, error } = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name }));
+  const kills = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name }));
+  const { data: killed, error } = kills;
   if (row !== undefined && ownerNameOf(row.workload) !== ownerNameOf(workload)) return <ToFamily row={row} />;
   return (
     <>
@@ -108,7 +119,7 @@ function InOneCluster({
           row={row}
           advice={list.advice}
           nearLimit={list.nearLimit}
-          killed={killed}
+          kills={kills}
           clusters={clusters}
         />
       )}
@@ -117,14 +128,14 @@ function InOneCluster({
           {killed?.lead ? (
             <Killed lead={killed.lead} />
           ) : (
-            <Notice>No workload of this name has pods now.</Notice>
+            !isLoading(kills) && <Notice>No workload of this name has pods now.</Notice>
           )}
           {clusters}
         </>
       )}
-      {killed === undefined && <Absent error={error} what="OOM kills" />}
+      {killed === undefined && !(row && isLoading(kills)) && <Absent error={error} what="OOM kills" />}
       {killed?.lead ? (
-        <Card title={`Kills of the last ${spanText(Math.min(1000 * dataSeconds, 7 * dayMs))}`}>
+        <Card title={`Kills of the last ${periodOfKills(killed)}`}>
           <KillTable kills={killed.kills} />
           <Sentences sentences={killed.caveats} />
         </Card>
@@ -149,15 +160,16 @@ function Workload({
   row,
   advice,
   nearLimit,
-  killed,
+  kills,
   clusters,
 }: {
   readonly clusters: ComponentChildren;
   readonly row: WorkloadRow;
   readonly advice: WorkloadList['advice'];
   readonly nearLimit: string | undefined;
-  readonly killed: KillList | undefined;
+  readonly kills: Resource<KillList>;
 }): ComponentChildren {
+  const killed = kills.data;
   const { cluster, namespace } = row;
   const podFilter = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
@@ -168,10 +180,15 @@ function Workload({
     killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
   );
   const step = explained.data?.limitActions[0];
+  // The step after a kill depends on the limits of its first pod.
+  const isStepLoading = killed?.lead !== undefined && (first ? isLoading(explained) : !list && !error);
   const flagText = killFixFlagText(row);
   const details = (
     <>
       {step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />}
+      {row.confidence === 'low' && advice?.requestBytes && (
+        <p>{sentence(lowConfidenceText(row.observedHours ?? 0))}</p>
+      )}
       {flagText && <p class="minor">{flagText}</p>}
     </>
   );
@@ -186,7 +203,11 @@ function Workload({
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
   return (
     <>
-      {killed?.lead ? (
+      {isLoading(kills) || isStepLoading ? (
+        <section class="card">
+          <Absent error={undefined} what="OOM kills" />
+        </section>
+      ) : killed?.lead ? (
         <Killed lead={killed.lead} fix={isQuestion ? `${advice.step}.` : killed.lead.fix}>
           {(usage || change) && (
             <p>
@@ -210,6 +231,7 @@ function Workload({
           {details}
         </section>
       )}
+      <WorkloadTroubles row={row} />
       {row.replicas > 0 && (
         <Facts
           facts={{

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { totalsOf } from '../../../plan/review/totals.ts';
@@ -9,13 +10,13 @@ import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
 import { TotalFigures } from '../parts/figure.tsx';
-import { Answer, Card, PageHead } from '../parts/layout.tsx';
+import { Absent, Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
 import { inReviewOrder } from '../parts/workload-order.ts';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
-import { useResource } from '../service.tsx';
+import { isLoading, useResource } from '../service.tsx';
 import { workloadColumns } from './workload-columns.tsx';
 
 /** Each workload's ratio, class, group and rank, and what the plan changes. The most urgent come first. */
@@ -43,6 +44,8 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
     undefined,
     list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length),
   );
+  const isOrderOpen = given('sort') === '' && isLoading(evicted);
+  const isLate = useElapsed(orderWaitMs);
   const filter = { cluster, namespace, kind, team, search: search.trim() };
   const isChosen = workloadFilter(filter);
   const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? []).filter((row) =>
@@ -100,9 +103,24 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         The new request is what the patch sets, as the total of one pod. Open a workload for the amount of
         each container.
       </p>
-      <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
+      {isOrderOpen && <Absent error={undefined} what="evictions, which decide the order" />}
+      {(!isOrderOpen || isLate) && (
+        <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
+      )}
     </>
   );
+}
+
+/** The table waits for its order, so that it doesn't change under the pointer, but a slow store must not hide the ratios. */
+const orderWaitMs = 5_000;
+
+function useElapsed(ms: number): boolean {
+  const [hasElapsed, setElapsed] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setElapsed(true), ms);
+    return () => clearTimeout(timer);
+  }, [ms]);
+  return hasElapsed;
 }
 
 function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {

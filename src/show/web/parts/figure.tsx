@@ -45,7 +45,7 @@ export function TotalFigures({ totals, isPlan }: { readonly totals: Totals; read
         label={unknownRequests > 0 ? 'requested now, at least' : 'requested now'}
       />
       {(dailyRequestedBytes ?? 0) > (requestedBytes ?? 0) && (
-        <Figure value={amount(dailyRequestedBytes)} label="requested by the most pods of a day" />
+        <Figure value={amount(dailyRequestedBytes)} label="requested at the day's highest pod count" />
       )}
       <Figure value={amount(freedBytes)} label={isPlan ? 'freed by the patches' : 'requested too much'} />
       <Figure value={amount(addedBytes)} label={isPlan ? 'added by the patches' : 'requested too little'} />

@@ -1,9 +1,11 @@
 /** The search box at the top. It finds any node, workload or pod, and links to the history for those that no longer exist. */
+
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { count } from '../../../base/foundation/words.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { Match, MatchList } from '../../answers/search.ts';
-import { apiPath, formatAddress } from '../address.ts';
-import { useResource } from '../service.tsx';
+import { apiPath, formatAddress, viewAddress } from '../address.ts';
+import { useResource, useService } from '../service.tsx';
 import { settleMs } from './fields.tsx';
 
 const label = 'Find a node, pod or workload';
@@ -35,11 +37,28 @@ function useChoices(text: string, cluster: string | null): readonly Choice[] {
   const { data, error } = useResource<MatchList>(
     isAsked ? apiPath(['search'], { text, cluster }) : undefined,
   );
+  const clusters = useService().status?.data?.clusters ?? [];
+  const namedClusters = clusters.filter((name) => clusters.length > 1 && name === text);
   if (data === undefined && error === undefined) return [];
-  const outcome = data === undefined ? 'The search failed. ' : data.matches.length === 0 ? 'No match. ' : '';
+  const outcome =
+    data === undefined
+      ? 'The search failed. '
+      : data.matches.length + namedClusters.length === 0
+        ? 'No match. '
+        : '';
   const address = formatAddress(['evictions'], { search: text, cluster });
   return [
+    ...namedClusters.map((name) => ({
+      text: name,
+      type: 'cluster',
+      address: viewAddress('overview', { cluster: name }),
+    })),
     ...(data?.matches ?? []).map(choiceOf),
+    ...(data?.truncated ?? []).map(({ type, total }) => ({
+      text: `All ${count(total, type)}`,
+      type: '',
+      address: formatAddress([`${type}s`], { search: text, cluster }),
+    })),
     { text: `${outcome}Look in the history`, type: '', address },
   ];
 }

@@ -4,9 +4,12 @@ import { compareText } from '../../../base/foundation/text.ts';
 import { workloadName } from '../../../explain/dangers/wording.ts';
 import { shortageName } from '../../../explain/incidents/ended-for.ts';
 import { calmMs } from '../../../explain/incidents/incident.ts';
+import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
+import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import type { KillRow } from '../../answers/incidents/kills.ts';
 import type { EvictionRow, UnattributedRow } from '../../answers/incidents/past.ts';
+import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
 /** The evictions and OOM kills of a period. Each list has the newest first. */
 export interface Ends {
@@ -33,6 +36,8 @@ export interface Incident extends Ends {
 type Counted = EvictionRow | UnattributedRow;
 
 const isOfPod = (row: Counted): row is EvictionRow => 'pod' in row;
+/** The first sample of a counter has the evictions since its kubelet started, which may be long before. */
+export const isDated = ({ after }: Counted): boolean => after !== null;
 const timeOf = ({ before }: Counted): number => Date.parse(before);
 const shortageOf = (row: Counted): string | undefined =>
   shortageName((isOfPod(row) && row.possibleSignals) || [row.signal ?? '']);
@@ -42,6 +47,15 @@ function workloadsOf(rows: readonly (EvictionRow | KillRow)[]): string[] {
     workloadName({ namespace, name: pod, workload: workload ?? undefined }),
   );
   return [...new Set(names)];
+}
+
+/** An eviction names the pod's owner, of which a workload may be one role, or whose family it may be. */
+export function isEndOfWorkload(
+  { workload }: EvictionRow,
+  row: Pick<WorkloadRow, 'workload' | 'workloadKind'>,
+): boolean {
+  const name = ownerNameOf(row.workload);
+  return (workload.kind === row.workloadKind && workload.name === name) || familyNameOf(workload) === name;
 }
 
 /** Kills are searched for in steps of a minute, and the scrape that shows one can be half a minute older than its step. */
@@ -97,7 +111,7 @@ function evictionIncident(key: string, rows: readonly Counted[]): Incident {
     count: unattributed.reduce((sum, row) => sum + row.count, evictions.length),
     hit: workloadsOf(evictions),
     shortage: shortageOf(last),
-    timesMs: rows.map(timeOf),
+    timesMs: rows.filter(isDated).map(timeOf),
   };
 }
 

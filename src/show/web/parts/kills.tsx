@@ -8,7 +8,7 @@ import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { momentBefore } from './incidents.ts';
 import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
-import { NodeLink } from './names.tsx';
+import { NodeLink, PodLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
 const maxShownKills = 10;
@@ -46,15 +46,22 @@ export function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead })
   );
 }
 
-/** Why the last container of a pod or workload was killed, with a link to all its kills. */
-export function LastKill({ cluster, namespace, name }: KillChoice) {
-  const lead = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data?.lead;
+/** Why the pod was last killed, or else another pod of its owner, with a link to all their kills. */
+export function LastKill({ cluster, namespace, name, owner }: KillChoice & { readonly owner: string }) {
+  const ofPod = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name }));
+  const isOwn = ofPod.data?.lead !== undefined;
+  const ofOwner = useResource<KillList>(
+    ofPod.data && !isOwn ? apiPath(['kills'], { cluster, namespace, name: owner }) : undefined,
+  );
+  const { data, error } = ofPod.data && !isOwn ? ofOwner : ofPod;
+  if (data === undefined) return <Absent error={error} what="OOM kills" />;
+  const { lead } = data;
   if (lead === undefined) return null;
   return (
     <>
       <p>
-        {capitalized(lead.reason)}{' '}
-        <a href={formatAddress(['workloads', namespace, name], { cluster })}>All kills</a>
+        {isOwn ? 'In this pod' : 'In other pods'}: {lead.reason}{' '}
+        <a href={formatAddress(['workloads', namespace, owner], { cluster })}>All kills</a>
       </p>
       <KillCause lead={lead} />
     </>
@@ -62,12 +69,17 @@ export function LastKill({ cluster, namespace, name }: KillChoice) {
 }
 
 /** Leads from a pod that is gone to its last kill. */
-export function KilledPod({ cluster, namespace, name }: KillChoice): ComponentChildren {
-  const { kills = [], lead } =
-    useResource<KillList>(apiPath(['kills'], { cluster, namespace, name })).data ?? {};
+export function KilledPod({
+  list: { kills, lead },
+  name,
+}: {
+  readonly list: KillList;
+  readonly name: string;
+}): ComponentChildren {
   const [last] = kills;
   // The name of a workload finds kills too.
   if (last?.pod !== name || lead === undefined) return null;
+  const { cluster, namespace } = last;
   const { kind, name: owner = name } = last.workload ?? {};
   return (
     <section class="card verdict tone-evicting" aria-label="Verdict">
@@ -102,7 +114,7 @@ export function KillTable({ kills }: { readonly kills: readonly KillRow[] }) {
 }
 
 const columns: readonly Column<KillRow>[] = [
-  { label: 'Pod', kind: 'name', value: ({ namespace, pod }) => `${namespace}/${pod}` },
+  { label: 'Pod', kind: 'name', cell: (kill) => <PodLink {...kill} /> },
   { label: 'Container', value: ({ container }) => container },
   {
     label: 'Killed (UTC)',

@@ -171,7 +171,7 @@ export function Absent({ error, what }: { readonly error: Error | undefined; rea
 
 /** For a place that doesn't show the field. */
 export function fieldErrorText({ field, message }: FieldError): string {
-  return `Check "${field}": ${message.replace(/\.?$/, '.')}`;
+  return field === '' ? sentence(message) : `Check "${field}": ${message.replace(/\.?$/, '.')}`;
 }
 
 /** Renders an answer of the API, or why it is missing. */

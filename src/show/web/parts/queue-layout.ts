@@ -4,6 +4,7 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../../base/kubelet/threshold.ts';
 import type { DangerKind } from '../../../explain/dangers/danger.ts';
+import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { PastEviction } from '../../answers/incidents/past.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { NodeSignal } from '../../answers/signals/signals.ts';
@@ -13,6 +14,7 @@ export interface QueuedPod {
   readonly namespace: string;
   readonly pod: string;
   readonly rank: number | null;
+  readonly rankIsLowerBound?: true | undefined;
   readonly isProtected: boolean;
   readonly usage: number;
   /** The part of `usage` above the request. */
@@ -42,7 +44,7 @@ export interface QueueLayout {
 }
 
 /** The fields that a pod has in each of the API's eviction orders. */
-interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'rank' | 'isEvicted'> {
+interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'rank' | 'rankIsLowerBound' | 'isEvicted'> {
   readonly group: ComparatorGroup | null;
   readonly usage: number | null;
   readonly request: number | null;
@@ -62,14 +64,18 @@ function inKernelOrder(pods: readonly (MemoryPod & { readonly kernelRank: number
   return sortBy(pods, ({ kernelRank }) => kernelRank).map((pod) => ({
     ...byMemory(pod),
     rank: pod.kernelRank,
+    rankIsLowerBound: undefined,
     group: (pod.usageBytes ?? 0) > (pod.requestBytes ?? Infinity) ? 'exceeds_request' : 'within_request',
   }));
 }
 
-function blockOf({ namespace, pod, rank, group, usage, request, isEvicted = false }: ListedPod): QueuedPod[] {
+function blockOf(listed: ListedPod): QueuedPod[] {
+  const { namespace, pod, rank, group, usage, request, isEvicted = false } = listed;
   if (usage === null) return [];
   const over = group === 'exceeds_request' ? Math.max(0, usage - (request ?? usage)) : 0;
-  return [{ namespace, pod, rank, isProtected: group === 'protected', isEvicted, usage, over }];
+  return [
+    { namespace, pod, rank, ...boundOf(listed), isProtected: group === 'protected', isEvicted, usage, over },
+  ];
 }
 
 /** Undefined if the node's own usage is unknown. */

@@ -1,8 +1,10 @@
 /** Draws a node as a bar: first the usage outside pods, then the pods. The next pod to be evicted is nearest to the threshold. */
+
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
+import { placeLabel } from '../../../rank/ranking/rank-text.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText } from './amount.tsx';
@@ -114,11 +116,11 @@ function Blocks({ queue, named, onPoint, hasLabels, cause }: BlocksProps) {
   const { signal, rest, added = 0, pods, used, left } = queue;
   const whole = Math.max(1, used + Math.max(0, left ?? 0));
   const percent = (amount: number): string => `${(100 * amount) / whole}%`;
-  const label = (name: string, amount: number, rank: number | null = null) =>
+  const label = (name: string, amount: number, pod?: QueuedPod) =>
     hasLabels && (
       <span class="queue__label">
         <strong>
-          {rank !== null && `#${rank} `}
+          {pod?.rank && `${placeLabel(pod)} `}
           <span>{name}</span>
         </strong>
         <span>{signalAmountText(amount, signal)}</span>
@@ -148,7 +150,7 @@ function Blocks({ queue, named, onPoint, hasLabels, cause }: BlocksProps) {
           {pod.over > 0 && !pod.isProtected && (
             <span class="queue__over fill-over" style={{ width: `${(100 * pod.over) / pod.usage}%` }} />
           )}
-          {label(pod.pod, pod.usage, pod.rank)}
+          {label(pod.pod, pod.usage, pod)}
           {cause?.type === 'pod' && cause.pod && nameOf(cause.pod) === nameOf(pod) && (
             <span class="queue__cause" />
           )}
@@ -162,7 +164,7 @@ function Blocks({ queue, named, onPoint, hasLabels, cause }: BlocksProps) {
 function PodLine({ pod, queue: { signal }, scope }: QueueProps & { readonly pod: QueuedPod }) {
   return (
     <p class="queue__pod">
-      {pod.rank !== null && <strong>#{pod.rank} </strong>}
+      {pod.rank !== null && <strong>{placeLabel(pod)} </strong>}
       <PodLink {...pod} {...scope} /> {signalAmountText(pod.usage, signal)}
       {remarkOn(pod, signal)}
       {pod.isEvicted && <strong>: evicted</strong>}

@@ -8,7 +8,7 @@ import type { Scope } from '../address.ts';
 import { signalAmountText, Unknown } from './amount.tsx';
 import { BarChart } from './bar-chart.tsx';
 import { Card, Fold } from './layout.tsx';
-import { PodLink, StateChip } from './names.tsx';
+import { PodLink, Rank, StateChip } from './names.tsx';
 import { type Column, Table } from './table.tsx';
 
 function amountOf(amount: number | null, signal: Signal) {
@@ -86,7 +86,7 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
     },
   };
   const columns: readonly Column<Row>[] = [
-    { label: '#', kind: 'number', width: '40px', cell: ({ rank }) => rank ?? '–' },
+    { label: '#', kind: 'number', width: '40px', cell: (row) => <Rank {...row} /> },
     { label: 'Pod', kind: 'name', cell: (row) => <PodLink {...row} {...scope} /> },
     ...(pods.some((pod) => 'distance' in pod) ? [distance] : []),
     { label: 'Priority', kind: 'number', value: ({ priority }) => priority },

@@ -1,5 +1,7 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
+
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
+import { placeLabel } from '../../../rank/ranking/rank-text.ts';
 import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
 
@@ -24,11 +26,11 @@ export function Distance({ danger }: { readonly danger: PodDangerFacts }) {
 
 /** `disk #2`, `memory limit`. */
 export function CauseChip({ danger }: { readonly danger: PodDangerFacts }) {
-  const { cause, state, rank, tied } = danger;
+  const { cause, state, rank } = danger;
   return (
     <span class={`chip tone-${state}`} title={cause}>
       {causeName(cause)}
-      {rank !== null && ` #${rank}${tied ? '=' : ''}`}
+      {rank !== null && ` ${placeLabel(danger)}`}
     </span>
   );
 }

@@ -3,7 +3,7 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { dayMs } from '../../../base/foundation/time.ts';
-import { count } from '../../../base/foundation/words.ts';
+import { count, sentences } from '../../../base/foundation/words.ts';
 import { viewAddress } from '../address.ts';
 import { AbsentEnds } from './absent-ends.tsx';
 import { Fold, Sentences } from './layout.tsx';
@@ -26,7 +26,7 @@ function partOf({ atMs }: End, nowMs: number, parts: number): number {
 }
 
 export function Timeline({ week, cluster }: { readonly week: Week; readonly cluster: string | null }) {
-  const { nowMs, evictions, kills, caveats } = week;
+  const { nowMs, period, evictions, kills, caveats } = week;
   const lanes = lanesOf([
     ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
     ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
@@ -48,7 +48,12 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
           </p>
         </div>
       )}
-      {evictions.data?.length === 0 && kills.data?.length === 0 && <p>None found this week.</p>}
+      {evictions.data?.length === 0 && kills.data?.length === 0 && (
+        <p>
+          {kills.isPartial ? 'No evictions' : 'None'} found in the last {period}.
+        </p>
+      )}
+      {kills.isPartial && <p>OOM kills can be missed, because their series are not collected.</p>}
       <AbsentEnds evictions={evictions} kills={kills} />
       {caveats.length > 0 && (
         <Fold title="Caveats" isFolded>
@@ -82,7 +87,11 @@ interface LaneProps {
 
 function Lane({ name, marks, nowMs }: LaneProps) {
   const total = (kind: Mark['kind']): number => sumOf(marks.filter((mark) => mark.kind === kind));
-  const words = `${count(total('evicted'), 'eviction')}, ${count(total('killed'), 'OOM kill')}`;
+  const [evicted, killed] = [total('evicted'), total('killed')];
+  const words = sentences(
+    evicted > 0 && count(evicted, 'eviction'),
+    killed > 0 && count(killed, 'OOM kill'),
+  ).join(', ');
   const dated = marks.filter(({ atMs }) => !Number.isNaN(atMs));
   const shown = new Map(dated.map((mark) => [`${mark.kind} ${partOf(mark, nowMs, slots)}`, mark]));
   return (

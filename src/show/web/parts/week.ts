@@ -1,14 +1,28 @@
 /** The evictions and OOM kills of the last seven days, in one form. */
 
-import { workloadName } from '../../../explain/dangers/wording.ts';
+import { dayMs } from '../../../base/foundation/time.ts';
+import { spanText, workloadName } from '../../../explain/dangers/wording.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { DangerList } from '../../answers/incidents/dangers.ts';
 import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
+import { wholeText } from './amount.tsx';
+import { isDated } from './incidents.ts';
 
 export const weekDays = 7;
+
+/** How far back the store answered a search for a week of kills. */
+export function periodOfKills({ dataSeconds }: KillList): string {
+  return spanText(dataSeconds ? 1000 * dataSeconds : weekDays * dayMs);
+}
+
+/** Returns `3`, or `≥ 3` if there may be more. Null stands for unknown: without the series, finding none proves nothing. */
+export function totalText(total: number, isPartial = false): string | null {
+  if (!isPartial) return wholeText(total);
+  return total === 0 ? null : `≥ ${wholeText(total)}`;
+}
 
 export interface End {
   /** The workload, or the node if the pods are unknown. */
@@ -21,10 +35,14 @@ export interface End {
 export interface WeekOfEnds {
   readonly data: readonly End[] | undefined;
   readonly error: Error | undefined;
+  /** True if the series that show these ends are missing, so that there may be more. */
+  readonly isPartial?: boolean;
 }
 
 export interface Week {
   readonly nowMs: number;
+  /** The part of the week that has data, such as `2 days`. Undefined until that is known. */
+  readonly period: string | undefined;
   readonly evictions: WeekOfEnds;
   readonly kills: WeekOfEnds;
   readonly caveats: readonly string[];
@@ -45,8 +63,13 @@ export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | 
   const killed = useResource<KillList>(apiPath(['kills'], query), undefined, version);
   return {
     nowMs,
+    period: killed.data && periodOfKills(killed.data),
     evictions: { data: evicted.data && evictionEnds(evicted.data), error: evicted.error },
-    kills: { data: killed.data?.kills.map((kill) => endOf(kill, kill.time)), error: killed.error },
+    kills: {
+      data: killed.data?.kills.map((kill) => endOf(kill, kill.time)),
+      error: killed.error,
+      isPartial: killed.data?.isCollected === false,
+    },
     caveats: [...new Set([...(evicted.data?.caveats ?? []), ...(killed.data?.caveats ?? [])])],
   };
 }
@@ -54,7 +77,7 @@ export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | 
 function evictionEnds({ evictions, unattributed }: EvictionList): readonly End[] {
   return [
     ...evictions.map((eviction) => endOf(eviction, eviction.before)),
-    ...unattributed.map(({ cluster, node, before, count }) => ({
+    ...unattributed.filter(isDated).map(({ cluster, node, before, count }) => ({
       name: fullName({ cluster, name: node }),
       atMs: Date.parse(before),
       count,

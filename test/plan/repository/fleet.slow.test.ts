@@ -1,3 +1,4 @@
+// cspell:ignore preprod
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FleetPlan } from '../../../src/plan/review/fleet-plan.ts';

@@ -4,10 +4,12 @@ import { fleetRepository, type Layout } from '../../plan/repository/fleet-reposi
 import { environmentWithPrograms, filesIn, missing } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { nowMs, seriesOfPod } from '../../sources/revised-cluster.ts';
+import { missingBuild } from '../../support/build.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
+import { weeklyJob } from './weekly-job.ts';
 
 const request = 1024;
 
@@ -182,6 +184,35 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     const cwd = vi.spyOn(process, 'cwd').mockReturnValue(join(root, 'prod-us'));
     onTestFinished(() => cwd.mockRestore());
     expect(await patchesIn('prod-us/shared')).toBeNaN();
+  });
+});
+
+describe.skipIf(missing || missingBuild())(`the weekly job of the guide${missing || missingBuild()}`, () => {
+  const jobOf = async (root: string, fleet: string) =>
+    await weeklyJob(root, {
+      EVICTRANK_PROMETHEUS_URL: prometheus.url,
+      FLAGS: `--prometheus.selector=fleet="${fleet}" --window.duration=48h --at=${new Date(nowMs).toISOString()}`,
+    });
+
+  it('updates one pull request, and opens no other after the merge', async () => {
+    const job = await jobOf(repositoryOf(shared).root, 'regions');
+    expect(await job.run()).toEqual(['pr create']);
+    expect(await job.run()).toEqual(['pr edit']);
+    expect(job.text('pr')).toMatch(/\| base\/api.yaml +\| prod-eu and prod-us +\|/);
+    job.merge();
+    expect(await job.run()).toEqual(['pr close']);
+    expect(await job.run()).toEqual([]);
+  });
+
+  it('keeps one issue open until the proposed setting is committed', async () => {
+    const job = await jobOf(
+      repositoryOf({ 'prod-eu': 'production', 'prod-us': 'production', dev: 'dev' }).root,
+      'regions',
+    );
+    expect(await job.run()).toEqual(['issue create']);
+    expect(await job.run()).toEqual(['issue edit']);
+    job.commit('evictrank.yaml', /```yaml\n(.*?)```/s.exec(job.text('issue'))?.[1] ?? '');
+    expect(await job.run()).toEqual(['pr create', 'issue close']);
   });
 });
 

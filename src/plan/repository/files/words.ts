@@ -1,3 +1,5 @@
+// cspell:ignore aeiou preprod
+
 /** `repoServer`, `repo-server` and `REPO_SERVER` have the same words. */
 export function wordsOf(text: string): string[] {
   return (

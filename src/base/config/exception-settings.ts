@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { mebibyte } from '../foundation/byte-units.ts';
 import { entryList, option } from './load.ts';
-import { bytesOf, duration } from './schemas.ts';
+import { bytesOf } from './schemas.ts';
 
 /** A decision of the user about the recommendation for a workload. */
 export interface WorkloadException {
@@ -69,13 +69,6 @@ const exceptions = entryList(entry).superRefine((all, context) => {
 });
 
 export const exceptionOptions = {
-  reviewLookBackMs: option({
-    flag: 'review.look-back',
-    value: 'DURATION',
-    default: '35d',
-    schema: duration({ min: '1d', max: '400d' }),
-    help: 'How far back a lower request or limit, and an offer of nodes, must cover the usage that Prometheus has. Ratios, ranks and raises use only the window.',
-  }),
   reviewExceptions: option({
     flag: 'review.exception',
     value: 'ENTRY',

@@ -133,6 +133,13 @@ export const options = {
     schema: schema.margin,
     help: 'Margin that recommended requests add to the peak, such as 15%. With auto, steady workloads get less than those whose usage swings. A request that already works stays, unless a review has --include-small.',
   }),
+  reviewLookBackMs: option({
+    flag: 'review.look-back',
+    value: 'DURATION',
+    default: '35d',
+    schema: schema.duration({ min: '1d', max: '400d' }),
+    help: 'How far back a lower request or limit, and an offer of nodes, must cover the usage that Prometheus has. Ratios, ranks and raises use only the window.',
+  }),
   ...exceptionOptions,
   ...environmentOptions,
   ...releaseOptions,

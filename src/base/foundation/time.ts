@@ -83,3 +83,8 @@ export function parseMoment(text: string, nowMs: number): number {
 export function formatMoment(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
+
+/** The day in UTC, such as 2027-01-06. */
+export function formatDate(ms: number): string {
+  return new Date(ms).toISOString().slice(0, 10);
+}

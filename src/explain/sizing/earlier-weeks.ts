@@ -31,7 +31,8 @@ export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): 
     past.ended.flatMap((peaks) => listPeaks(peaks, false)),
     ({ cluster = '' }) => cluster,
   );
-  const all = own.concat([...ended.values()].filter((peaks) => !ranAlongside(peaks, own, seen)).flat());
+  const former = [...ended].filter(([, peaks]) => !ranAlongside(peaks, own, seen));
+  const all = own.concat(former.flatMap(([, peaks]) => peaks));
   const firstSlot = all.reduce((first, { slot }) => Math.min(first, slot), Infinity);
   const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlot - 0.5) * slotMs);
   const days = Math.max(1, Math.round(Math.min(coveredMs, lookBackMs) / dayMs));
@@ -49,6 +50,7 @@ export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): 
     peakBytes: Math.min(peak.bytes, hasLost ? known.reduce((sum, { bytes }) => sum + bytes, 0) : Infinity),
     atMs: Math.min(nowMs, (peak.slot - 0.5) * slotMs),
     ...(peak.cluster !== undefined && { cluster: peak.cluster }),
+    ...(former.length > 0 && { formerClusters: former.map(([name]) => name) }),
     ...(known.length > 0 && {
       containerBytes: new Map(known.map(({ container, bytes }) => [container, bytes])),
     }),

@@ -1,7 +1,7 @@
 /** A run that failed may not have reached its real work, so its hours don't show that a job needs less than it requests. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import { type ColumnName, succeeded } from '../../rank/inputs/ledger/ledger-columns.ts';
+import { type ColumnName, successOutcome } from '../../rank/inputs/ledger/ledger-columns.ts';
 import { higherHours, listHours } from '../../rank/ledger/hour-rows.ts';
 import { minAgeHours, type Template } from '../../rank/ledger/ledger.ts';
 import { countRunDays, isEnoughForCut } from './hourly-peaks.ts';
@@ -32,7 +32,7 @@ export function hasEnoughSuccesses(
     const last = Number.isNaN(peaks[hour]) ? hour - 1 : hour;
     const first = firstHourOfRun(ages, last);
     if (!isOfJobs && last - first >= longRunHours) continue;
-    for (let i = first; i <= last; i++) if (outcomes[i] !== succeeded) others[i] = Number.NaN;
+    for (let i = first; i <= last; i++) if (outcomes[i] !== successOutcome) others[i] = Number.NaN;
   }
   const observedHours = others.filter((bytes) => bytes >= 0).length;
   const hasFailures = observedHours < peaks.filter((bytes) => bytes >= 0).length;

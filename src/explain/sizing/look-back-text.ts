@@ -1,6 +1,7 @@
 /** What views say about the weeks before the window. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { formatDate } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
@@ -10,7 +11,7 @@ type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'>;
 /** Such as `3400Mi on 2026-12-18`. */
 export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster }: LookBack): string {
   const place = cluster === undefined ? '' : cluster === '' ? ', without a cluster label' : ` in ${cluster}`;
-  return `${formatMebibytes(peakBytes)} on ${new Date(atMs).toISOString().slice(0, 10)}${place}`;
+  return `${formatMebibytes(peakBytes)} on ${formatDate(atMs)}${place}`;
 }
 
 /** Names the earlier peak if it decides the recommended amount. */

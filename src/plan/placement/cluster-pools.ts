@@ -8,6 +8,7 @@ import { taintText } from '../../rank/cluster/pools/pools.ts';
 import type { PastPool } from '../../rank/ledger/pool-week.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
+import { earlierPeakOf } from './earlier-usage.ts';
 import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
 import { isUnbroken, type Moment, momentsOf, sumMoments, withAddedRequests } from './pool-moments.ts';
 import { presentOf, total } from './pool-sums.ts';
@@ -27,6 +28,8 @@ export interface Pool extends NodePool, PoolPast {
   readonly now: Moment;
   /** The moments of the pools that it replaced. */
   readonly inherited: readonly Moment[];
+  /** Its highest usage before the window, if that is higher than any in it. */
+  readonly earlierPeak: Moment | undefined;
   readonly isTainted: boolean;
   readonly isAutoscaled: boolean;
   /** True if the pool had more pods at some time. */
@@ -53,10 +56,10 @@ export function machinesByCluster(nodes: readonly RankedNode[]): readonly (reado
   return [...groupBy(machines, ({ node }) => node.cluster ?? '').values()];
 }
 
-type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'evaluatedAtMs'>>;
+type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'poolDays' | 'evaluatedAtMs'>>;
 
 export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): ClusterPools {
-  const { poolTraits, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
+  const { poolTraits, poolDays, poolWeek: week, evaluatedAtMs: nowMs = week?.endMs ?? 0 } = facts;
   const known = week?.pools.get(all[0]?.node.cluster ?? '');
   function pastOf(pool: string, nodes: readonly RankedNode[]): PoolPast {
     const measured = momentsOf(known?.get(pool), nodes);
@@ -99,6 +102,16 @@ export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): Clus
       now,
       wasBusier,
       inherited: sumMoments(replaced.map((other) => other.past.filter(({ atMs }) => atMs < sinceMs))),
+      earlierPeak:
+        typeof poolDays === 'object' && !isAutoscaled
+          ? earlierPeakOf({ ...pool, now }, poolDays, {
+              taints: nodes.map(taintsOf),
+              pools: current.map(({ name }) => name),
+              clusters: [...(week?.pools ?? [])].flatMap(([name, ofCluster]) =>
+                isLiving(ofCluster, nowMs) ? name : [],
+              ),
+            })
+          : undefined,
       isTainted: nodes.every(taintsOf),
       isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !wasBusier),
       isYoung,
@@ -125,6 +138,13 @@ function wasEmptied(
   const openBytes = total(nodes, (ranked) => (isCordoned(ranked) ? 0 : ranked.node.allocatableBytes));
   return past.some(
     ({ requests, allocatableBytes }) => Math.min(requests?.memory ?? 0, 0.99 * allocatableBytes) > openBytes,
+  );
+}
+
+/** Whether a cluster had nodes in the last two hours. */
+function isLiving(pools: ReadonlyMap<string, PastPool>, nowMs: number): boolean {
+  return [...pools.values()].some(({ moments }) =>
+    [...moments.keys()].some((atMs) => nowMs - atMs < 2 * hourMs),
   );
 }
 

@@ -45,6 +45,7 @@ export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
       | 'unchecked'
       | 'poolTraits'
       | 'poolWeek'
+      | 'poolDays'
       | 'evaluatedAtMs'
       | 'inputs'
       | 'plan'

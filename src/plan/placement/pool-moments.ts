@@ -23,13 +23,17 @@ function systemBytesOf(ranked: RankedNode): number | undefined {
   return bytes >= 0 ? bytes : undefined;
 }
 
+export function medianSystemBytes(nodes: readonly RankedNode[]): number {
+  const amounts = nodes.flatMap((node) => systemBytesOf(node) ?? []).sort((a, b) => a - b);
+  return amounts[Math.floor((amounts.length - 1) / 2)] ?? 0;
+}
+
 /**
  * Some past nodes were measured as a whole, including system services. For each of those, this subtracts the median system
  * usage of `nodes`.
  */
 export function momentsOf(past: PastPool | undefined, nodes: readonly RankedNode[]): readonly Moment[] {
-  const amounts = nodes.flatMap((node) => systemBytesOf(node) ?? []).sort((a, b) => a - b);
-  const systemBytes = amounts[Math.floor((amounts.length - 1) / 2)] ?? 0;
+  const systemBytes = medianSystemBytes(nodes);
   return Array.from(past?.moments ?? [], ([atMs, moment]) => ({
     atMs,
     ...moment,

@@ -106,7 +106,10 @@ export function* countSpares(
       return { now, always: now, isFull: now.count === 0 };
     const summed = bySums(pool);
     const isFull = summed.count === 0 || (now.count === 0 && isSteady(pool.past));
-    return { now, always: fewest([now, summed]), isFull };
+    const earlier = pool.earlierPeak && spareBySums(pool.nodes, { past: [pool.earlierPeak], now: pool.now });
+    // An earlier week shows that a pool is not oversized, but only the window shows that it lacks a spare node.
+    const cap = earlier ? [{ ...earlier, count: Math.max(1, earlier.count ?? Infinity) }] : [];
+    return { now, always: fewest([now, summed, ...cap]), isFull };
   }
 
   const ofPools = new Map<Pool, Spares>();

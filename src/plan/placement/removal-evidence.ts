@@ -28,7 +28,7 @@ const lacksRequests = ({ node, pods }: RankedNode): boolean =>
 
 export function missingEvidence(
   { nodes, past, withRaises, now, tookOver }: Pool,
-  { poolWeek: week, plan, inputs, waitingPods, constraints }: PoolSnapshot,
+  { poolWeek: week, poolDays, plan, inputs, waitingPods, constraints }: PoolSnapshot,
 ): RemovalLimit | undefined {
   const hasCpu = past.some(({ requests }) => requests?.cpu);
   const isKnown = nodes.every(
@@ -58,7 +58,8 @@ export function missingEvidence(
   if (hasGrown(withRaises, now)) return { kind: 'grew' };
   const hasLimits = nodes.every(({ node }) => node.restrictions?.maxPods !== undefined);
   const counted = past.filter(({ requests }) => requests?.pods);
-  return hasLimits && showsEveryHour(counted, week) ? undefined : { kind: 'pod_limit' };
+  if (!hasLimits || !showsEveryHour(counted, week)) return { kind: 'pod_limit' };
+  return poolDays === 'unread' ? { kind: 'earlier_unread' } : undefined;
 }
 
 /** Returns true if pods request clearly more now than within an hour of this time on all earlier days. */

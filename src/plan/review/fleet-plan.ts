@@ -240,7 +240,7 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
   const changes = members.map((one) => changeTo(needs, one, decide(one)));
   const unread = members.flatMap(({ workload }) => fleet.unreadOf?.(workload) ?? []);
   if (unread.length > 0 && changes.some(lowersAnything))
-    return `it also ran in ${enumerate([...new Set(unread)])}, where its need is unknown`;
+    return `it also ran in ${enumerate([...new Set(unread)].map((name) => name || '(unnamed)'))}, where its need is unknown`;
   if (unmeasured.length > 0 && changes.some(lowersAnything))
     return `review.environment gives the same file to ${enumerate(unmeasured)}, whose need is unknown`;
   const isWorthwhile = ({ review, own, requestBytes, newRequestBytes }: ReviewPatch): boolean =>

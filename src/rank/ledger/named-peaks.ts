@@ -37,8 +37,3 @@ export function forgetBefore(peaks: NamedPeaks, first: number): void {
   for (const { bytes } of peaks.rows) bytes.splice(0, first - peaks.first);
   Object.assign(peaks, { first, readUntil: Math.max(peaks.readUntil, first - 1) });
 }
-
-/** All that has been read of the weeks before the window. */
-export interface LookedBack {
-  readonly workloads: Map<string, NamedPeaks>;
-}

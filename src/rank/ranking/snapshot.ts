@@ -7,6 +7,7 @@ import type { OwnerLabels } from '../cluster/workloads/teams.ts';
 import type { WaitingPod } from '../cluster/workloads/workload-facts.ts';
 import type { Margin, PlanEntry } from '../cluster/workloads/workload-figures.ts';
 import type { ExtraState } from '../inputs/refresh/extras.ts';
+import type { PoolDay } from '../ledger/pool-days.ts';
 import type { PoolWeek } from '../ledger/pool-week.ts';
 import type { RankedNode } from './ranked-node.ts';
 import type { WindowCoverage } from './window-coverage.ts';
@@ -63,6 +64,8 @@ interface PoolFacts {
   /** The traits that decide each node's pool, keyed by cluster and node name. */
   readonly poolTraits?: ReadonlyMap<string, NodeTraits> | undefined;
   readonly poolWeek?: PoolWeek | undefined;
+  /** The usage of pools before the window. While it is `unread`, no node is offered. */
+  readonly poolDays?: readonly PoolDay[] | 'unread' | undefined;
   readonly constraints?: ConstraintsByCluster | undefined;
   readonly waitingPods?: readonly WaitingPod[] | undefined;
 }

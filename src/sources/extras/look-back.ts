@@ -1,15 +1,20 @@
-/** The extra that completes the proof of a lower request: it reads what ran under the workload's name in earlier weeks. */
+/** The extras that read the weeks before the window. A lower request and an offer of nodes each wait for theirs. */
 
+import { groupBy } from '../../base/foundation/maps.ts';
 import { withLookBack } from '../../plan/review/workload-summary.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import type { NamedPeaks } from '../../rank/ledger/named-peaks.ts';
+import type { LookedBack } from '../../rank/ledger/looked-back.ts';
+import type { PoolDay } from '../../rank/ledger/pool-days.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import { mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { usageSourceOf } from '../ledger/reading.ts';
+import { readPoolDays } from '../look-back/pools.ts';
 import { readLookBacks } from '../look-back/workloads.ts';
+import { poolNames, poolWeek } from './pool-facts.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
@@ -24,7 +29,7 @@ interface LookBacks {
 
 const clusterText = ({ nodes }: Snapshot): string => clustersIn(nodes).join();
 
-export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, Map<string, NamedPeaks>> = {
+export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, LookedBack['workloads']> = {
   name: 'look_back',
   what: 'the earlier weeks of workloads',
   cost: 'No request or limit is lowered. If the store refuses queries that old, shorten --review.look-back.',
@@ -56,4 +61,43 @@ export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, M
       const result = awaitsLookBack(summary) && results.get(workloadKeyText(summary.workload));
       return result ? withLookBack(summary, result, { margin: snapshot.requestMargin }) : summary;
     }),
+};
+
+/** Only a fixed pool with more than two nodes can give one up. */
+function mayOfferNodes({ nodes, poolWeek: week }: Snapshot): boolean {
+  const fixed = nodes.flatMap(({ node: { cluster, name } }) => {
+    const pool = week?.poolOfNode.get(joinKey(cluster, name));
+    return pool === undefined || week?.pools.get(cluster ?? '')?.get(pool)?.scales
+      ? []
+      : joinKey(cluster, pool);
+  });
+  return [...groupBy(fixed, (pool) => pool).values()].some(({ length }) => length > 2);
+}
+
+export const poolLookBack: SnapshotExtra<
+  readonly PoolDay[],
+  Pick<CoreFacts, 'lookedBack'>,
+  LookedBack['pools']
+> = {
+  name: 'pool_look_back',
+  what: 'the earlier weeks of pools',
+  cost: 'No node is offered for removal.',
+  keptMinutes: 60,
+  needs: [poolNames, poolWeek],
+  interval: every(60, 'Earlier weeks of pools, if one may give up nodes'),
+  createMemory: (_client, { lookedBack }) => lookedBack?.pools ?? new Map(),
+  isReady: ({ snapshot }) => mayOfferNodes(snapshot),
+  run(question, { snapshot, runner }, { memory: known }) {
+    const { nodes, windowSeconds, lookBackSeconds = windowSeconds } = snapshot;
+    return readPoolDays({
+      ...question,
+      windowMs: 1000 * windowSeconds,
+      lookBackMs: 1000 * lookBackSeconds,
+      nodes: nodes.length,
+      traits: runner.resultOf(poolNames)?.traits ?? new Map(),
+      known,
+    });
+  },
+  apply: (snapshot, poolDays) => ({ ...snapshot, poolDays }),
+  applyMissing: (snapshot) => ({ ...snapshot, poolDays: 'unread' }),
 };

@@ -9,7 +9,7 @@ import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { createExtraRunner, type ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
 import type { Extra } from '../../rank/inputs/refresh/extras.ts';
-import type { LookedBack } from '../../rank/ledger/named-peaks.ts';
+import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
 import type { StartPhase } from '../ledger/start.ts';

@@ -132,7 +132,7 @@ async function search(all: readonly Search[], question: LookBackQuestion): Promi
       const slots = { first: readUntil + 1, last: lastSlot };
       await askNamedPeaks(
         searches,
-        { ...question, id: 'look_back', slots, isByContainer },
+        { ...question, id: 'look_back', slots, usage: isByContainer ? 'containers' : question.usage },
         ({ cluster, peaks }, found) => {
           if (found.cluster !== (cluster ?? found.cluster)) return;
           for (const [i, slot] of found.slots.entries()) recordPeak(peaks, found, slot, found.bytes[i] ?? 0);

@@ -92,6 +92,33 @@ export async function readPoolWeek(
   return finishInBackground(poolWeekOf(week, current, { startMs: timeMs - windowMs, endMs: timeMs }));
 }
 
+/** Usage that only has to be known once, for the weeks before the window, is sampled this often at most. */
+const earlierStepMs = 15 * minuteMs;
+
+/** Like `readPoolWeek`, but without requests. @throws PrometheusError */
+export async function readPoolUsage(
+  question: WeekQuestion,
+  nodes: number,
+  current: ReadonlyMap<string, NodeTraits>,
+): Promise<PoolWeek> {
+  const { week, timeMs, windowMs } = question;
+  const stepMs = Math.max(earlierStepMs, momentSteps({ nodes, pods: 0 }).usageMs);
+  await readNodeLives(question, nodes);
+  if (week.nodes.size > 0)
+    await readPart(question, {
+      part: 'moments',
+      hoursAtOnce: (3 * maxNodeHours) / nodes,
+      async ask(hours) {
+        const sizes = await askSizes({ ...question, hours, stepMs });
+        return sizes.length === 0
+          ? []
+          : [...sizes, ...(await askUsage({ ...question, hours, stepMs }, sizes))];
+      },
+      isComplete: () => true,
+    });
+  return finishInBackground(poolWeekOf(week, current, { startMs: timeMs - windowMs, endMs: timeMs }));
+}
+
 /** @throws PrometheusError */
 export async function askSteps(
   query: string,

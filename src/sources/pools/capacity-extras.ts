@@ -11,6 +11,7 @@ import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
+import { poolLookBack } from '../extras/look-back.ts';
 import { nodeDays } from '../extras/node-outlook.ts';
 import { plan } from '../extras/plan.ts';
 import { canReadWeek, poolNames, poolWeek } from '../extras/pool-facts.ts';
@@ -49,7 +50,18 @@ export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & P
   what: 'the capacity of pools',
   cost: 'Pools and spare nodes are unknown.',
   keptMinutes: 15,
-  needs: [details, cpu, plan, poolNames, poolWeek, todaysRequests, poolEvictions, nodeDays, waitingPods],
+  needs: [
+    details,
+    cpu,
+    plan,
+    poolNames,
+    poolWeek,
+    poolLookBack,
+    todaysRequests,
+    poolEvictions,
+    nodeDays,
+    waitingPods,
+  ],
   isHeavy: true,
   cooldownMsPerPod: 18,
   async run(_question, { snapshot, runner, phase, evictions = runner.resultOf(poolEvictions) }) {
@@ -78,6 +90,7 @@ function circumstancesOf({
   nodes,
   plan: entries,
   poolWeek: week,
+  poolDays,
   waitingPods: waiting,
   constraints,
 }: Snapshot): string {
@@ -90,7 +103,7 @@ function circumstancesOf({
     constraints.size,
     ...[...constraints.values()].map((ofCluster) => ofCluster.volumes.size),
   ];
-  const restatement = [week?.lacksChanges, week?.lacksRaises, week?.addedBytes?.size];
+  const restatement = [week?.lacksChanges, week?.lacksRaises, week?.addedBytes?.size, poolDays?.length];
   return [states, entries && requests, week?.endMs, restatement, waiting?.length, volumes].join();
 }
 

@@ -8,7 +8,7 @@ import type { ExtraInfo } from '../../rank/inputs/refresh/extras.ts';
 import { orphans } from '../../rank/inputs/refresh/pod-list.ts';
 import { cpu } from '../extras/cpu.ts';
 import { optOuts, teams } from '../extras/labels.ts';
-import { lookBack } from '../extras/look-back.ts';
+import { lookBack, poolLookBack } from '../extras/look-back.ts';
 import { nodeDays, waits } from '../extras/node-outlook.ts';
 import { pageCacheWithLimits } from '../extras/page-cache.ts';
 import { plan, previewPlan, workloadPlan } from '../extras/plan.ts';
@@ -67,6 +67,7 @@ export const snapshotExtras: readonly SnapshotExtra[] = [
   waits,
   poolEvictions,
   waitingPods,
+  poolLookBack,
   pools,
   removableNodes,
 ];

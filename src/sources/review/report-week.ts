@@ -11,6 +11,7 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
+import { poolLookBack } from '../extras/look-back.ts';
 import { poolNames, poolWeek, volumes } from '../extras/pool-facts.ts';
 import { applyExtras, applyExtrasOnce, type CoreFacts } from '../extras/snapshot-extra.ts';
 import { todaysRequests } from '../extras/todays-requests.ts';
@@ -31,17 +32,19 @@ export interface ReportWeek {
 interface WeekChoice {
   /** The ledger keeps the history of nodes. */
   readonly ledger?: CoreFacts['ledger'];
-  readonly needsEvictions?: boolean;
+  readonly lookedBack?: CoreFacts['lookedBack'];
+  /** Only a report lists evictions and offers nodes. */
+  readonly isForReport?: boolean;
 }
 
 export async function readReportWeek(
   snapshot: Snapshot,
   backend: Backend,
-  { ledger, needsEvictions = true }: WeekChoice = {},
+  { ledger, lookedBack, isForReport = true }: WeekChoice = {},
 ): Promise<ReportWeek> {
   const { evaluatedAtMs: nowMs, windowSeconds, capacity } = snapshot;
   const failures: string[] = [];
-  const ends = needsEvictions
+  const ends = isForReport
     ? findEndHistory(backend, { sinceMs: nowMs - 1000 * windowSeconds, nowMs })
     : undefined;
   const [evictions, { runner }] = await Promise.all([
@@ -51,10 +54,11 @@ export async function readReportWeek(
       return undefined;
     }),
     applyExtrasOnce<Partial<CoreFacts>>(
-      capacity ? [] : [poolNames, poolWeek, volumes, waitingPods],
+      capacity ? [] : [poolNames, poolWeek, volumes, waitingPods, ...(isForReport ? [poolLookBack] : [])],
       backend,
       {
         snapshot,
+        lookedBack,
         ...(ledger && { ledger }),
       },
     ),
@@ -72,6 +76,7 @@ export async function withPools(
     ...snapshot,
     poolTraits: runner.resultOf(poolNames)?.traits,
     poolWeek: runner.resultOf(poolWeek),
+    poolDays: runner.resultOf(poolLookBack) ?? ('unread' as const),
     constraints: runner.resultOf(volumes),
     waitingPods: runner.resultOf(waitingPods),
   };

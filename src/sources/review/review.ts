@@ -59,7 +59,7 @@ export async function readForReview(
   return withPrometheus(source, context, async (backend) => {
     let week: ReportWeek | undefined;
     async function readWeek(present: Snapshot, ledger: LedgerReader): Promise<void> {
-      week = await readReportWeek(present, backend, { ledger, needsEvictions: needsWeek });
+      week = await readReportWeek(present, backend, { ledger, isForReport: needsWeek });
     }
     const question = {
       atMs: context.clock(),

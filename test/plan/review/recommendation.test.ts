@@ -95,7 +95,15 @@ describe('a recommended request', () => {
     ['ignores smaller init containers', { initNeedBytes: mi(50) }, mi(115), undefined],
     ['is made if one of four replicas has no data', { seenReplicas: 3 }, mi(115), undefined],
     ['is made for a workload that runs only at night', { hours: pausing() }, mi(115), undefined],
-    ['is made on the first day', { hours: hoursOf(10) }, mi(115), undefined],
+    ['is raised on the first day', { hours: hoursOf(10), requestBytes: mi(105) }, mi(115), undefined],
+    ['covers an earlier peak', { lookBack: { days: 35, peakBytes: mi(140) } }, mi(161), 'earlier_peak'],
+    [
+      'is not raised by an earlier peak',
+      { lookBack: { days: 35, peakBytes: mi(900) } },
+      mi(200),
+      'earlier_peak',
+    ],
+    ['ignores a lower earlier peak', { lookBack: { days: 35, peakBytes: mi(90) } }, mi(115), undefined],
     ['is made at once for a workload over its request', { hours: hoursOf(1, mi(300)) }, mi(345), undefined],
     ['is the limit of a leak until it is fixed', { isLeaking: true, limitBytes: mi(500) }, mi(500), 'limit'],
     ['is the limit if usage stays just below it', { limitBytes: mi(105) }, mi(105), 'limit'],
@@ -136,6 +144,12 @@ describe('a recommended request', () => {
 
   test.each<[string, Parameters<typeof factsOf>[0], Abstention]>([
     ['static pods', { isStatic: true }, 'static_pods'],
+    ['a lower request on the first day', { hours: hoursOf(10) }, 'too_early'],
+    [
+      'a lower request before earlier weeks are read',
+      { missingEvidence: 'look_back_unread' },
+      'look_back_unread',
+    ],
     ['a workload whose containers never started', { hours: hoursOf(168, mi(0.4)) }, 'no_data'],
     ['a workload without data', { hours: [Number.NaN] }, 'no_data'],
     ['a workload of five hours that is within its request', { hours: hoursOf(5) }, 'short_history'],

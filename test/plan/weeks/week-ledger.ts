@@ -79,6 +79,8 @@ function recordWeek(ledger: Ledger, week: Week, moment: Moment): void {
   if (week.kind.runHours !== undefined) {
     const series = podPeaks.map((one) => ({ ...one, values: one.hours.map(() => 60) }));
     recordColumn(ledger, { name: 'samples', keys, series });
+    const ends = podPeaks.map((one) => ({ ...one, hours: one.hours.slice(-1), values: [1] }));
+    recordColumn(ledger, { name: 'outcomes', keys, series: ends });
   }
   for (const pod of seen) recordKillsAtLimit(ledger, pod, namespace, mi(week.size.limit));
 }

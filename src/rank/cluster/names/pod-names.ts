@@ -5,9 +5,13 @@
 // cspell:ignore aeiou
 
 import { quoteRegex } from '../../../base/prometheus/promql.ts';
-import type { WorkloadRef } from '../pods/pod.ts';
 import { familyNameOf, longestPrefix } from './generated-name.ts';
 import { hasRole, isGroup, lastingKinds, ownerNameOf } from './role.ts';
+
+interface WorkloadRef {
+  readonly kind: string;
+  readonly name: string;
+}
 
 export interface PodNames {
   /** Every name starts with this. */

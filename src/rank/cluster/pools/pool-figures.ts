@@ -120,6 +120,7 @@ export const removalLimitKinds = [
   'placement',
   // No other node may be removed.
   'last_nodes',
+  'earlier_usage',
   'three_replicas',
   'needed_nodes',
   'control_plane',
@@ -138,6 +139,7 @@ export const removalLimitKinds = [
   'unknown_driver',
   'changed_template',
   'late_samples',
+  'earlier_unread',
   'missing_data',
 ] as const;
 
@@ -227,6 +229,8 @@ export interface Removal {
   readonly undecided?: readonly string[] | undefined;
   /** The workload whose peak gets room without a patch, if no node can be removed only because of that. */
   readonly keptFor?: string | undefined;
+  /** Set if the usage of a day before the window keeps nodes that could go otherwise. */
+  readonly earlierPeak?: { readonly usedBytes: number; readonly atMs: number; readonly keptNodes: number };
   /** How many nodes the pool had in the rehearsal, without the drained ones. */
   readonly ofNodes: number;
   readonly limit: RemovalLimit;

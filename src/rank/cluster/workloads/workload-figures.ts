@@ -132,6 +132,8 @@ export interface LookBack {
   readonly atMs?: number | undefined;
   /** Set if that was under the name of a cluster that has ended; '' = without a name. */
   readonly cluster?: string | undefined;
+  /** The names of ended clusters whose usage counts, because the workload may have moved from there. */
+  readonly formerClusters?: readonly string[] | undefined;
   /** The highest usage of each container, if there are several. */
   readonly containerBytes?: ReadonlyMap<string, number> | undefined;
 }

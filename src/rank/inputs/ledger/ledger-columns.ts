@@ -20,7 +20,7 @@ const crashRestarts = 3;
 const crashRange = '4h';
 
 /** The value of the column `outcomes` for a success. */
-export const succeeded = 1;
+export const successOutcome = 1;
 
 /** The series that rose above 0 within a range. A finished pod or Job can stay listed for months. */
 function newly(selector: string, range: string, by: readonly (string | undefined)[]): string {
@@ -86,7 +86,7 @@ export const ledgerColumns = {
       return maxBy([keys.cluster, keys.namespace, keys.pod], `(${containers}) or ${jobs}`);
     },
   },
-  /** `succeeded` in the hour in which a pod completed without an error. Else 0 for a Job's pod, if a failed Job would be seen. */
+  /** `successOutcome` in the hour in which a pod completed without an error. Else 0 for a Job's pod, if a failed Job would be seen. */
   outcomes: {
     exporter: 'ksm',
     isAboutRuns: true,

@@ -1,6 +1,7 @@
 /** Asks for the peaks of pods by their names. It asks for a week at a time, because managed stores limit a query's range. */
 
 import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
+import { compareText } from '../../../base/foundation/text.ts';
 import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import { forHistory } from '../../../base/prometheus/history-client.ts';
@@ -19,9 +20,9 @@ export interface NamesInNamespace {
 
 export interface PeaksQuestion extends Question {
   readonly id: string;
-  readonly usage: UsageSource;
+  /** The source of whole pods, or each container by itself. */
+  readonly usage: UsageSource | 'containers';
   readonly slots: SlotRange;
-  readonly isByContainer?: boolean;
 }
 
 /** One pod or container. */
@@ -63,17 +64,17 @@ export async function askNamedPeaks<Names extends NamesInNamespace>(
     await Promise.all(weeksIn(question.slots).map((slots) => ask(matchers, slots)));
 }
 
-function peakQuery({ usage, isByContainer }: PeaksQuestion, scope: QueryScope, range: string): string {
+function peakQuery({ usage }: PeaksQuestion, scope: QueryScope, range: string): string {
   const by = usageKeys(scope);
-  if (isByContainer)
+  if (usage === 'containers')
     return maxBy([...by, scope.labels.cadvisor.container], overRange(containerSeries(scope), range));
   return `${usage.peakQuery(scope, range)} or ${maxBy(by, overRange(recordedPeaks.selector(scope), range))}`;
 }
 
 /** The running slot gets a query of its own, so that samples after `timeMs` don't count. */
 async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
-  const { id, client, scope, slots, timeMs, usage, isByContainer } = question;
-  const allowsDownsampled = isByContainer || usage.isPlain;
+  const { id, client, scope, slots, timeMs, usage } = question;
+  const allowsDownsampled = usage === 'containers' || usage.isPlain;
   const ended = Math.min(slots.last, Math.floor(timeMs / slotMs));
   const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
   const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];
@@ -98,7 +99,7 @@ function matchersOf(wanted: readonly NamesInNamespace[], question: PeaksQuestion
     .map(([end]) => end);
   const mostBytes = namesBytesFor((matcher) => peakQuery(question, narrow(question.scope, [matcher]), '6h'));
   const byText = groupBy(wanted, (one) => `${one.namespace}/${one.prefix}`);
-  return chunksOf([...byText.keys()].sort(), mostBytes).map((texts) => {
+  return chunksOf([...byText.keys()].sort(compareText), mostBytes).map((texts) => {
     const some = texts.flatMap((text) => byText.get(text) ?? []);
     const patterns = [...groupBy(some, ({ end }) => (end === commonEnd ? end : '.*'))].map(
       ([end, all]) => `(?:${[...new Set(all.map(({ prefix }) => quoteRegex(prefix)))].join('|')})${end}`,

@@ -1,5 +1,7 @@
 /** The nodes that a pool can give up, or why it keeps them, in words. */
 
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import { formatDate } from '../../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import {
   isEvidenceMissing,
@@ -41,18 +43,30 @@ function offerText(removal: Removal): string {
   return `${offer}, but no more${until}, because ${keepReason(limit)}.`;
 }
 
+function earlierPeakText({ earlierPeak }: Removal): string | undefined {
+  if (earlierPeak === undefined) return undefined;
+  const { usedBytes, atMs, keptNodes } = earlierPeak;
+  return `A peak of ${readableBytes(usedBytes)} on ${formatDate(atMs)} keeps ${count(keptNodes, 'node')} that could go otherwise.`;
+}
+
 export function removalAdvice(pool: PoolCapacity): readonly string[] {
   const { removal, unknownRequests } = pool;
   if (removal === undefined) return [];
   const { afterPlan, kept = [], gapHours, limit } = removal;
   if (afterPlan.length === 0) {
-    if (!needsReason(pool, removal)) return [];
+    if (!removal.earlierPeak && !needsReason(pool, removal)) return [];
     const subject = pool.drainedNodes?.length ? 'No other node' : 'No node';
     const verdict = `${subject} ${isEvidenceMissing(limit) ? 'is offered' : 'can be removed'}`;
-    return sentences(`${verdict}, because ${keepReason(limit)}.`, ...keptText(kept), evidenceStep(removal));
+    return sentences(
+      `${verdict}, because ${keepReason(limit)}.`,
+      earlierPeakText(removal),
+      ...keptText(kept),
+      evidenceStep(removal),
+    );
   }
   return sentences(
     offerText(removal),
+    earlierPeakText(removal),
     ...keptText(kept),
     unknownRequests > 0 && `The unknown requests of ${count(unknownRequests, 'pod')} are estimated.`,
     gapHours !== undefined &&
@@ -145,6 +159,7 @@ export function keepReason({
     overload: `${step} overload ${node}`,
     stateful_set: `the StatefulSet ${holder} runs each pod on a node of its own, and needs another node after a failure`,
     placement: `${step} leave ${holder} without a node that its volumes and placement rules allow`,
+    earlier_usage: 'its pods used more in an earlier week',
     last_nodes: 'the pool needs two nodes to survive a failure',
     three_replicas: `the three replicas of ${holder} may each require a node of their own`,
     needed_nodes: `each remaining node ${[...new Set(needs.map(needText))].join(' or ')}`,
@@ -163,6 +178,7 @@ export function keepReason({
     unknown_driver: `the storage ${drivers.length > 1 ? 'drivers' : 'driver'} ${enumerate(drivers)} may keep data on any node`,
     changed_template: `the template of ${holder} has amounts that no pod has run with yet`,
     late_samples: 'the newest samples are late, and no request is lowered until they arrive',
+    earlier_unread: 'its usage in earlier weeks has not been read',
     missing_data: 'data about its nodes or pods is missing',
   };
   return reasons[kind];

@@ -4,7 +4,6 @@ import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-tex
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
-import { isEnoughForCut, minRunDays } from '../../../explain/sizing/hourly-peaks.ts';
 import { statusName } from '../../../explain/sizing/plan-entry.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import { isNamedAfter } from '../../../rank/cluster/names/generated-name.ts';
@@ -21,16 +20,12 @@ export function noStepText({
   requestBytes,
   recommendedRequestBytes,
   noRecommendation,
-  observedHours,
-  runDays,
+  earlierPeak,
 }: LeadFigures): string {
   if (isPlanPending) return 'There is no plan for it yet';
   if (typeof recommendedRequestBytes !== 'number' || typeof requestBytes !== 'number')
     return `No recommendation: ${noRecommendation ?? 'its request is unknown'}`;
-  const isTooEarly =
-    recommendedRequestBytes < requestBytes && !isEnoughForCut({ observedHours: observedHours ?? 0, runDays });
-  const needed = runDays === undefined ? '24 hours of data' : `runs on ${minRunDays} days`;
-  const reason = isTooEarly ? `, because a lower one needs ${needed}` : '';
+  const reason = earlierPeak ? `, because it used ${earlierPeak}` : '';
   if (requestBytes === 0) return 'It has no request, and none is planned';
   return `No change is planned for its request of ${formatMebibytes(requestBytes)}${reason}`;
 }

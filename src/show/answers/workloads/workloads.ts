@@ -7,6 +7,7 @@ import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
+import { decidingPeakOf } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { abstentions, confidences } from '../../../explain/sizing/recommendation.ts';
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
@@ -95,6 +96,12 @@ const workloadRow = z.object({
     .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
   higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
   ...standingRow.shape,
+  earlierPeak: z
+    .string()
+    .optional()
+    .describe(
+      'The peak before the window that decides the recommended request, such as "3400Mi on 2026-12-18".',
+    ),
   runDays: z.int().optional().describe('Days with a run, only for a job.'),
   dailyRequestedBytes: bytesOrNull.describe('By the most pods that it had at once in the last day.'),
   ...rankCaveats.shape,
@@ -314,6 +321,7 @@ export function workloadFigures(
   const { workload, hourly, abstention } = summary;
   const entry = snapshot.plan?.get(workloadKeyText(workload));
   const standing = standingIn(snapshot, workload);
+  const earlierPeak = decidingPeakOf(summary, snapshot.requestMargin);
   return {
     ...clusterField(workload.cluster),
     namespace: workload.namespace,
@@ -329,6 +337,7 @@ export function workloadFigures(
     ...(hourly?.uncoveredRatio !== undefined && { hadOtherRequests: true }),
     observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
     ...(hourly?.runDays !== undefined && { runDays: hourly.runDays }),
+    ...(earlierPeak !== undefined && { earlierPeak }),
     oomKills: summary.oomKills,
     noRecommendation:
       abstention === 'history_unread' && !isHistoryKnown(snapshot)

@@ -1,6 +1,7 @@
 /** The review as JSON, YAML and CSV. */
 
 import { compareText } from '../../../base/foundation/text.ts';
+import { formatDate } from '../../../base/foundation/time.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { abstentions } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
@@ -9,6 +10,7 @@ import { entryOf } from '../../../plan/review/plan.ts';
 import { boundsExceededByReview } from '../../../plan/review/raises.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { amountsOf, limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
+import type { LookBack } from '../../../rank/cluster/workloads/workload-figures.ts';
 import { factRows } from '../../../rank/inputs/facts/rows.ts';
 import { earliestPlace } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
@@ -56,6 +58,14 @@ function reviewRow(review: WorkloadReview): ReviewRow & { readonly cluster?: str
   return { ...clusterField(review.workload.cluster), ...(Object.fromEntries(row) as ReviewRow) };
 }
 
+function lookBackFields({ days, peakBytes, atMs }: LookBack): {
+  days: number;
+  peakBytes: number | null;
+  peakDate: string | null;
+} {
+  return { days, peakBytes: peakBytes ?? null, peakDate: atMs === undefined ? null : formatDate(atMs) };
+}
+
 export function reviewDocument(review: Report, evaluatedAtMs: number) {
   const { source, workloads, nodes, cluster, gaps, findingGaps, failures = [], price, teamOf } = review;
   const totals = reviewTotals(review);
@@ -96,6 +106,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       containers: one.containers,
       findings: findingsOf(one, review),
       killFixRequestBytes: entryOf(one, review)?.killFix?.requestBytes ?? null,
+      lookBack: one.lookBack ? lookBackFields(one.lookBack) : null,
     })),
   };
 }

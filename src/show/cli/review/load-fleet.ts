@@ -9,7 +9,7 @@ import type { Review } from '../../../plan/review/review.ts';
 import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { matchersOf } from '../../../sources/backend.ts';
-import { findNamesakes, namesakeLookup, sourceOfClusters } from '../../../sources/review/other-clusters.ts';
+import { findOtherClusters, sourceOfClusters } from '../../../sources/review/other-clusters.ts';
 import type { ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
@@ -36,11 +36,11 @@ export async function loadFleet(
   if (selector === undefined) return { chosen };
   const cluster = selectedCluster(settings)?.name ?? source.newest?.times[0]?.labels[selector.label];
   const measured = clustersIn(snapshot.nodes).flatMap((name) => name ?? cluster ?? []);
-  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review.workload);
+  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review);
   if (measured.length === 0 || workloads.length === 0) return { chosen, cluster };
   return await withBackend(source, context, async (backend): Promise<Fleet> => {
-    const namesakes = await findNamesakes({ selector, measured, workloads, snapshot }, backend);
-    const others = [...new Set(namesakes.map((one) => one.cluster))].sort(compareText);
+    const othersOf = await findOtherClusters({ selector, measured, workloads, snapshot }, backend);
+    const others = [...new Set(workloads.flatMap(({ workload }) => othersOf(workload)))].sort(compareText);
     const reading =
       others.length > 0 && selector.isNarrowed
         ? await readClusters(sourceOfClusters(source, backend, selector, others), context)
@@ -50,7 +50,7 @@ export async function loadFleet(
       chosen,
       cluster,
       compared: reading && reviewOthers(reading),
-      unreadOf: namesakeLookup(namesakes.filter((one) => !read.includes(one.cluster))),
+      unreadOf: (workload) => othersOf(workload).filter((name) => !read.includes(name)),
     };
   });
 }

@@ -6,6 +6,7 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
+import { coverageText } from '../../../explain/sizing/look-back-text.ts';
 import { type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
 import { percent } from '../../../plan/review/findings.ts';
@@ -268,7 +269,8 @@ function list(lines: readonly string[]): string {
   return lines.map((line) => `- ${escapeMarkdown(line)}`).join('\n');
 }
 
-function evidenceOf({ review }: ReviewPatch, { evictions, plan }: PullRequest): readonly string[] {
+function evidenceOf(change: ReviewPatch, { evictions, plan }: PullRequest): readonly string[] {
+  const { review } = change;
   const { hourly, confidence, replicas, oomKills, workload } = review;
   const isRead = planOf(plan.chosen).has(review);
   const evicted = (isRead ? evictions : undefined)?.evictions
@@ -287,6 +289,7 @@ function evidenceOf({ review }: ReviewPatch, { evictions, plan }: PullRequest): 
   return sentences(
     hourly &&
       `Peak of ${formatMebibytes(hourly.peakBytes)} in ${count(hourly.observedHours, 'hour')} of data${over ? `, over its request in ${percent(over)} of them` : ''}. It has ${count(replicas, 'pod')}. ${cutOffText(review) ?? `Confidence: ${confidence}.`}`,
+    change.newRequestBytes < change.requestBytes && coverageText(review),
     events.length > 0 && `In the window: ${events.join('; ')}.`,
   );
 }

@@ -19,7 +19,7 @@ import {
   isHistoryKnown,
   knownWindowCoverage,
 } from '../../../rank/ranking/window-coverage.ts';
-import { findNamesakes, namesakeLookup } from '../../../sources/review/other-clusters.ts';
+import { findOtherClusters } from '../../../sources/review/other-clusters.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
 import { reviewPatches } from '../../report/patch.ts';
@@ -128,12 +128,12 @@ async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Back
   const selector = openSelector(settings, ['=', '=~', '!=', '!~']);
   const cluster = selectedCluster(settings)?.name;
   const measured = clustersIn(snapshot.nodes).flatMap((name) => name ?? cluster ?? []);
-  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review.workload);
-  const namesakes =
+  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review);
+  const unreadOf =
     selector && measured.length > 0
-      ? await findNamesakes({ selector, measured, workloads, snapshot }, backend)
-      : [];
-  return reviewPatches(chosen, { cluster, unreadOf: namesakeLookup(namesakes) });
+      ? await findOtherClusters({ selector, measured, workloads, snapshot }, backend)
+      : undefined;
+  return reviewPatches(chosen, { cluster, unreadOf });
 }
 
 /** A saved file looks complete, and patches without their data would read as "nothing to change". */

@@ -1,0 +1,90 @@
+/** A pool keeps room for its highest usage before the window. The requests of that time don't count, because they may be changed since. */
+
+import { groupBy } from '../../base/foundation/maps.ts';
+import type { Removal } from '../../rank/cluster/pools/pool-figures.ts';
+import { dayAt, type PoolDay } from '../../rank/ledger/pool-days.ts';
+import { emptyMoment } from '../../rank/ledger/pool-week.ts';
+import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import type { ModelNode } from '../rehearsal/model.ts';
+import { type Moment, medianSystemBytes } from './pool-moments.ts';
+import { total, withoutGoneDaemons } from './pool-sums.ts';
+
+interface PoolToday {
+  readonly name: string;
+  readonly nodes: readonly RankedNode[];
+  readonly measured: readonly Moment[];
+  readonly now: Moment;
+}
+
+/** A pool or a cluster that is gone may have been replaced by this one. */
+interface Names {
+  readonly taints: readonly string[];
+  readonly pools: readonly string[];
+  readonly clusters: readonly string[];
+}
+
+/** Returns the moment of the pool's highest usage on earlier days, if that is higher than any in the window. */
+export function earlierPeakOf(pool: PoolToday, all: readonly PoolDay[], today: Names): Moment | undefined {
+  const cluster = pool.nodes[0]?.node.cluster ?? '';
+  const orElse = (own: PoolDay[], others: () => PoolDay[]): PoolDay[] => (own.length > 0 ? own : others());
+  const days = [...groupBy(all, ({ atMs }) => String(dayAt(atMs))).values()].flatMap((ofDay) => {
+    const ofCluster = orElse(
+      ofDay.filter((one) => one.cluster === cluster),
+      () => ofDay.filter((one) => !today.clusters.includes(one.cluster)),
+    );
+    return orElse(
+      ofCluster.filter((one) => one.pool === pool.name),
+      () => ofCluster.filter((one) => !today.pools.includes(one.pool) && today.taints.includes(one.taints)),
+    );
+  });
+  const systemBytes = medianSystemBytes(pool.nodes);
+  const earlier = days.map(
+    ({ atMs, nodes, usedBytes, wholeNodes }): Moment => ({
+      ...emptyMoment(),
+      atMs,
+      nodes,
+      usedBytes: usedBytes - wholeNodes * systemBytes,
+    }),
+  );
+  const highest = (moments: readonly Moment[]): Moment =>
+    withoutGoneDaemons(moments, pool.now, pool.nodes)
+      .map((one) => ({ ...one, nodes: Math.min(one.nodes, pool.now.nodes) }))
+      .reduce((most, one) => (one.usedBytes > most.usedBytes ? one : most), pool.now);
+  const peak = highest(earlier);
+  return peak.usedBytes > highest(pool.measured).usedBytes ? peak : undefined;
+}
+
+/**
+ * Shortens an offer until the nodes that stay hold the earlier peak, also if the largest of them fails.
+ * @param nodes all that the offer was rehearsed with.
+ */
+export function withRoomForEarlierPeak(
+  removal: Removal,
+  pool: PoolToday & { readonly earlierPeak: Moment | undefined },
+  nodes: readonly ModelNode[],
+): Removal {
+  const { earlierPeak: peak, now } = pool;
+  if (peak === undefined) return removal;
+  function holdsWithout(gone: readonly string[]): boolean {
+    const sizes = nodes.flatMap(({ name, usableBytes }) => (gone.includes(name) ? [] : usableBytes));
+    const [needed] = withoutGoneDaemons([peak as Moment], { ...now, nodes: sizes.length - 1 }, pool.nodes);
+    return total(sizes, (bytes) => bytes) - Math.max(...sizes) >= (needed?.usedBytes ?? 0);
+  }
+  let count = removal.afterPlan.length;
+  while (count > 0 && !holdsWithout(removal.afterPlan.slice(0, count))) count--;
+  if (count === removal.afterPlan.length) return removal;
+  const afterPlan = removal.afterPlan.slice(0, count);
+  const earlierPeak = {
+    usedBytes: peak.usedBytes,
+    atMs: peak.atMs,
+    keptNodes: removal.afterPlan.length - count,
+  };
+  return {
+    ...removal,
+    nodes: removal.nodes.slice(0, count),
+    afterPlan,
+    afterPlanBytes: total(nodes, ({ name, allocatable: [bytes] }) => (afterPlan.includes(name) ? bytes : 0)),
+    limit: count <= removal.nodes.length ? { kind: 'earlier_usage' } : removal.limit,
+    earlierPeak,
+  };
+}

@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** The longest first. On a new clone, Vitest knows only the sizes of files, and would end with these, on one core. */
 const slowFiles: readonly string[] = [
   'deploy/package',
+  'ordinary/events/combined',
   'usage/review-capacity/accidents',
   'usage/use-the-web-ui/views',
   'usage/type-commands/long-names',
@@ -35,6 +36,7 @@ const slowFiles: readonly string[] = [
 
 /** The same for `npm test`. The files of the table of weeks have three lines each, and would run last. */
 const longFastFiles: readonly string[] = [
+  'ordinary/events/single',
   'show/service/demo-cluster',
   ...['growing', 'runaways', 'uneven', 'daily', 'even'].map((name) => `plan/weeks/${name}`),
 ];

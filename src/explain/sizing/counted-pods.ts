@@ -14,8 +14,8 @@ export interface PodRow {
   podsIn(hour: number): number;
   /** The pods that ran for the whole hour. The others may not have run together with those of another workload. */
   surePodsIn(hour: number): number;
-  /** The pods that it has gained since that hour. The number is negative if it has lost some for good. */
-  gainedSince(hour: number): number;
+  /** The pods that it has gained since that hour, or lost for good if negative. Undefined if that is always 0. */
+  readonly gainedSince: ((hour: number) => number) | undefined;
 }
 
 const hoursOfDay = 24;
@@ -49,15 +49,16 @@ export function podRowOf(
     requestBytes,
     podsIn,
     surePodsIn: (hour) => (hasRuns ? 0 : Math.min(podsIn(hour - 1), podsIn(hour), podsIn(hour + 1))),
-    gainedSince: (hour) => Math.ceil(share * (gains[placeOf(hour)] as number)),
+    gainedSince: gains && ((hour) => Math.ceil(share * (gains[placeOf(hour)] as number))),
   };
 }
 
 /**
  * Compares today's pods with the range that the workload had from the window's start until a day after each hour. A daily or
- * weekly rhythm stays within that range, so only a number outside of it is a gain or a loss.
+ * weekly rhythm stays within that range, so only a number outside of it is a gain or a loss. Returns undefined if
+ * there is none.
  */
-function gainsOf(hours: Uint32Array, podsNow: number): readonly number[] {
+function gainsOf(hours: Uint32Array, podsNow: number): readonly number[] | undefined {
   // Once it has had today's number for a day, each hour of the day shows how many pods it has then.
   const since = hours.findIndex((pods) => pods >= podsNow);
   const ofDay: number[] = [];
@@ -65,6 +66,7 @@ function gainsOf(hours: Uint32Array, podsNow: number): readonly number[] {
     ofDay[i % hoursOfDay] = Math.max(ofDay[i % hoursOfDay] ?? 0, hours[i] as number);
   const firstDay = hours.subarray(0, hoursOfDay);
   let [fewest, most] = [Math.min(...firstDay), Math.max(...firstDay)];
+  if (fewest <= podsNow && podsNow <= most) return undefined;
   return Array.from(hours, (pods, i) => {
     const dayLater = hours[i + hoursOfDay] ?? podsNow;
     [fewest, most] = [Math.min(fewest, dayLater), Math.max(most, dayLater)];
@@ -78,7 +80,7 @@ function gainsOf(hours: Uint32Array, podsNow: number): readonly number[] {
  * others have gained, as after a switch from blue to green, so no hour becomes smaller than it was.
  */
 export function growthIn(rows: readonly PodRow[], hour: number): readonly number[] {
-  const gains = rows.map((row) => row.gainedSince(hour));
+  const gains = rows.map((row) => row.gainedSince?.(hour) ?? 0);
   let gainedBytes = rows.reduce((sum, row, i) => sum + row.requestBytes * Math.max(0, gains[i] as number), 0);
   return rows.map(({ requestBytes }, i) => {
     const pods = Math.max(gains[i] as number, -Math.floor(gainedBytes / (requestBytes || Infinity)));

@@ -58,8 +58,8 @@ export function hourlyPods(
   const bySize = sortBy(workloads, ({ requestBytes }) => -requestBytes);
   const inOrder = sortBy(bySize, ({ addedBytes }) => -addedBytes);
   // A cut frees nothing in the hours before its pods existed, because the next review finds the same sums for them.
-  const uncut = workloads.filter(({ addedBytes }) => addedBytes >= 0);
-  const largestJob = bySize.find((one) => !countsCut(one) && one.gainedSince(-Infinity) >= 0);
+  const uncut = workloads.filter(({ addedBytes, gainedSince }) => gainedSince && addedBytes >= 0);
+  const largestJob = bySize.find((one) => !countsCut(one) && (one.gainedSince?.(-Infinity) ?? 0) >= 0);
   return ({ hour, lastingBytes, mostBytes, mostPods }) => {
     const counts = workloads.map(({ pods }) => pods.length);
     let [moreBytes, leftBytes, leftPods] = [0, mostBytes, mostPods];

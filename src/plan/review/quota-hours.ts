@@ -53,28 +53,29 @@ function quotaTable(
   quota: MemoryQuota,
 ): (workload: WorkloadKey) => readonly QuotaHour[] {
   const members = workloads.flatMap((one) => memberOf(one, quota));
-  const places = new Map(members.map(({ key }, place) => [key, place]));
+  const byKey = new Map(members.map((member) => [member.key, member]));
   const { usedBytes: nowBytes, hardBytes } = quota;
   const restBytes = members.reduce((left, { bytesNow }) => left - bytesNow, nowBytes ?? -Infinity);
   const { firstHour = 0, hours: counts = [0] } = workloads.find((one) => one.podCounts)?.podCounts ?? {};
-  const hours = Array.from(counts, (_, i) => sumsAt(members, firstHour + i));
+  const hours = sumsOf(members, firstHour, counts.length);
 
   return (workload) => {
-    const place = places.get(workloadKeyText(workload)) ?? -1;
-    const own = members[place];
+    const own = byKey.get(workloadKeyText(workload));
     if (own === undefined) return [];
     // The runs of a job may be too short to be counted.
-    const least = Number(own.podsNow === 0 && hours.every(({ pods }) => pods[place] === 0));
-    const ofHours = hours.map(({ pods: all, sureBytes, briefBytes, largest }): QuotaHour => {
-      const pods = Math.max(least, all[place] as number);
+    const least = Number(own.podsNow === 0 && hours.every(({ hour }) => own.podsIn(hour) === 0));
+    const ofHours = hours.map((sums): QuotaHour => {
+      const [surePods, briefPods] = podsOf(own, sums);
+      const pods = surePods + briefPods + least;
       // If the quota leaves out some of the members, it is unknown which. So only this workload's pods change.
       if (restBytes < 0) {
         const moreBytes = Math.max(0, pods - own.podsNow) * own.requestBytes;
         return { pods, usedBytes: nowBytes === undefined ? undefined : nowBytes + moreBytes };
       }
-      const bytes = restBytes + sureBytes + (briefBytes[place] as number) + least * own.requestBytes;
+      const bytes = restBytes + sums.sureBytes + (briefPods + least) * own.requestBytes;
       // Brief pods of several workloads may have followed each other. So only the largest count, if they can have fit.
-      const withOther = bytes + (briefBytes[largest.find((other) => other !== place) ?? -1] ?? 0);
+      const [first = 0, second = 0] = sums.briefBytes;
+      const withOther = bytes + (first === briefPods * own.requestBytes ? second : first);
       return { pods, usedBytes: withOther > hardBytes ? bytes : withOther };
     });
     return [{ pods: own.podsNow, usedBytes: nowBytes }, ...ofHours];
@@ -82,25 +83,34 @@ function quotaTable(
 }
 
 interface HourSums {
-  readonly pods: readonly number[];
+  readonly hour: number;
+  readonly growth: ReadonlyMap<Member, number | undefined>;
   /** The amount of the pods that ran for the whole hour. */
-  readonly sureBytes: number;
-  /** The amount of each member's other pods, and the places of the two largest. */
-  readonly briefBytes: readonly number[];
-  readonly largest: readonly number[];
+  sureBytes: number;
+  /** The two highest amounts of one member's other pods. */
+  briefBytes: readonly number[];
 }
 
-function sumsAt(members: readonly Member[], hour: number): HourSums {
-  const growth = growthIn(members, hour);
-  const pods = members.map((row, i) => row.podsIn(hour) + (growth[i] as number));
-  let sureBytes = 0;
-  const briefBytes = members.map((row, i) => {
-    const brief = Math.min(pods[i] as number, row.podsIn(hour) - row.surePodsIn(hour));
-    sureBytes += ((pods[i] as number) - brief) * row.requestBytes;
-    return brief * row.requestBytes;
+function podsOf(member: Member, { hour, growth }: HourSums): readonly [sure: number, brief: number] {
+  const counted = member.podsIn(hour);
+  const pods = counted + (growth.get(member) ?? 0);
+  const brief = Math.min(pods, counted - member.surePodsIn(hour));
+  return [pods - brief, brief];
+}
+
+function sumsOf(members: readonly Member[], firstHour: number, length: number): readonly HourSums[] {
+  const changed = members.filter(({ gainedSince }) => gainedSince);
+  const hours = Array.from({ length }, (_, i): HourSums => {
+    const pods = growthIn(changed, firstHour + i);
+    const growth = new Map(changed.map((member, place) => [member, pods[place]]));
+    return { hour: firstHour + i, growth, sureBytes: 0, briefBytes: [] };
   });
-  const largest = [...members.keys()]
-    .filter((i) => briefBytes[i])
-    .sort((a, b) => (briefBytes[b] as number) - (briefBytes[a] as number));
-  return { pods, sureBytes, briefBytes, largest: largest.slice(0, 2) };
+  for (const member of members)
+    for (const sums of hours) {
+      const [surePods, briefPods] = podsOf(member, sums);
+      const [bytes, [first = 0, second = 0]] = [briefPods * member.requestBytes, sums.briefBytes];
+      sums.sureBytes += surePods * member.requestBytes;
+      if (bytes > second) sums.briefBytes = [Math.max(first, bytes), Math.min(first, bytes)];
+    }
+  return hours;
 }

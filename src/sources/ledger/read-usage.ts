@@ -16,7 +16,7 @@ import {
   askLoweredSpecs,
   askSomeSpecs,
   askSpecs,
-  type PodLister,
+  type SpecShortcuts,
 } from '../../rank/inputs/ledger/spec-inputs.ts';
 import { askByName } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion } from '../../rank/inputs/queries/hours.ts';
@@ -89,7 +89,9 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
   const peaksOfPods = askPodPeaks(ofUsage, usage);
   const listPods = question.isLongLived ? undefined : sampledPodLister(peaksOfPods);
   const ofKsm = { ...question, scope: scopeOfPart(scope, 'ksm', part) };
-  const specsOfPods = part.isOnlyPeaks ? undefined : askSpecsOfPart(question, part, listPods);
+  const specsOfPods = part.isOnlyPeaks
+    ? undefined
+    : askSpecsOfPart(question, part, { podPeaks: peaksOfPods, listPods });
   async function askContainers(): Promise<readonly HourlySeries[]> {
     const [podPeaks, surpluses, answer] = await allOrFirstError([
       peaksOfPods,
@@ -164,12 +166,12 @@ export async function allOrFirstError<Tasks extends readonly unknown[] | []>(
 export async function askSpecsOfPart(
   question: UsageQuestion,
   part: Part,
-  listPods?: PodLister,
+  shortcuts?: SpecShortcuts,
 ): Promise<SpecAnswers> {
   const { scope, hours, timeMs, totals } = question;
   const ofSpecs = { ...question, scope: scopeOfPart(scope, 'ksm', part) };
   const [specs, lowered] = await Promise.all([
-    askSpecs(ofSpecs, listPods),
+    askSpecs(ofSpecs, shortcuts),
     hours.last === hourAt(timeMs) ? askLoweredSpecs(ofSpecs) : undefined,
   ]);
   if (totals)

@@ -91,19 +91,61 @@ describe.each(Object.entries(backends))('on a real %s', (_name, start) => {
     const client = await clientWith([...seriesFor({ n1: [48] }, pods).map(resize), ...added]);
     const question = { client, scope, timeMs: nowMs, hours: day };
 
-    const sampled = await askSpecs(question, sampledPodLister(askPodPeaks(question, podUsageSources[1])));
+    const podPeaks = askPodPeaks(question, podUsageSources[1]);
+    const sampled = await askSpecs(question, { podPeaks, listPods: sampledPodLister(podPeaks) });
     const hourly = await Promise.all(
       hoursIn(day).map((hour) => askSpecs({ ...question, hours: { first: hour, last: hour } })),
     );
     expect(pointsOf(sampled)).toEqual(pointsOf(hourly.flat()));
     expect(new Set(sampled.map(({ labels }) => labels.pod)).size).toBe(8);
 
-    const known = { specs: sampled, podPeaks: await askPodPeaks(question, podUsageSources[1]) };
+    const known = { specs: sampled, podPeaks: await podPeaks };
     const surpluses = await askSurpluses(question, podUsageSources[1], known.podPeaks);
     expect(surpluses).toHaveLength(2 * pods.length);
     expect(pointsOf(await askContainerPeaks(question, { ...known, surpluses }))).toEqual(
       pointsOf(await askContainerPeaks(question, { ...known, surpluses: [] })),
     );
+  });
+
+  test.each([
+    ['in its first minutes', 'requests', at(16), Infinity, at(16)],
+    ['in its last minutes', 'requests', at(-300), at(29), at(20)],
+    ['for a moment', 'limits', at(-300), Infinity, at(16)],
+  ])('finds the amount that a pod used %s', async (_when, amount, fromMs, untilMs, highFromMs) => {
+    const { state, usage } = podSeries('search-a1-x', 'ReplicaSet', fromMs, untilMs);
+    const resized = (one: WrittenSeries, high: number, low: number): WrittenSeries => ({
+      ...one,
+      values: one.timesMs.map((ms) => mi(ms >= highFromMs && ms < highFromMs + 9 * minuteMs ? high : low)),
+    });
+    const given = state.pop() as WrittenSeries;
+    const labels = { ...given.labels, __name__: `kube_pod_container_resource_${amount}` };
+    const client = await clientWith([
+      ...seriesFor({ n1: [48] }, [deployed('steady-a1-x', [99], sizes)]),
+      ...state,
+      resized({ ...given, labels }, 2048, 768),
+      resized(usage, 1700, 500),
+    ]);
+    const question = { client, scope, timeMs: nowMs, hours: day };
+    const specs = await askSpecs(question, { podPeaks: askPodPeaks(question, podUsageSources[1]) });
+    const own = specs.filter((one) => one.labels.pod === 'search-a1-x');
+    expect(Math.max(...own.flatMap(({ values }) => values))).toBe(mi(2048));
+  });
+
+  test.each([16, 50])('finds an eviction at minute %i on a node that is then lost', async (minute) => {
+    const [lostMs, goneMs] = [at(minute), at(minute + 7)];
+    const { state, eviction } = podSeries('gone-a1-x', 'ReplicaSet', at(-120), goneMs);
+    const kubelet = (node: string, untilMs: number) =>
+      scraped({ __name__: 'kubelet_http_inflight_requests', node, instance: node }, ago(48), untilMs);
+    const client = await clientWith([
+      ...seriesFor({ n1: [48] }, [deployed('steady-a1-x', [99], sizes)]),
+      ...state.map((one) => (one.labels.node ? { ...one, labels: { ...one.labels, node: 'n2' } } : one)),
+      { ...eviction, values: eviction.timesMs.map((ms) => Number(ms >= lostMs)) },
+      scraped({ __name__: 'kube_node_info', node: 'n2' }, ago(48), goneMs),
+      kubelet('n1', Infinity),
+      kubelet('n2', lostMs),
+    ]);
+    const { evictions } = await findEndHistory({ client, scope }, { sinceMs: ago(30), nowMs });
+    expect(evictions.map(({ name }) => name)).toEqual(['gone-a1-x']);
   });
 
   test.each([

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { groupBy as groupItems } from '../../../base/foundation/maps.ts';
-import { formatDuration, hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { formatDuration, hourAt, hourMs, minuteMs } from '../../../base/foundation/time.ts';
 import type { Sample, Series } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
 import { rangeUntil } from '../../../base/prometheus/range-until.ts';
@@ -139,9 +139,9 @@ async function askNodesOfPods(question: Question, range: string): Promise<Readon
 
 /** A shorter search reads every sample of the pods' reasons. */
 const minSampledMs = 6 * hourMs;
-const reasonStep = '15m';
+const reasonStepMs = 15 * minuteMs;
 
-/** The ended hours in which all kubelets' evictions were counted, as far as the end of each hour shows. */
+/** The ended hours in which all kubelets' evictions were counted. */
 async function askCountedHours({
   client,
   scope,
@@ -157,7 +157,7 @@ async function askCountedHours({
 
 /**
  * Returns the names of the pods that a kubelet ended. While all kubelets are scraped, their counters show the eviction of a pod
- * that was deleted at once, so the reasons are read only at steps.
+ * that was deleted at once, so the reasons are read only at steps. In the other hours, every sample is read.
  * @param pieces the parts of the period, which are queried one after another. A search of a few pods needs only one.
  */
 async function askEndedPods(
@@ -168,28 +168,44 @@ async function askEndedPods(
   const { scope } = question;
   const { pod } = scope.labels.ksm;
   const splits = historySplits();
-  function isCounted({ sinceMs, timeMs }: Piece): boolean {
-    for (let hour = hourAt(sinceMs); hour * hourMs <= timeMs; hour++)
-      if (!countedHours.has(hour)) return false;
-    return countedHours.size > 0;
+  /** The part of a piece from its first to its last hour without all counters. The running hour is one of those. */
+  function uncountedPart({ sinceMs, timeMs }: Piece): Piece | undefined {
+    if (countedHours.size === 0) return { sinceMs, timeMs };
+    const hours = Array.from(
+      { length: hourAt(timeMs) - hourAt(sinceMs) + 1 },
+      (_, i) => hourAt(sinceMs) + i,
+    ).filter((hour) => !countedHours.has(hour));
+    const [first, last] = [hours[0], hours.at(-1)];
+    if (first === undefined || last === undefined) return undefined;
+    return {
+      sinceMs: Math.max(sinceMs, (first - 1) * hourMs - reasonStepMs),
+      timeMs: Math.min(timeMs, last * hourMs + reasonStepMs),
+    };
   }
   // Steps cost half as much, so two pieces share a query.
   const joined: Piece[] = [];
   for (const [i, piece] of pieces.entries()) {
     const newer = i % 2 === 1 ? pieces[i - 1] : undefined;
     const both = newer && { sinceMs: piece.sinceMs, timeMs: newer.timeMs };
-    if (both && isCounted(both)) joined.splice(-1, 1, both);
+    if (both && countedHours.size > 0 && (uncountedPart(both)?.sinceMs ?? Infinity) > newer.sinceMs)
+      joined.splice(-1, 1, both);
     else joined.push(piece);
   }
   let found: readonly Sample[] = [];
   for (const piece of joined) {
     const ask = (part: readonly string[]): Promise<readonly Sample[]> => {
       const reason = series(scope, reasonMetric, endedByKubelet, ...part);
-      const ended = (range: string): string => `${maxBy([pod], overRange(reason, range))} == 1`;
-      const atSteps = ended(`${lengthOf(piece)}:${reasonStep}`);
-      // The newest samples are after the last step, and a counter may not show their eviction yet.
-      const sampled = piece === joined[0] ? `${atSteps} or ${ended(reasonStep)}` : atSteps;
-      const query = isCounted(piece) ? sampled : ended(lengthOf(piece));
+      const ended = (range: string, offset = ''): string =>
+        `${maxBy([pod], `max_over_time(${reason}[${range}]${offset})`)} == 1`;
+      const whole = uncountedPart(piece);
+      const isSampled = whole?.sinceMs !== piece.sinceMs || whole.timeMs !== piece.timeMs;
+      const agoMs = piece.timeMs - (whole ?? piece).timeMs;
+      const query = [
+        isSampled && ended(`${lengthOf(piece)}:${formatDuration(reasonStepMs)}`),
+        whole && ended(lengthOf(whole), agoMs > 0 ? ` offset ${formatDuration(agoMs)}` : ''),
+      ]
+        .filter(Boolean)
+        .join(' or ');
       return askSamples('evictions', query, { ...question, ...piece });
     };
     found = found.concat(await askInParts(pod, ask, splits));

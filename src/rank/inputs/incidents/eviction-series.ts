@@ -1,5 +1,5 @@
 import { evictedReason, terminatedByKubelet } from '../../../base/kubelet/eviction-evidence.ts';
-import { groupBy, maxBy, oneOf } from '../../../base/prometheus/promql.ts';
+import { groupBy, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
 import { allOfKubelets, allOfPods } from '../facts/catalogue.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
@@ -17,11 +17,14 @@ export function counterQuery(scope: QueryScope, read: (selector: string) => stri
   return `${by(node, `${node}!=""`)} or ${by('instance', `${node}=""`)}`;
 }
 
-/** Has a point only while there are nodes, and the evictions of all of them are counted. */
+/**
+ * Has a point only if there are nodes, and the kubelets of all nodes of the last hour are still scraped. A node that is gone may
+ * have evicted a pod after its last scrape. The range is longer than an hour, because a lost kubelet's series stay for five minutes.
+ */
 export function allCountedQuery(scope: QueryScope): string {
   const { ksm, cadvisor } = scope.labels;
   const kubelets = `${series(scope, allOfKubelets)} or ${series(scope, counterMetric)}`;
-  const nodes = groupBy([ksm.cluster, ksm.node], series(scope, 'kube_node_info'));
+  const nodes = groupBy([ksm.cluster, ksm.node], overRange(series(scope, 'kube_node_info'), '71m:5m'));
   return `count(${groupBy([cadvisor.cluster, 'instance'], kubelets)}) >= count(${nodes})`;
 }
 

@@ -2,7 +2,7 @@
 
 import { groupBy as groupRows } from '../../../base/foundation/maps.ts';
 import { extend } from '../../../base/foundation/objects.ts';
-import { formatDuration, hourAt, hourMs, minuteMs } from '../../../base/foundation/time.ts';
+import { formatDuration, type HourRange, hourAt, hourMs, minuteMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { PrometheusError } from '../../../base/prometheus/failures.ts';
 import {
@@ -115,6 +115,12 @@ export type PodLister = (question: HoursQuestion) => Promise<readonly HourlySeri
 
 export const askListedPods: PodLister = (question) => askEachHour(podQuery, question);
 
+/** What a caller knows of the same pods and hours. Without their peaks, every sample is read. */
+export interface SpecShortcuts {
+  readonly podPeaks?: Promise<readonly HourlySeries[]>;
+  readonly listPods?: PodLister | undefined;
+}
+
 /** For fewer hours than this, a single query for the whole specs is cheaper than reading pods and containers separately. */
 const minPeriodHours = 4;
 
@@ -125,13 +131,13 @@ const minPeriodHours = 4;
  */
 export async function askSpecs(
   question: HoursQuestion,
-  listPods: PodLister = askListedPods,
+  shortcuts: SpecShortcuts = {},
 ): Promise<readonly HourlySeries[]> {
   const { first, last } = question.hours;
   const ended = { first, last: Math.min(last, hourAt(question.timeMs) - 1) };
   if (ended.last - first + 1 < minPeriodHours) return askEachHour(specQuery, question);
   const answers = await Promise.all([
-    askEndedSpecs({ ...question, hours: ended }, listPods),
+    askEndedSpecs({ ...question, hours: ended }, shortcuts),
     ended.last < last ? askEachHour(specQuery, { ...question, hours: { first: last, last } }) : [],
   ]);
   return answers.flat();
@@ -142,7 +148,13 @@ export function askEachHour(text: HourlyQuery['text'], question: HoursQuestion):
   return askHours({ id: 'pod_specs', exporter: 'ksm', allowsDownsampled: true, text }, question);
 }
 
-async function askEndedSpecs(question: HoursQuestion, listPods: PodLister): Promise<readonly HourlySeries[]> {
+const fullName = ({ labels }: HourlySeries, { cluster = '', namespace, pod }: LabelKeys): string =>
+  `${labels[cluster]}/${labels[namespace]}/${labels[pod]}`;
+
+async function askEndedSpecs(
+  question: HoursQuestion,
+  { podPeaks, listPods = askListedPods }: SpecShortcuts,
+): Promise<readonly HourlySeries[]> {
   const { scope } = question;
   const keys = scope.labels.ksm;
   // The label is added here, because Prometheus would add it again at each step.
@@ -152,15 +164,23 @@ async function askEndedSpecs(question: HoursQuestion, listPods: PodLister): Prom
   }));
   if (pods.length === 0) return [];
   // Without a uid, the containers of a name may be those of several pods.
-  const parts = pods.some(({ labels }) => labels[keys.uid]) ? await askPeriod(question, pods) : [];
-  const { steady, changing } = spreadOverHours(pods, parts, keys);
+  const hasUids = pods.some(({ labels }) => labels[keys.uid]);
+  // The caller reports a failure of the peaks, and reads these hours again.
+  const [parts, peaks] = await Promise.all([
+    hasUids ? askPeriod(question, pods, podPeaks !== undefined) : [],
+    podPeaks?.catch(() => []),
+  ]);
+  const peaksByPod = groupRows(peaks ?? [], (one) => fullName(one, scope.labels.cadvisor));
+  const { steady, changing } = spreadOverHours(pods, parts, keys, (pod, own) =>
+    suggestsResize(pod, own, peaksByPod.get(fullName(pod, keys)) ?? [], question.hours),
+  );
   if (steady.length === 0 || changing.length > maxObjectsByName) return askEachHour(specQuery, question);
   const askSome = (names: readonly string[]): Promise<HourlySeries[]> =>
     askEachHour(specQuery, { ...question, scope: narrow(scope, [oneOf(keys.pod, names)]) });
   return steady.concat(await askByName(changing, askSome, fewNamesBytes));
 }
 
-/** The specs of lasting pods are read at this interval. A change that is taken back sooner can be missed. */
+/** The specs of lasting pods are read at this interval. A resize between two steps is found by the pod's peaks. */
 const specStepMs = 15 * minuteMs;
 /** A pod that is listed in more hours than this has lived for a whole hour, and so through several steps. */
 const briefHours = 2;
@@ -183,7 +203,11 @@ const podHours = (pods: readonly HourlySeries[]): number =>
  * Returns no rows if the period is too long for the backend.
  * @throws PrometheusError
  */
-async function askPeriod(question: HoursQuestion, pods: readonly HourlySeries[]): Promise<readonly Sample[]> {
+async function askPeriod(
+  question: HoursQuestion,
+  pods: readonly HourlySeries[],
+  maySample: boolean,
+): Promise<readonly Sample[]> {
   const { scope, hours } = question;
   const { pod } = scope.labels.ksm;
   const lengthMs = (hours.last - hours.first + 1) * hourMs;
@@ -208,7 +232,7 @@ async function askPeriod(question: HoursQuestion, pods: readonly HourlySeries[])
     podHours(pods.filter((one) => prefixes.some((prefix) => nameOf(one).startsWith(prefix)))) <
     podHours(pods) / 2;
   try {
-    if (chunks.length > maxBriefQueries || spareBytes < fewNamesBytes / 4 || !isWorthSampling())
+    if (!maySample || chunks.length > maxBriefQueries || spareBytes < fewNamesBytes / 4 || !isWorthSampling())
       return await ask(periodQueries(scope, everySample));
     const [sampled, whole] = await Promise.all([
       ask([anyOf(periodQueries(scope, atSteps))]),
@@ -222,6 +246,41 @@ async function askPeriod(question: HoursQuestion, pods: readonly HourlySeries[])
   }
 }
 
+/** A pod's first or last peaks stand out if they are this much higher than its others. */
+const standOutRatio = 1.1;
+
+/**
+ * Whether the peaks suggest that a pod had higher amounts than the steps show: it exceeded its limit, or it exceeded its request
+ * at its start or end, which no step may have seen.
+ */
+function suggestsResize(
+  { hours: listed }: HourlySeries,
+  parts: readonly Sample[],
+  peaks: readonly HourlySeries[],
+  period: HourRange,
+): boolean {
+  const [first = 0, last = 0] = [listed[0], listed.at(-1)];
+  let [atEdges, between] = [0, 0];
+  for (const { hours, values } of peaks) {
+    for (const [i, hour] of hours.entries()) {
+      if (hour < first || hour > last) continue;
+      // A start can reach into the next hour.
+      if (hour <= first + 1 || (hour === last && last < period.last))
+        atEdges = Math.max(atEdges, values[i] ?? 0);
+      else between = Math.max(between, values[i] ?? 0);
+    }
+  }
+  const sumOf = (amount: 'request' | 'limit'): number =>
+    parts.reduce(
+      (sum, { labels, value }) =>
+        labels.spec_part === amount || labels.spec_part === `init_${amount}` ? sum + value : sum,
+      0,
+    ) || Infinity;
+  const request = sumOf('request');
+  if (Math.max(atEdges, between) > sumOf('limit')) return true;
+  return atEdges > request && (between <= request || atEdges > standOutRatio * between);
+}
+
 interface SpreadSpecs {
   /** What `specQuery` would return for the pods that didn't change. */
   readonly steady: readonly HourlySeries[];
@@ -233,6 +292,7 @@ function spreadOverHours(
   pods: readonly HourlySeries[],
   parts: readonly Sample[],
   keys: LabelKeys,
+  mayBeResized: (pod: HourlySeries, parts: readonly Sample[]) => boolean,
 ): SpreadSpecs {
   const byUid = groupRows(parts, ({ labels }) => labels[keys.uid] ?? '');
   const changing = new Set((byUid.get('') ?? []).map(({ labels }) => labels[keys.pod] ?? ''));
@@ -243,7 +303,8 @@ function spreadOverHours(
       labels: { [keys.uid]: uid, [keys.pod]: name = '' },
     } = pod;
     const podSeries = uid === undefined ? undefined : byUid.get(uid);
-    if (podSeries === undefined || !isSteady(podSeries, keys)) changing.add(name);
+    if (podSeries === undefined || !isSteady(podSeries, keys) || mayBeResized(pod, podSeries))
+      changing.add(name);
     steady.push(pod);
     for (const { labels, value } of podSeries ?? []) {
       if (!labels.spec_part?.startsWith(lowestPrefix))

@@ -76,6 +76,9 @@ function outrunsWait(readings: readonly Measurement[], { headroom, growth }: Tre
   const [middle = headroom, first = middle] = [1, 2].map(
     (spans) => readings.findLast((one) => (atMs - one.atMs) / minuteMs >= spans * spanMinutes)?.headroom,
   );
+  // If the headroom was back at its first value in the second span, the two falls were separate drops.
+  const isRecent = (one: Measurement): boolean => (atMs - one.atMs) / minuteMs < spanMinutes;
+  if (readings.some((one) => isRecent(one) && one.headroom >= first)) return false;
   const measured = spanMinutes > 0 ? Math.min(middle - headroom, first - middle) / spanMinutes : Infinity;
   // Just after a start the spans are short, so the queried growth must agree. The queried growth alone can't tell a one-time drop
   // from a leak.

@@ -34,3 +34,8 @@ it.each([1, 3, 8, 20])('waits after a single drop %i minutes after a start', (dr
 it('does not wait for a fast leak that comes near an eviction soon after a start', () => {
   expect(firstDue((minute) => 400 - 50 * minute, 3000)).toBe(4);
 });
+
+it('waits after a single drop that follows two separate dips', () => {
+  const dips: Record<number, number> = { 10: 480, 15: 400 };
+  expect(firstDue((minute) => dips[minute] ?? (minute < 20 ? 500 : 10), 0)).toBe(35);
+});

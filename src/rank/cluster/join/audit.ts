@@ -62,13 +62,15 @@ export function withoutDeleted(living: PodSeries[], { rows, evidence }: Collecte
 /** Adds `orderDoubts` to nodes and `isDoubted` to pods. */
 export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): MarkedNodes {
   const { pods: evidence } = inputs.evidence ?? {};
-  const isMixed = mixedClusterProblems(inputs).length > 0;
+  const mixed = new Set(mixedClusterProblems(inputs).map(({ cluster }) => cluster));
+  const isMixed = (cluster: string | undefined): boolean => mixed.has(undefined) || mixed.has(cluster);
   // If series of several clusters are mixed, they contradict each other anyway, so only the mixing is reported.
-  const isCompared = evidence !== undefined && !isMixed;
+  const isCompared = evidence !== undefined && !mixed.has(undefined);
   const withoutStats = isCompared ? podsWithoutStats(nodes, inputs, evidence) : [];
-  const signs = isCompared ? findSigns(nodes, inputs, { ...evidence, withoutStats }) : [];
+  const signs = (isCompared ? findSigns(nodes, inputs, { ...evidence, withoutStats }) : []).filter(
+    ({ node }) => !isMixed(node?.cluster),
+  );
   const everywhere: InputDoubt[] = [];
-  if (isMixed) everywhere.push('clusters_mixed');
   if (hasBackendWarning(inputs)) everywhere.push('backend_warning');
 
   const doubtsOf = new Map<Sign['node'], Set<InputDoubt>>();
@@ -81,10 +83,12 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   const owners = new Set(unlisted.flatMap(possibleOwnersOf));
   const isDoubted = (pod: Pod): boolean =>
     everywhere.length > 0 ||
+    isMixed(pod.cluster) ||
     doubted.has(pod) ||
     (owners.size > 0 && owners.has(`${pod.namespace}/${pod.workload.name}`));
   const marked = nodes.map((node) => {
     const found = [...everywhere, ...anywhere, ...(doubtsOf.get(node) ?? [])];
+    if (isMixed(node.cluster)) found.push('clusters_mixed');
     if (found.length === 0 && (doubted.size === 0 || !node.pods.some(isDoubted))) return node;
     const all = new Set([...(node.orderDoubts ?? []), ...found]);
     return {

@@ -37,13 +37,19 @@ export function hasInputDoubt({
   return doubts?.some((doubt) => doubt in inputDoubts) ?? false;
 }
 
-/** Whether a doubt concerns all series, and so also the workloads that have no pod now. */
-export function areAllSeriesDoubted(
-  nodes: readonly { readonly node: { readonly orderDoubts?: readonly OrderDoubt[] | undefined } }[],
-): boolean {
-  return nodes.some(({ node }) =>
+interface DoubtedNode {
+  readonly cluster: string | undefined;
+  readonly orderDoubts?: readonly OrderDoubt[] | undefined;
+}
+
+/** The clusters in which a doubt concerns all series, and so also the workloads that have no pod now. */
+export function doubtedClusters(
+  nodes: readonly { readonly node: DoubtedNode }[],
+): ReadonlySet<string | undefined> {
+  const doubted = nodes.filter(({ node }) =>
     node.orderDoubts?.some((doubt) => doubt === 'clusters_mixed' || doubt === 'backend_warning'),
   );
+  return new Set(doubted.map(({ node }) => node.cluster));
 }
 
 export type OrderDoubt = keyof typeof orderDoubts;

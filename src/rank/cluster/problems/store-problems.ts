@@ -4,6 +4,7 @@ import { compareText } from '../../../base/foundation/text.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { labeledMetrics, renamedLabels, type SettableLabel } from '../../inputs/queries/renamed-labels.ts';
 import type { Exporter } from '../../inputs/queries/scope.ts';
+import type { MixedClusters } from '../../inputs/refresh/audit-answers.ts';
 import type { CollectedInputs } from '../../inputs/refresh/collect.ts';
 import { firstFew, type InputProblem, problem } from './problem.ts';
 
@@ -86,19 +87,25 @@ export function mixedClusterProblems({ evidence }: CollectedInputs): InputProble
     const named = new Set(evidence.clusterLabels.flatMap(({ labels }) => labels[label] || []));
     return { label, values: [...named, ...(evidence.hasUnlabeledCluster ? [''] : [])] };
   });
-  const mixed = usual.find(({ values }) => values.length > 1) ?? evidence.unusualClusters;
-  if (mixed === undefined) return [];
-  const { label } = mixed;
-  const names = mixed.values.filter(Boolean).sort(compareText);
+  const mixed = usual.find(({ values }) => values.length > 1);
+  return (mixed === undefined ? evidence.unusualClusters : [mixed]).map(mixedClusterProblem);
+}
+
+function mixedClusterProblem({ cluster, label, values }: MixedClusters): InputProblem {
+  const names = values.filter(Boolean).sort(compareText);
   const found =
     names.length === 1
       ? `the label ${label} (${names[0]}) only for some nodes`
       : `${names.length} values of the label ${label} (${firstFew(names)})`;
-  return [
-    problem('clusters_mixed', {
-      subject: 'cluster',
-      message: `kube_pod_info has ${found}: nodes, pods and workloads with the same name are mixed up`,
-      remedy: `set --labels.cluster=${label}, or --prometheus.selector='${label}="${names[0]}"' for one of them`,
-    }),
-  ];
+  const selector = `--prometheus.selector='${label}="${names[0]}"'`;
+  const where = cluster === undefined ? '' : ` of cluster ${cluster || '(unnamed)'}`;
+  return problem('clusters_mixed', {
+    subject: 'cluster',
+    cluster,
+    message: `kube_pod_info${where} has ${found}: nodes, pods and workloads with the same name are mixed up`,
+    remedy:
+      cluster === undefined
+        ? `set --labels.cluster=${label}, or ${selector} for one of them`
+        : `give each of these clusters its own name, or set ${selector} for one of them`,
+  });
 }

@@ -97,12 +97,10 @@ async function collectEvidence({
 
 async function findClusters(question: Question, attempt: Attempt): Promise<ClusterEvidence> {
   const { scope } = question;
-  if (scope.labels.ksm.cluster !== undefined)
-    return { clusterLabels: [], hasUnlabeledCluster: false, unusualClusters: undefined };
   const ask = (query: string): Promise<readonly Sample[]> =>
     attempt(askSamples('audit_clusters', query, question));
   const [clusterLabels, unusualClusters] = await Promise.all([
-    ask(clusterLabelsQuery(scope)),
+    scope.labels.ksm.cluster === undefined ? ask(clusterLabelsQuery(scope)) : [],
     findUnusualClusters(scope, ask),
   ]);
   const mayBeTwo =

@@ -1,10 +1,14 @@
-/** Finds clusters that share a store and differ only in a label that doesn't usually name one, such as `env`. */
+/**
+ * Finds clusters that are read as one, because they differ only in a label that doesn't usually name one, such as `env`. With a
+ * cluster label, it looks within each name: in Google's store, two clusters named `prod` differ in `location` or `project_id`.
+ */
 import { targetLabel, usualClusterLabels } from '../../../base/config/cluster-selector.ts';
+import { groupBy as groupRows } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { countBy, groupBy, labelList } from '../../../base/prometheus/promql.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
-import type { LabelValues } from '../refresh/audit-answers.ts';
+import type { MixedClusters } from '../refresh/audit-answers.ts';
 
 // cspell:ignore kubeproxy
 /** kube-state-metrics sets these labels of kube_node_info itself, so they can't name a cluster. */
@@ -22,37 +26,53 @@ const nodeFacts = [
 /** Only this many labels are tested, because each costs a query about all pods in every resync. */
 const maxCandidates = 3;
 
-/** The label that separates the clusters; undefined if there is no proof of several. */
+/** Returns each name that is proven to stand for several clusters, with the label that separates them. */
 export async function findUnusualClusters(
   scope: QueryScope,
   ask: (query: string) => Promise<readonly Sample[]>,
-): Promise<LabelValues | undefined> {
-  const knownLabels = [scope.labels.ksm.node, ...nodeFacts];
-  const origins = await ask(`group without (${labelList(knownLabels)}) (${series(scope, 'kube_node_info')})`);
-  for (const candidate of differingLabels(origins).slice(0, maxCandidates)) {
-    if ((await ask(proofQuery(scope, candidate.label))).length > 0) return candidate;
+): Promise<readonly MixedClusters[]> {
+  const keys = scope.labels.ksm;
+  const clusterIn = ({ labels }: Sample): string => labels[keys.cluster ?? ''] ?? '';
+  const origins = await ask(
+    `group without (${labelList([keys.node, ...nodeFacts])}) (${series(scope, 'kube_node_info')})`,
+  );
+  const candidates = [...groupRows(origins, clusterIn)]
+    .flatMap(([name, own]) => differingLabels(own, keys.cluster === undefined ? undefined : name))
+    .sort((a, b) => a.values.length - b.values.length || compareText(a.label, b.label));
+  const found: MixedClusters[] = [];
+  for (const label of [...new Set(candidates.map((one) => one.label))].slice(0, maxCandidates)) {
+    const open = candidates.filter(
+      (one) => one.label === label && !found.some(({ cluster }) => cluster === one.cluster),
+    );
+    const proven = open.length === 0 ? [] : (await ask(proofQuery(scope, label))).map(clusterIn);
+    found.push(...open.filter(({ cluster = '' }) => proven.includes(cluster)));
   }
-  return undefined;
+  return found;
 }
 
-/** Returns the labels that have several values and so may name a cluster. Labels with the fewest values come first. */
-function differingLabels(origins: readonly Sample[]): LabelValues[] {
+/** Returns the labels that have several values and so may name a cluster. Without a cluster label, the usual ones have their own check. */
+function differingLabels(origins: readonly Sample[], cluster: string | undefined): MixedClusters[] {
   return [...new Set(origins.flatMap(({ labels }) => Object.keys(labels)))]
-    .filter((label) => !targetLabel.test(label) && !usualClusterLabels.includes(label))
-    .map((label) => ({ label, values: [...new Set(origins.map(({ labels }) => labels[label] ?? ''))] }))
-    .filter(({ values }) => values.length > 1)
-    .sort((a, b) => a.values.length - b.values.length || compareText(a.label, b.label));
+    .filter(
+      (label) => !targetLabel.test(label) && (cluster !== undefined || !usualClusterLabels.includes(label)),
+    )
+    .map((label) => ({
+      cluster,
+      label,
+      values: [...new Set(origins.map(({ labels }) => labels[label] ?? ''))],
+    }))
+    .filter(({ values }) => values.length > 1);
 }
 
 /**
- * Returns one series if the label separates clusters: a Deployment or pod of the same name exists under two of its values.
+ * Returns one series for each name in which the label separates clusters: a Deployment or pod of the same name exists under two of its values.
  * Replicas and shards of kube-state-metrics can look the same, so both are ruled out. Replicas list the same pod on the same
  * node, and shards list pods without their nodes.
  */
 function proofQuery(scope: QueryScope, label: string): string {
-  const { namespace, pod, uid, node } = scope.labels.ksm;
+  const { cluster, namespace, pod, uid, node } = scope.labels.ksm;
   const twice = (identity: readonly string[], selector: string): string =>
-    `(${countBy(identity, groupBy([...identity, label], selector))} > 1)`;
+    `(${countBy([cluster, ...identity], groupBy([cluster, ...identity, label], selector))} > 1)`;
   const pods = series(scope, 'kube_pod_info');
   const nodes = series(scope, 'kube_node_info');
   const deployments = series(scope, 'kube_replicaset_owner', 'owner_kind="Deployment"');
@@ -60,6 +80,7 @@ function proofQuery(scope: QueryScope, label: string): string {
   const lasting = `${pods} and ${pods} offset 6m`;
   const namesakes = `${twice([namespace, 'owner_name'], deployments)} or ${twice([namespace, pod], lasting)}`;
   const copies = twice([namespace, pod, uid, node], pods);
-  const sharded = `(${pods} unless on (${label}, ${node}) ${nodes}) and on (${node}) ${nodes}`;
-  return `group(${namesakes}) unless group(${copies}) unless group(${sharded})`;
+  const sameNode = labelList([cluster, node]);
+  const sharded = `(${pods} unless on (${label}, ${sameNode}) ${nodes}) and on (${sameNode}) ${nodes}`;
+  return [namesakes, copies, sharded].map((sign) => groupBy([cluster], sign)).join(' unless ');
 }

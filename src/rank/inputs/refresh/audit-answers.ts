@@ -9,8 +9,8 @@ export interface Evidence {
   readonly clusterLabels: readonly Sample[];
   /** True if some nodes have none of the usual cluster labels, and differ from the nodes that have one. */
   readonly hasUnlabeledCluster: boolean;
-  /** Another label that is proven to separate clusters. */
-  readonly unusualClusters: LabelValues | undefined;
+  /** Clusters that only another label separates. */
+  readonly unusualClusters: readonly MixedClusters[];
   readonly openTelemetry: readonly Sample[];
   /** Undefined without pods or usage. */
   readonly pods: PodEvidence | undefined;
@@ -22,6 +22,11 @@ export interface LabelValues {
   readonly label: string;
   /** Includes '' if some series lack the label. */
   readonly values: readonly string[];
+}
+
+export interface MixedClusters extends LabelValues {
+  /** The name that they share; undefined without a cluster label. */
+  readonly cluster?: string | undefined;
 }
 
 export interface PodEvidence {

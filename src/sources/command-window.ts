@@ -73,6 +73,7 @@ async function chooseCache(
     file,
     windowMs,
     dialect,
+    renames: source.renames,
     note: given === undefined ? undefined : note,
   });
 }

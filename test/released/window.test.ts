@@ -1,10 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { loadConfig } from '../../src/base/config/options.ts';
+import { silentLogger } from '../../src/base/foundation/logger.ts';
 import type { HourRange } from '../../src/base/foundation/time.ts';
+import type { Pod } from '../../src/rank/cluster/pods/pod.ts';
 import { listHours } from '../../src/rank/ledger/hour-rows.ts';
-import type { Ledger } from '../../src/rank/ledger/ledger.ts';
-import { windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
+import type { Ledger, Template } from '../../src/rank/ledger/ledger.ts';
+import { ledgerFileOf, readSavedNames, windowOrigin } from '../../src/sources/ledger/saved-ledger.ts';
 import { storeLedger } from '../../src/sources/ledger/stored-ledger.ts';
 import { readWindowFile, writeWindowFile } from '../../src/sources/ledger/window-file.ts';
 import { startSession } from '../show/cli/session.ts';
@@ -106,6 +108,47 @@ it.each([
     }
   },
 );
+
+const one = { name: 'window.bin', url: 'http://127.0.0.1:29801', savedLabel: undefined };
+const three = { name: 'window-fleet.bin', url: 'http://127.0.0.1:38573', savedLabel: 'cluster' };
+
+it.each([
+  { ...one, label: undefined, names: { '': undefined } },
+  { ...one, label: 'cluster', names: { '': 'prod' } },
+  { ...three, label: 'cluster', names: { dev: 'dev', prod: 'prod', staging: 'staging' } },
+  { ...three, label: 'cluster', names: { dev: 'staging', prod: 'prod-eu', staging: 'dev' } },
+  { ...three, label: 'env', names: { dev: 'a', prod: 'b', staging: 'c' } },
+])('keeps all hours of $name of 0.17.0, if $label names its clusters $names', async (given) => {
+  const names: Record<string, string | undefined> = given.names;
+  const file = session.file('window', '');
+  copyFileSync(`${recorded}/2effecc/${given.name}`, file);
+  const { facts, rows, hours, nodes } = factsOf(file);
+  const config = loadConfig({ flags: { 'prometheus.url': given.url, 'window.file': file }, environment: {} });
+  expect(await readSavedNames(config)).toEqual({ clusterLabel: given.savedLabel });
+  const pods = facts.pods.map(([key, , , lives]: [string, boolean, boolean, string[][]]) => {
+    const [cluster = '', namespace, name] = key.split('\0');
+    return { cluster: names[cluster], namespace, name, uid: lives.at(-1)?.[0] } as Pod;
+  });
+  const renamed = (key: string) => key.replace(/^[^\0]*/, (name) => names[name] ?? '');
+
+  // The second round reads what the first one saved.
+  for (const running of [pods, []]) {
+    const saved = ledgerFileOf({ ...config, clusterLabel: given.label }, silentLogger);
+    const ledger = (await saved.load(0, running)) as Ledger;
+    expect(saved.problemsAt(0)).toEqual([]);
+    expect(storeLedger(ledger).rows.map((row) => listHours(row, hours))).toEqual(rows);
+    expect([...ledger.cursors.usage.hours]).toEqual(facts.cursors.usage.hours);
+    expect([...ledger.pods.keys()]).toEqual(facts.pods.map(([key]: [string]) => renamed(key)));
+    expect([...ledger.owners.keys()]).toEqual(facts.owners.map(([key]: [string]) => renamed(key)));
+    expect([...ledger.templates.values()].map(({ spec }) => spec.cluster)).toEqual(
+      facts.templates.map(({ spec }: Template) => names[spec.cluster ?? '']),
+    );
+    expect([...ledger.nodeWeek.nodes.keys()]).toEqual(
+      nodes.facts.nodes.map(({ key }: { key: string }) => renamed(key)),
+    );
+    await saved.save(ledger, 0);
+  }
+});
 
 /** `current` without the fields and last items that `released` lacks. */
 function cutTo(released: unknown, current: unknown): unknown {

@@ -81,11 +81,10 @@ export function smallCluster(
         / or (?=label_replace\(group\(max_over_time\(kube_pod_info.*"evictrank_witness")/,
       );
       // The store has no lag.
-      const series: { metric: Record<string, string>; value: string }[] = /^max by \(\) \(timestamp\(/.test(
-        query,
-      )
-        ? [{ metric: {}, value: time }]
-        : rows(query).map(([metric, value]) => ({ metric: change(metric, query), value }));
+      const series: { metric: Record<string, string>; value: string }[] =
+        /^max by \((?:cluster, .*?)?\) \(timestamp\(/.test(query)
+          ? [{ metric: {}, value: time }]
+          : rows(query).map(([metric, value]) => ({ metric: change(metric, query), value }));
       if (witness !== undefined) series.push({ metric: { evictrank_witness: 'true' }, value: '1' });
       const times = timesOf(Number(start), Number(end), Number(step));
       const answer = request.url?.includes('query_range')

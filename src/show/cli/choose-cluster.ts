@@ -8,14 +8,20 @@ import type { Command } from 'commander';
 import { UsageError } from '../../base/foundation/errors.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { contextNames } from '../../base/kubernetes/kubectl-classes.ts';
-import type { PrometheusError } from '../../base/prometheus/failures.ts';
+import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
 import { clusterNames } from '../../rank/cluster/names/names.ts';
 import { isKindName } from '../../rank/cluster/names/workload-name.ts';
 import {
+  askCurrentClusters,
   askStoreClusters,
+  type CurrentClusters,
+  noClusters,
   type StoreClusters,
   separatingLabel,
+  withNewestNames,
 } from '../../rank/inputs/audit/store-clusters.ts';
+import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import type { LabelValues } from '../../rank/inputs/refresh/audit-answers.ts';
 import { loadSnapshot } from '../../sources/load.ts';
 import { urlSource } from './choose-source.ts';
 import type { CommandContext } from './command-context.ts';
@@ -41,22 +47,48 @@ export async function chooseCluster(command: Command, context: CommandContext): 
   const source = urlSource(given, context.terminal.environment);
   if (source === undefined) return chooseContext(command, context);
   const askedAtMs = context.clock();
-  let failure: PrometheusError | undefined;
-  const onFailure = (error: PrometheusError): void => {
-    failure = error;
-  };
-  const store = await withBackend(source, context, (backend) =>
-    askStoreClusters({ ...backend, timeMs: askedAtMs, onFailure }, source.config.windowMs),
+  const { current, store, failure } = await withBackend(source, context, (backend) =>
+    findClusters({ ...backend, timeMs: askedAtMs }, source.config.windowMs),
   );
   const { clusterLabel = separatingLabel(store) } = source.config;
-  const known = store.candidates.flatMap(({ values }) => values);
-  const chosen = onlyCluster(
+  const [, ...others] = current.candidates;
+  const values = [...store.names, ...store.renames.keys()].filter(Boolean);
+  const candidates = store.label === undefined ? [] : [{ label: store.label, values }, ...others];
+  const named = onlyCluster(
     given.cluster,
-    takeClusters(nameSlots(command), known, clusterLabel !== undefined),
+    takeClusters(
+      nameSlots(command),
+      candidates.flatMap((one) => one.values),
+      clusterLabel !== undefined,
+    ),
   );
-  const label = chosen === undefined ? clusterLabel : labelWith(chosen, store, failure);
-  const times = store.times.filter(({ labels }) => chosen === undefined || labels[label ?? ''] === chosen);
-  setClusters(command, { label, chosen, newest: { askedAtMs, times } });
+  if (named !== undefined && failure !== undefined) throw failure;
+  const label = named === undefined ? clusterLabel : labelWith(named, candidates);
+  const { renames } = label === store.label ? store : noClusters;
+  const chosen = named && (renames.get(named) ?? named);
+  const times = withNewestNames(current.times, store).filter(
+    ({ labels }) => chosen === undefined || labels[label ?? ''] === chosen,
+  );
+  setClusters(command, { label, chosen, renames, newest: { askedAtMs, times } });
+}
+
+interface SearchResult {
+  readonly current: CurrentClusters;
+  readonly store: StoreClusters;
+  readonly failure?: PrometheusError;
+}
+
+/** If the present can't be read, the command reports that itself, and its audit finds clusters that are mixed. @throws PrometheusError */
+async function findClusters(question: Question, windowMs: number): Promise<SearchResult> {
+  let current: CurrentClusters;
+  try {
+    current = await askCurrentClusters(question);
+  } catch (error) {
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    return { current: { candidates: [], times: [] }, store: noClusters, failure: error };
+  }
+  const label = current.candidates[0]?.label;
+  return { current, store: await askStoreClusters({ ...question, windowMs, current, label }) };
 }
 
 /** @throws UsageError, SnapshotFileError */
@@ -100,11 +132,10 @@ function onlyCluster(inOption: string | undefined, inNames: readonly string[]): 
   });
 }
 
-/** @throws UsageError, PrometheusError */
-function labelWith(cluster: string, { candidates, times }: StoreClusters, failure?: PrometheusError): string {
+/** @throws UsageError */
+function labelWith(cluster: string, candidates: readonly LabelValues[]): string {
   const found = candidates.find(({ values }) => values.includes(cluster));
   if (found !== undefined) return found.label;
-  if (failure !== undefined && times.length === 0) throw failure;
   const [first] = candidates;
   throw new UsageError(`Prometheus has no cluster named ${cluster}`, {
     remedy: first

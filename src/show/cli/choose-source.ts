@@ -127,11 +127,16 @@ function remoteSource(
 
 function inClusters(source: PrometheusSource, { clusters }: SettingOptions): PrometheusSource {
   if (clusters === undefined) return source;
-  const { label, chosen, newest } = clusters;
+  const { label, chosen, renames, newest } = clusters;
   const matcher = label !== undefined && chosen !== undefined && labelMatcher(label, '=', chosen);
   const prometheusSelector =
     [source.config.prometheusSelector, matcher].filter(Boolean).join(',') || undefined;
-  return { ...source, newest, config: { ...source.config, clusterLabel: label, prometheusSelector } };
+  return {
+    ...source,
+    newest,
+    renames,
+    config: { ...source.config, clusterLabel: label, prometheusSelector },
+  };
 }
 
 /** Returns the source if it is a Prometheus with a URL. `--cluster` is then not an option of kubectl. @throws UsageError, ConfigError */

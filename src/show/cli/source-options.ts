@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { environmentName, type Option as Row } from '../../base/config/load.ts';
 import { options } from '../../base/config/options.ts';
 import { serviceFlag } from '../../base/config/service-choice.ts';
+import type { Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import type { StateTimes } from '../../sources/store-time.ts';
 
 /** What `chooseCluster` has found in the Prometheus of a URL, or in a snapshot. */
@@ -10,6 +11,7 @@ export interface FoundClusters {
   readonly label?: string | undefined;
   /** The only cluster to read. */
   readonly chosen: string | undefined;
+  readonly renames?: Renames;
   readonly newest?: StateTimes;
 }
 

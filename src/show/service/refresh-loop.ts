@@ -6,13 +6,13 @@ import type { PrometheusClient } from '../../base/prometheus/client.ts';
 import { sharedLimit } from '../../base/prometheus/shared-limit.ts';
 import { noAlertState, type ServedSnapshot, withAlertState } from '../../explain/dangers/alert-state.ts';
 import { recentMs } from '../../explain/dangers/danger.ts';
-import { queryScope } from '../../rank/inputs/queries/scope.ts';
 import type { Deadline } from '../../rank/inputs/refresh/extra-runner.ts';
 import { createStageTimes, type StageTimes } from '../../sources/refresh-stages.ts';
 import { coreAlone } from '../../sources/refresher/core-alone.ts';
 import { withEarlierProgress } from '../../sources/refresher/earlier-alerts.ts';
+import { createNamedRefresher, type NamedRefresher } from '../../sources/refresher/named-refresher.ts';
 import { type AlertFacts, recentEndsOf } from '../../sources/refresher/recent-ends.ts';
-import { createRefresher, type Refresher } from '../../sources/refresher/refresher.ts';
+import type { Refresher } from '../../sources/refresher/refresher.ts';
 import { alertsWithoutExtras, extrasOffUntilMs, type FullHeap, withShortage } from './full-heap.ts';
 
 interface LoopParts {
@@ -25,7 +25,9 @@ interface LoopParts {
   readonly fullHeap?: FullHeap | undefined;
 }
 
-export interface RefreshLoop extends Omit<Refresher, 'refresh'> {
+export interface RefreshLoop
+  extends Omit<Refresher, 'refresh' | 'release'>,
+    Pick<NamedRefresher, 'scope' | 'withNewestNames'> {
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
   refresh(nowMs: number, stages?: StageTimes): Promise<ServedSnapshot>;
   /** The rank of each evicted pod found since the last call. */
@@ -43,20 +45,17 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
   const limited = sharedLimit(config.prometheusConcurrency, extrasFactor * config.prometheusConcurrency);
   const createClient: LoopParts['createClient'] = (purpose) =>
     purpose === 'extra' ? limited(parts.createClient(purpose)) : parts.createClient(purpose);
-  const scope = queryScope(config);
-  const refresher = createRefresher(config, { client: createClient('core'), scope }, logger, {
+  const { current, followNames, scope, withNewestNames } = createNamedRefresher(config, logger, {
     createClient,
     deadline,
     extrasOffUntilMs: extrasOffUntilMs(fullHeap),
   });
-  const { ledger, runner } = refresher;
   if (config.extrasDisable) logger.warn(`--extras.disable is set. ${alertsWithoutExtras}`);
   const evictedRanks: string[] = [];
   let last: ServedSnapshot | undefined;
   let alertState = noAlertState;
-  const alertFacts: AlertFacts = {
-    scope,
-    recentKills: (nowMs) => ledger.killsSince(nowMs - recentMs),
+  const alertFacts: Omit<AlertFacts, 'scope'> = {
+    recentKills: (nowMs) => current().ledger.killsSince(nowMs - recentMs),
     previousSnapshot: () => last,
     countEvictedRanks: (ranks) => void evictedRanks.push(...ranks),
     restoreProgress(rows) {
@@ -65,10 +64,26 @@ export function createRefreshLoop(parts: LoopParts): RefreshLoop {
   };
 
   return {
-    ...refresher,
+    // A change of the clusters' label replaces the refresher.
+    get ledger() {
+      return current().ledger;
+    },
+    get runner() {
+      return current().runner;
+    },
+    firstReading: () => current().firstReading(),
+    firstPeaks: () => current().firstPeaks(),
+    workloadHours: (snapshot, workload) => current().workloadHours(snapshot, workload),
+    historyOf: (snapshot) => current().historyOf(snapshot),
+    pastParts: (client) => current().pastParts(client),
+    scope,
+    withNewestNames,
     takeEvictedRanks: () => evictedRanks.splice(0),
     async refresh(nowMs, stages = createStageTimes()) {
-      const refreshed = withShortage(await refresher.refresh(nowMs, stages, alertFacts), fullHeap, nowMs);
+      const newest = await followNames(nowMs);
+      const { refresh, ledger, runner } = current();
+      const facts = { ...alertFacts, scope: scope() };
+      const refreshed = withShortage(await refresh(nowMs, stages, facts, newest), fullHeap, nowMs);
       const { evaluatedAtMs: atMs } = refreshed;
       try {
         const known = { kills: alertFacts.recentKills(atMs), killsKnownUntilMs: ledger.killsKnownUntilMs() };

@@ -2,19 +2,12 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import pLimit from 'p-limit';
-import { oneClusterThresholds } from '../../base/config/cluster-selector.ts';
 import { describeError } from '../../base/foundation/errors.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
 import { unlessAborted } from '../../base/prometheus/cancellation.ts';
 import type { ApiAnswer, ApiRequest } from './api.ts';
 import type { PackedText } from './metrics/packed-text.ts';
-import type {
-  ApiQuestion,
-  ApiReply,
-  ClusterLabelMessage,
-  RefreshMessage,
-  WorkerData,
-} from './refresh-worker.ts';
+import type { ApiQuestion, ApiReply, RefreshMessage, WorkerData } from './refresh-worker.ts';
 import { nextRestartDelayMs } from './restart-delays.ts';
 import { HttpProblem } from './shared/problem-details.ts';
 import type { RefreshState, SnapshotFacts } from './shared/refresh-state.ts';
@@ -68,13 +61,7 @@ function isOutOfMemory(failure: unknown): boolean {
   return failure instanceof Error && 'code' in failure && failure.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
-export function startRefreshThread({
-  version,
-  logger,
-  onRefresh,
-  ...deps
-}: RefreshThreadDeps): RefreshThread {
-  let { config } = deps;
+export function startRefreshThread({ version, logger, onRefresh, config }: RefreshThreadDeps): RefreshThread {
   const heapMebibytes = config.refreshHeapLimit === 'auto' ? automaticHeapMebibytes : config.refreshHeapLimit;
   let state: RefreshState<SnapshotFacts> = {};
   let packed: PackedText | undefined;
@@ -92,13 +79,7 @@ export function startRefreshThread({
     });
     const spawnedMs = performance.now();
     let failure: unknown;
-    let hasFoundLabel = false;
-    spawned.on('message', (message: RefreshMessage | ClusterLabelMessage) => {
-      if ('clusterLabel' in message) {
-        hasFoundLabel = true;
-        setClusterLabel(message.clusterLabel);
-        return;
-      }
+    spawned.on('message', (message: RefreshMessage) => {
       // A restarted thread has no snapshot until its first successful refresh.
       state = { ...message.state, snapshot: message.state.snapshot ?? state.snapshot };
       packed = message.packed ?? packed;
@@ -108,19 +89,11 @@ export function startRefreshThread({
       failure = error;
     });
     spawned.on('exit', (code) => {
-      worker = hasFoundLabel && !stopping ? spawn() : undefined;
-      if (hasFoundLabel) return;
+      worker = undefined;
       restartDelayMs = nextRestartDelayMs(restartDelayMs, performance.now() - spawnedMs);
       if (!stopping) restart(failure ?? new Error(`exit code ${code}`));
     });
     return spawned;
-  }
-
-  function setClusterLabel(clusterLabel: string): void {
-    logger.info(`Prometheus has several clusters, which differ in the label ${clusterLabel}`);
-    if (config.kubernetesKubeletThresholds)
-      logger.warn(`${oneClusterThresholds}. Until then, thresholds are not read from the kubelets.`);
-    config = { ...config, clusterLabel, kubernetesKubeletThresholds: false };
   }
 
   function restart(failure: unknown): void {

@@ -12,9 +12,8 @@ import type { QueryObserver } from '../../base/prometheus/client.ts';
 import { clientFactory } from '../../base/prometheus/http-client.ts';
 import { afterFailure } from '../../explain/dangers/alert-state.ts';
 import { clusterNames } from '../../rank/cluster/names/names.ts';
-import { askStoreClusters, separatingLabel } from '../../rank/inputs/audit/store-clusters.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
-import { queryScope } from '../../rank/inputs/queries/scope.ts';
+import type { RunningPod } from '../../rank/ledger/pod-peaks.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { knownWindowCoverage, peakCoverageOf } from '../../rank/ranking/window-coverage.ts';
 import { knownKillsOf } from '../../sources/incidents/known-kills.ts';
@@ -63,11 +62,6 @@ export interface RefreshMessage {
   readonly packed: PackedText | undefined;
 }
 
-/** The thread ends after this message, because all that it has read depends on the label. */
-export interface ClusterLabelMessage {
-  readonly clusterLabel: string;
-}
-
 /**
  * The time allowed for saving the window file at shutdown, which is less than the serving thread waits for this thread to end. If
  * the save takes longer, the previous file stays.
@@ -91,15 +85,14 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     observer: { queryDone: (event) => queries.push(event) },
     logger,
   });
-  const scope = queryScope(config);
-  const { refresh, ledger, firstPeaks, firstReading, pastParts, historyOf, workloadHours, takeEvictedRanks } =
-    createRefreshLoop({
-      config,
-      logger,
-      createClient,
-      fullHeap,
-      deadline: (waitMs) => delay(waitMs, undefined, { ref: false }),
-    });
+  const loop = createRefreshLoop({
+    config,
+    logger,
+    createClient,
+    fullHeap,
+    deadline: (waitMs) => delay(waitMs, undefined, { ref: false }),
+  });
+  const { refresh, firstPeaks, firstReading, pastParts, historyOf, workloadHours, takeEvictedRanks } = loop;
   const choosePods = config.metricsCompact ? createPodChooser() : undefined;
   const pack: Pack = (snapshot) =>
     packSnapshot(snapshot, config.metricsMaxRank, config.metricsDisable, choosePods);
@@ -113,23 +106,25 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     intervalMs: config.refreshIntervalMs,
     // `readPodDetail` and `past` have their own clients, so that they and the refresh don't wait for each other.
     readPodDetail: createPodDetailReader({
-      client: createClient(),
-      scope,
+      client: loop.withNewestNames(createClient()),
+      get scope() {
+        return loop.scope();
+      },
       windowMs: config.windowMs,
       clock: systemClock,
     }),
-    podHours: ledger.podHours,
-    knownKills: (search: SearchRange) => knownKillsOf(ledger, config.windowMs, search),
+    podHours: (pod: RunningPod) => loop.ledger.podHours(pod),
+    knownKills: (search: SearchRange) => knownKillsOf(loop.ledger, config.windowMs, search),
     historyOf,
     shards: config.shards,
     workloadHours,
-    past: createPastReader(createClient(), pastParts, systemClock),
+    past: createPastReader(loop.withNewestNames(createClient()), pastParts, systemClock),
     logger,
   };
   port.on('message', async (question: ApiQuestion | null) => {
     // The service is stopping.
     if (question === null) {
-      await Promise.race([ledger.save(), delay(lastSaveMs)]);
+      await Promise.race([loop.ledger.save(), delay(lastSaveMs)]);
       process.exit();
     }
     const { request, port: asking } = question;
@@ -141,18 +136,6 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     asking.postMessage(answer, [answer.body.buffer]);
   });
 
-  const labelClient = createClient();
-  /** Looks for the label until the first snapshot, and again if a second cluster begins to write to the store. */
-  async function endIfClustersNeedLabel(): Promise<void> {
-    const mayBeMixed = state.snapshot?.problems.some(({ kind }) => kind === 'clusters_mixed') ?? true;
-    if (config.clusterLabel !== undefined || !mayBeMixed) return;
-    const question = { client: labelClient, scope, timeMs: Date.now() };
-    const clusterLabel = separatingLabel(await askStoreClusters(question, config.windowMs));
-    if (clusterLabel === undefined) return;
-    port.postMessage({ clusterLabel } satisfies ClusterLabelMessage);
-    process.exit();
-  }
-
   async function refreshAndPublish(isLarge: boolean): Promise<void> {
     const startedMs = performance.now();
     const stages = createStageTimes((stage) => {
@@ -162,7 +145,6 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     const elapsedSeconds = (): number => (performance.now() - startedMs) / 1000;
     let packed: PackedText | undefined;
     try {
-      await endIfClustersNeedLabel();
       const refreshed = await refresh(Date.now(), stages);
       // A failure is reported to the client that asks for the list.
       if (wasNodeListAsked) await prepareNodeList(refreshed, version).catch(() => undefined);

@@ -29,7 +29,7 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { ExtraState } from '../../rank/inputs/refresh/extras.ts';
 import { schedule } from '../../rank/inputs/refresh/schedule.ts';
 import { discardAfter } from '../../rank/ledger/forget.ts';
-import type { FailedRun } from '../../rank/ledger/ledger.ts';
+import type { FailedRun, Ledger } from '../../rank/ledger/ledger.ts';
 import { createLedger, lastCompleteHour, windowAt } from '../../rank/ledger/ledger.ts';
 import type { NodeWeek } from '../../rank/ledger/node-week.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
@@ -99,6 +99,8 @@ export interface LedgerReader {
   nodeWeek(): Promise<NodeWeek>;
   /** Writes the window file. A failure is logged, not thrown. */
   save(): Promise<void>;
+  /** Hands the ledger to another reader. This one then neither changes nor saves it. Undefined if it was never loaded. */
+  release(): Promise<Ledger | undefined>;
 }
 
 /**
@@ -135,6 +137,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     ledger: createLedger(windowMs),
     change: (steps) =>
       withLock(() => {
+        if (isReleased) throw new Error('another reader has the ledger');
         const started = steps();
         return started && finishInBackground(started);
       }),
@@ -161,14 +164,15 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   let previousAtMs = 0;
   let loading: Promise<void> | undefined;
   let isLoaded = false;
+  let isReleased = false;
   let readAtMs = 0;
 
   // Don't save before the file was loaded: that would overwrite it with an empty ledger.
   const write = (): Promise<void> | undefined =>
-    isLoaded ? file?.save(reading.ledger, readAtMs) : undefined;
+    isLoaded && !isReleased ? file?.save(reading.ledger, readAtMs) : undefined;
 
-  async function load(timeMs: number): Promise<void> {
-    const saved = await file?.load(timeMs);
+  async function load({ evaluatedAtMs: timeMs, pods }: ReadTarget): Promise<void> {
+    const saved = await file?.load(timeMs, pods);
     isLoaded = true;
     core.timerOf('checkPeaks').succeeded(timeMs);
     if (saved === undefined) {
@@ -182,7 +186,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
   }
 
   async function prepare(current: ReadTarget): Promise<LedgerReading> {
-    loading ??= load(current.evaluatedAtMs);
+    loading ??= load(current);
     await loading;
     // Use the latest refresh's time. A lane may still work toward an earlier one, which must not look like a clock set back.
     const { evaluatedAtMs: timeMs } = latest ?? current;
@@ -291,6 +295,13 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
         endsAtMs: (window.first + i) * hourMs,
         peakBytes: Number.isNaN(bytes) ? undefined : bytes,
       }));
+    },
+    async release() {
+      await loading;
+      await withLock(() => {
+        isReleased = true;
+      });
+      return isLoaded ? reading.ledger : undefined;
     },
     async nodeWeek() {
       await loading;

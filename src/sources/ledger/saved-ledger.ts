@@ -1,19 +1,24 @@
 import { createHash } from 'node:crypto';
+import { usualClusterLabels } from '../../base/config/cluster-selector.ts';
 import type { Config } from '../../base/config/options.ts';
 import { tenantOf } from '../../base/config/tenant.ts';
 import { describeError } from '../../base/foundation/errors.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
 import { hourMs } from '../../base/foundation/time.ts';
+import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { type InputProblem, problem } from '../../rank/cluster/problems/problem.ts';
+import type { Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import { queryScope } from '../../rank/inputs/queries/scope.ts';
 import type { Ledger } from '../../rank/ledger/ledger.ts';
-import { readWindowFile, setWindowFileAside, writeWindowFile } from './window-file.ts';
+import { clusterNamesOf } from '../../rank/ledger/rename-clusters.ts';
+import { adoptLedger, type LedgerNames, type NamedLedger } from './adopt-ledger.ts';
+import { readWindowFile, readWindowHeader, setWindowFileAside, writeWindowFile } from './window-file.ts';
 import type { WindowOrigin } from './window-format.ts';
 
 /** Keeps a ledger beyond the life of the process. Failures of the file become problems, and refreshes continue. */
 export interface LedgerFile {
-  /** Resolves to undefined if there is no usable file. */
-  load(nowMs: number): Promise<Ledger | undefined>;
+  /** Resolves to undefined if there is no usable file. @param pods the running pods, which show whose hours the file has. */
+  load(nowMs: number, pods: readonly Pod[]): Promise<Ledger | undefined>;
   /** True if hours were added, and the last attempt is long enough ago. */
   isDue(ledger: Ledger, nowMs: number): boolean;
   /** The ledger must not change meanwhile. */
@@ -48,43 +53,83 @@ const progressOf = ({ cursors, totals, uncountedHours }: Ledger): number =>
     ...[...totals.values()].flatMap(Object.values),
   ].reduce((sum, value) => sum + value, 0);
 
-/** Undefined without `--window.file`. */
-export function ledgerFileOf(config: Config, logger: Logger): LedgerFile | undefined {
-  const { windowFile: file, windowMs } = config;
-  if (file === undefined) return undefined;
-  const origin = windowOrigin(config);
+/** Undefined if there is no readable file of this store. `load` reports the reason. */
+export async function readSavedNames(config: Config): Promise<LedgerNames | undefined> {
+  if (config.windowFile === undefined) return undefined;
+  const header = await readWindowHeader(config.windowFile).catch(() => undefined);
+  if (header === undefined) return undefined;
+  // An older file has its label only in the fingerprint.
+  return [header.clusterLabel, config.clusterLabel, ...usualClusterLabels]
+    .map((clusterLabel) => ({ clusterLabel, clusters: header.clusters }))
+    .find(({ clusterLabel }) => windowOrigin({ ...config, clusterLabel }).fingerprint === header.fingerprint);
+}
+
+/** The header has room for about a thousand names. A file without the list counts as one with several clusters. */
+const maxNamesLength = 50_000;
+
+interface Succession {
+  /** The ledger of an earlier refresher, which is newer than the file. */
+  readonly inherited?: NamedLedger | undefined;
+  names(): { readonly renames: Renames; readonly onlyName?: string | undefined };
+}
+
+/** Without `--window.file`, it only passes on an inherited ledger. */
+export function ledgerFileOf(
+  config: Config,
+  logger: Logger,
+  { inherited, names }: Succession = { names: () => ({ renames: new Map() }) },
+): LedgerFile {
+  const { windowFile: file, windowMs, clusterLabel } = config;
   let setAside: { readonly problem: InputProblem; readonly atMs: number } | undefined;
   let notSaved: InputProblem | undefined;
   let savedProgress = 0;
   let triedAtMs = 0;
+
+  async function read(nowMs: number): Promise<NamedLedger | undefined> {
+    if (file === undefined) return undefined;
+    try {
+      const saved = (await readSavedNames(config)) ?? { clusterLabel };
+      const origin = windowOrigin({ ...config, clusterLabel: saved.clusterLabel });
+      const ledger = await readWindowFile(file, { origin, windowMs });
+      if (ledger === undefined) return undefined;
+      savedProgress = progressOf(ledger);
+      logger.info(
+        { file, hours: ledger.cursors.usage.hours.size + ledger.summaryHours.size },
+        'window loaded',
+      );
+      return { ...saved, ledger };
+    } catch (error) {
+      const message = `the window file is not used: ${describeError(error)}. Peaks are read from Prometheus.`;
+      const remedy = await setWindowFileAside(file, nowMs).then(
+        (movedTo) => `none needed: it was moved to ${movedTo}`,
+        () => 'set --window.file to a regular file in a writable folder',
+      );
+      logger.warn({ file, remedy }, message);
+      setAside = { problem: problem('window_set_aside', { subject: file, message, remedy }), atMs: nowMs };
+      return undefined;
+    }
+  }
+
+  function originOf(ledger: Ledger): WindowOrigin {
+    const clusters = clusterLabel === undefined ? [names().onlyName ?? ''] : clusterNamesOf(ledger);
+    const fits = Buffer.byteLength(JSON.stringify(clusters)) <= maxNamesLength;
+    return { ...windowOrigin(config), clusterLabel, clusters: fits ? clusters : undefined };
+  }
+
   return {
-    async load(nowMs) {
-      try {
-        const ledger = await readWindowFile(file, { origin, windowMs });
-        if (ledger === undefined) return undefined;
-        savedProgress = progressOf(ledger);
-        logger.info(
-          { file, hours: ledger.cursors.usage.hours.size + ledger.summaryHours.size },
-          'window loaded',
-        );
-        return ledger;
-      } catch (error) {
-        const message = `the window file is not used: ${describeError(error)}. Peaks are read from Prometheus.`;
-        const remedy = await setWindowFileAside(file, nowMs).then(
-          (movedTo) => `none needed: it was moved to ${movedTo}`,
-          () => 'set --window.file to a regular file in a writable folder',
-        );
-        logger.warn({ file, remedy }, message);
-        setAside = { problem: problem('window_set_aside', { subject: file, message, remedy }), atMs: nowMs };
-        return undefined;
-      }
+    async load(nowMs, pods) {
+      const saved = inherited ?? (await read(nowMs));
+      return saved && adoptLedger(saved, { clusterLabel, renames: names().renames, pods });
     },
     isDue: (ledger, nowMs) =>
-      progressOf(ledger) !== savedProgress && Math.abs(nowMs - triedAtMs) >= shortestIntervalMs,
+      file !== undefined &&
+      progressOf(ledger) !== savedProgress &&
+      Math.abs(nowMs - triedAtMs) >= shortestIntervalMs,
     async save(ledger, nowMs) {
+      if (file === undefined) return;
       triedAtMs = nowMs;
       try {
-        await writeWindowFile(file, ledger, origin);
+        await writeWindowFile(file, ledger, originOf(ledger));
         savedProgress = progressOf(ledger);
         notSaved = undefined;
         logger.debug({ file }, 'window saved');

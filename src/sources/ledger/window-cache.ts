@@ -18,6 +18,7 @@ import { hourMs } from '../../base/foundation/time.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
+import type { Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import {
   askDigests,
   askIdentity,
@@ -46,6 +47,7 @@ interface CacheSettings extends Backend {
   readonly file: string;
   readonly windowMs: number;
   readonly dialect: string;
+  readonly renames?: Renames | undefined;
   /** Undefined for a file that the user didn't name. Its failures only cost time, so they are not mentioned. */
   readonly note: ((text: string) => void) | undefined;
 }
@@ -69,7 +71,7 @@ interface OpenedStore {
 }
 
 export function createWindowCache(settings: CacheSettings): WindowCache {
-  const { file, windowMs, scope, dialect, note } = settings;
+  const { file, windowMs, scope, dialect, renames = [], note } = settings;
   let checked: Ledger | undefined;
   let toSave: OpenedStore | undefined;
 
@@ -88,6 +90,7 @@ export function createWindowCache(settings: CacheSettings): WindowCache {
       scope,
       windowMs,
       dialect,
+      [...renames],
       question.usage.metric,
       question.share,
       momentSteps(size),

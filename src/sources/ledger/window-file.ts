@@ -7,6 +7,7 @@ import {
   decodeWindow,
   type ExpectedWindow,
   encodeWindow,
+  readHeader,
   type WindowOrigin,
 } from './window-format.ts';
 
@@ -16,6 +17,11 @@ const setAsideFilesKept = 2;
 /** @returns undefined if there is no file yet. @throws WindowFileError, and errors of the file system */
 export function readWindowFile(file: string, expected: ExpectedWindow): Promise<Ledger | undefined> {
   return withWindowBytes(file, (fromStart) => decodeWindow(fromStart(), expected));
+}
+
+/** Like `readWindowFile`, but reads only where the peaks are from. */
+export function readWindowHeader(file: string): Promise<Omit<WindowOrigin, 'tenant' | 'cache'> | undefined> {
+  return withWindowBytes(file, (fromStart) => readHeader(fromStart()));
 }
 
 /**

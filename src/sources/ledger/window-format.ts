@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { EvictrankError } from '../../base/foundation/errors.ts';
 import { type HourRow, peakAt, raise } from '../../rank/ledger/hour-rows.ts';
 import { createLedger, type Ledger } from '../../rank/ledger/ledger.ts';
+import type { LedgerNames } from './adopt-ledger.ts';
 import { factsSchema, namesSchema, restoreFormat1, restoreLedger, storeLedger } from './stored-ledger.ts';
 import { nodesSchema, restoreNodes, storeNodes } from './stored-nodes.ts';
 
@@ -36,6 +37,9 @@ const anyHeader = z.object({
   fingerprint: z.string(),
   /** If a file lacks the tenant, only its fingerprint is compared. */
   tenant: z.string().optional(),
+  /** Files of version 0.17 and before lack these two. The label is also part of the fingerprint. */
+  clusterLabel: z.string().optional(),
+  clusters: z.array(z.string()).readonly().optional(),
   hoursKept: z.int().positive().max(10_000),
   newestHour: count,
   namesBytes: count,
@@ -58,7 +62,7 @@ const floatsOf = ({ version }: Header): typeof Float32Array | typeof Float64Arra
   version === 1 ? Float64Array : Float32Array;
 
 /** Hashes of where the peaks were read. Peaks of another origin are not used. */
-export interface WindowOrigin {
+export interface WindowOrigin extends LedgerNames {
   readonly fingerprint: string;
   readonly tenant: string;
   readonly cache?: CacheMark;

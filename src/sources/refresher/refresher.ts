@@ -4,6 +4,7 @@ import type { Logger } from '../../base/foundation/logger.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { serviceAccountConnection } from '../../base/kubernetes/api.ts';
 import { createPodSpecWatch } from '../../base/kubernetes/pod-spec-watch.ts';
+import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
@@ -21,18 +22,19 @@ import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { roles } from '../extras/sizing.ts';
 import { applyExtras } from '../extras/snapshot-extra.ts';
 import { createLedgerReader, type LedgerReader } from '../ledger/reader.ts';
-import { ledgerFileOf } from '../ledger/saved-ledger.ts';
+import { type LedgerFile, ledgerFileOf } from '../ledger/saved-ledger.ts';
 import { followStart } from '../ledger/start.ts';
 import { createPipeline, type Pipeline } from '../pipeline.ts';
 import { refreshCore } from '../refresh.ts';
 import type { RefreshParts } from '../refresh-parts.ts';
 import type { StageTimes } from '../refresh-stages.ts';
 import { copyHistory, type SnapshotHistory } from '../review/review.ts';
+import type { StateTimes } from '../store-time.ts';
 import { serviceExtras, snapshotExtras } from './extra-list.ts';
 import type { AlertFacts } from './recent-ends.ts';
 
 /** Follows a Prometheus: each refresh builds on what the earlier ones read. */
-export interface Refresher extends Pick<Pipeline, 'pastParts'> {
+export interface Refresher extends Pick<Pipeline, 'pastParts'>, Pick<LedgerReader, 'release'> {
   readonly ledger: Pick<
     LedgerReader,
     'podHours' | 'killsSince' | 'killsKnownUntilMs' | 'failedRuns' | 'save'
@@ -43,7 +45,7 @@ export interface Refresher extends Pick<Pipeline, 'pastParts'> {
   /** Like `firstReading`, but waits only for the peaks of pods. */
   firstPeaks(): Promise<void> | undefined;
   /** Don't call it concurrently. @throws PrometheusError, UnusableInputsError */
-  refresh(nowMs: number, stages: StageTimes, alertFacts?: AlertFacts): Promise<Snapshot>;
+  refresh(nowMs: number, stages: StageTimes, alertFacts?: AlertFacts, newest?: StateTimes): Promise<Snapshot>;
   /** Returns the highest peak among the workload's pods in each hour of the window; NaN = no data. */
   workloadHours(snapshot: Snapshot, workload: WorkloadKey): Promise<readonly number[] | undefined>;
   /** Copies the history behind a snapshot, for a review. */
@@ -57,12 +59,21 @@ const minSlackMs = 5 * 60_000;
 const podPageMs = 30_000;
 
 /** How the history and the extras are read next to the refreshes. */
-interface BackgroundReading {
+export interface BackgroundReading {
   /** Each client has connections of its own, so that no part waits for those of another. */
   createClient(purpose: 'history' | 'extra'): PrometheusClient;
   readonly deadline: Deadline;
   /** Earlier refreshes have only the core, as with `--extras.disable`. */
   readonly extrasOffUntilMs?: number;
+  /** These two outlive a refresher. */
+  readonly file?: LedgerFile;
+  readonly readPodSpecs?: (() => Promise<PodSpecs>) | undefined;
+}
+
+export function podSpecWatchOf({ kubernetesPodSpecs }: Config): BackgroundReading['readPodSpecs'] {
+  return kubernetesPodSpecs
+    ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
+    : undefined;
 }
 
 /** @param background omitted = each refresh waits until everything is read. */
@@ -87,7 +98,7 @@ export function createRefresher(
     // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the
     // interval.
     slackMs: background === undefined ? 0 : Math.max(minSlackMs, 2 * refreshIntervalMs),
-    file: ledgerFileOf(config, logger),
+    file: background?.file ?? ledgerFileOf(config, logger),
     logger,
   });
   const start = followStart(ledger, deadline, (error) =>
@@ -101,9 +112,7 @@ export function createRefresher(
     createClient: () => createClient('extra'),
   });
   const { nextParts, pastParts } = createPipeline(config, backend);
-  const readPodSpecs = config.kubernetesPodSpecs
-    ? createPodSpecWatch(serviceAccountConnection(process.env, { timeoutMs: podPageMs }))
-    : undefined;
+  const readPodSpecs = background?.readPodSpecs ?? podSpecWatchOf(config);
   /** The number of pods in the last snapshot; undefined before the first. */
   let podCount: number | undefined;
   let podSpecs: RefreshParts['podSpecs'];
@@ -123,6 +132,7 @@ export function createRefresher(
     historyOf: (snapshot) =>
       ledger.read(snapshot.evaluatedAtMs, (history) => ({ ...copyHistory(history, snapshot), podSpecs })),
     ledger,
+    release: ledger.release,
     runner,
     firstReading() {
       const awaited = [start.endOfPhase() ?? [], runner.firstRuns()].flat();
@@ -130,13 +140,13 @@ export function createRefresher(
     },
     firstPeaks: () => (start.phase() === 'peaks' ? start.endOfPhase() : undefined),
     pastParts,
-    async refresh(nowMs, stages, alertFacts) {
+    async refresh(nowMs, stages, alertFacts, newest) {
       podSpecs = await readPodSpecs?.();
       refreshAtMs = nowMs;
       runner.begin(nowMs, podCount ?? 0);
       const hasLastData = podCount !== undefined;
       const core = await refreshCore(
-        { ...(await nextParts()), ...kept, podSpecs, stages, hasLastData },
+        { ...(await nextParts()), ...kept, podSpecs, stages, hasLastData, newest },
         nowMs,
       );
       podCount = core.snapshot.nodes.reduce((sum, { pods }) => sum + pods.length, 0);

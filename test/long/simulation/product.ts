@@ -44,6 +44,7 @@ vi.mock(import('../../../src/sources/ledger/window-file.ts'), async (importOrigi
   return {
     ...real,
     readWindowFile: (...args) => (wire.store as Store).busyWith(real.readWindowFile(...args)),
+    readWindowHeader: (...args) => (wire.store as Store).busyWith(real.readWindowHeader(...args)),
     writeWindowFile: (...args) => (wire.store as Store).busyWith(real.writeWindowFile(...args)),
   } satisfies typeof real;
 });
@@ -130,14 +131,15 @@ export function startService(store: Store, flags: Flags): Service {
     clients.push(client);
     return client;
   }
-  const { refresh, ledger, pastParts } = createRefreshLoop({
+  const loop = createRefreshLoop({
     config,
     logger: silentLogger,
     createClient: (purpose) => slowed(connect(), store, purpose === 'history'),
     // Real time must not decide an answer, so a refresh waits for everything unless a query waits for the next refresh.
     deadline: () => store.stuck(),
   });
-  const client = connect();
+  const { refresh, pastParts } = loop;
+  const client = loop.withNewestNames(connect());
   let snapshot: ServedSnapshot | undefined;
   return {
     async refresh(nowMs) {
@@ -164,7 +166,7 @@ export function startService(store: Store, flags: Flags): Service {
         clock,
         version: 'simulated',
         intervalMs: config.refreshIntervalMs,
-        podHours: ledger.podHours,
+        podHours: loop.ledger.podHours,
         past: createPastReader(client, pastParts, clock),
         logger: silentLogger,
       };
@@ -188,7 +190,7 @@ export function startService(store: Store, flags: Flags): Service {
         kills: (await get('kills')).kills,
       });
     },
-    save: () => ledger.save(),
+    save: () => loop.ledger.save(),
     stop() {
       for (const one of clients) one.close();
     },

@@ -21,6 +21,7 @@ export const rankQueries: readonly string[] = [
   ] satisfies InputId[]),
   'changed_pods',
   'store_lag',
+  'other_clusters',
   'metric_exists',
 ];
 

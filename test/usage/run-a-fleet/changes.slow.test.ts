@@ -61,7 +61,11 @@ const store = await remembering(
       ...one,
       labels: { ...one.labels, system_uuid: `${one.labels.cluster}` },
     })),
-    ...fleetOf('renamed', { old: 500, new: 200 }, { old: 5 }),
+    ...fleetOf('renamed', { old: 500, new: 200 }, { old: 5 }).map((one) =>
+      one.labels.cluster === 'new'
+        ? { ...one, timesMs: one.timesMs.slice(-61), values: one.values.slice(-61) }
+        : one,
+    ),
     ...fleetOf('silent', { 'prod-eu': 850, 'prod-us': 200 }, { 'prod-eu': 5 }),
   ]),
 );

@@ -1,0 +1,166 @@
+/** A cluster is its pods: one cluster can have several names, and one name can be several clusters. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { hourMs } from '../../../demo/cluster/units.ts';
+import type { Labels } from '../../../src/base/prometheus/client.ts';
+import { ago, inMi, nowMs } from '../../rank/ledger/world.ts';
+import { loopAt } from '../../show/service/loop-at.ts';
+import { backends } from '../../support/backends.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+import { type NamedCluster, seriesOfNamed } from './named-clusters.ts';
+
+const during = (labels: Labels, from = 99, until = -1) => ({
+  labels,
+  fromMs: ago(from),
+  untilMs: ago(until),
+});
+const named = (cluster: string, from?: number, until?: number) =>
+  during(cluster ? { cluster } : {}, from, until);
+/** It peaked at 1800Mi, 20 hours ago. */
+const busy = (...spans: NamedCluster['spans']): NamedCluster => ({
+  id: 'busy',
+  spans,
+  usageAt: (ms) => (Math.abs(ms - ago(20)) < hourMs ? 1800 : 400),
+});
+const quiet = (...spans: NamedCluster['spans']): NamedCluster => ({ id: 'quiet', spans, usageAt: () => 300 });
+const staging = { ...quiet(named('staging')), id: 'staging', node: 'n2' };
+
+/** Each story has its clusters, and the peak of each cluster that runs. */
+const stories: Record<string, readonly [readonly NamedCluster[], Record<string, number>]> = {
+  'a renamed cluster': [[busy(named('old', 99, 10), named('new', 10)), staging], { new: 1800, staging: 300 }],
+  'a cluster that was renamed twice': [
+    [busy(named('z', 99, 10), named('y', 10, 5), named('x', 5)), staging],
+    { x: 1800, staging: 300 },
+  ],
+  'a rename with a pause': [
+    [busy(named('old', 99, 10), named('new', 7)), staging],
+    { new: 1800, staging: 300 },
+  ],
+  'a cluster that got a label': [
+    [busy(named('', 99, 10), named('prod', 10)), staging],
+    { prod: 1800, staging: 300 },
+  ],
+  'a cluster that lost its label': [
+    [busy(named('prod', 99, 10), named('', 10)), staging],
+    { '': 1800, staging: 300 },
+  ],
+  'two collectors': [[busy(named('old'), named('new', 10)), staging], { new: 1800, staging: 300 }],
+  'the only cluster, renamed': [[busy(named('old', 99, 10), named('new', 10))], { undefined: 1800 }],
+  'a replaced cluster with the same node names': [
+    [busy(named('old', 99, 10)), quiet(named('new', 10))],
+    { new: 300 },
+  ],
+  'a few equal uids': [
+    [
+      busy(named('old', 99, 10)),
+      { ...quiet(named('new', 10)), uidOf: (pod) => (pod < 'c' ? `busy-${pod}` : pod) },
+    ],
+    { new: 300 },
+  ],
+  'two clusters that get their first labels': [
+    [
+      busy(named('', 99, 10), named('prod', 10)),
+      { ...quiet(named('', 99, 10), named('dev', 10)), node: 'n2' },
+    ],
+    { prod: 400, dev: 300 },
+  ],
+};
+const inGoogle = (location: string, cluster: string, id: string): NamedCluster => ({
+  ...quiet(during({ project_id: 'example', location, cluster })),
+  id,
+  node: id,
+});
+const more: Record<string, readonly NamedCluster[]> = {
+  google: [inGoogle('eu', 'prod', 'a'), inGoogle('us', 'prod', 'b'), inGoogle('us', 'staging', 'c')],
+  replicas: [quiet(during({ cluster: 'prod', zone: 'a' }), during({ cluster: 'prod', zone: 'b' })), staging],
+  joining: [busy(named('prod')), quiet(named('test', 0.5))],
+};
+const series = Object.entries({
+  ...more,
+  ...Object.fromEntries(Object.entries(stories).map(([story, [clusters]]) => [story, clusters])),
+}).flatMap(([story, clusters]) =>
+  clusters
+    .flatMap((one) => seriesOfNamed(one, { fromMs: ago(25), untilMs: nowMs }))
+    .map((one) => ({ ...one, labels: { ...one.labels, story } })),
+);
+
+const stores = await Promise.all(
+  Object.entries(backends).map(async ([name, start]) => ({ name, ...(await start(series)) })),
+);
+afterAll(() => Promise.all(stores.map(({ stop }) => stop())));
+
+describe.each(stores)('on a real $name', ({ url, dialect }) => {
+  const flagsOf = (story: string) => ({
+    'prometheus.selector': `story="${story}"`,
+    'prometheus.dialect': dialect,
+    'window.duration': '24h',
+  });
+  async function run(story: string, ...words: string[]) {
+    const flags = Object.entries({ ...flagsOf(story), 'prometheus.url': url, output: 'json' });
+    return JSON.parse(
+      await commandOutput(nowMs, [...words, ...flags.map(([name, value]) => `--${name}=${value}`)]),
+    );
+  }
+  const peaksIn = ({ workloads }: ReviewJson) =>
+    Object.fromEntries(
+      workloads
+        .filter(({ workload }) => workload === 'db')
+        .map(({ cluster, peakBytes }) => [String(cluster), inMi(peakBytes)]),
+    );
+
+  it.each(Object.keys(stories))('a command and the service know whose week it is: %s', async (story) => {
+    const [, want] = stories[story] ?? [];
+    expect(peaksIn(await run(story, 'review', '-A'))).toEqual(want);
+    const { snapshot } = await loopAt(url, flagsOf(story)).at(0);
+    const ofNodes = snapshot.nodes.map(({ node, pods }) => [
+      String(node.cluster),
+      inMi(pods.find(({ pod }) => pod.name === 'db-0')?.peak?.usageBytes),
+    ]);
+    expect(ofNodes.toSorted()).toEqual(Object.entries(want ?? {}).toSorted());
+    expect(snapshot.problems.map(({ kind }) => kind)).not.toContain('window_query_failed');
+  });
+
+  it.each(['old', 'new'])('--cluster=%s reads the whole week of a renamed cluster', async (name) => {
+    expect(peaksIn(await run('a renamed cluster', 'review', '-A', `--cluster=${name}`))).toEqual({
+      new: 1800,
+    });
+  });
+
+  it('doubts only the name that two clusters share, and names the label that tells them apart', async () => {
+    const { snapshot } = await loopAt(url, flagsOf('google')).at(0);
+    expect(snapshot.problems.filter(({ kind }) => kind === 'clusters_mixed')).toMatchObject([
+      { cluster: 'prod', remedy: expect.stringContaining(`--prometheus.selector='location="eu"'`) },
+    ]);
+    const doubted = snapshot.nodes.filter(({ node }) => node.orderDoubts?.includes('clusters_mixed'));
+    expect(doubted.map(({ node }) => node.name)).toEqual(['a', 'b']);
+    const sized = snapshot.workloads.filter(({ abstention }) => abstention !== 'doubtful_inputs');
+    expect([...new Set(sized.map(({ workload }) => workload.cluster))]).toEqual(['staging']);
+  });
+
+  it('takes replicas within one cluster for one cluster', async () => {
+    const { snapshot } = await loopAt(url, flagsOf('replicas')).at(0);
+    expect(snapshot.problems.map(({ kind }) => kind)).not.toContain('clusters_mixed');
+  });
+
+  it.each(['store_lag', 'other_clusters'])('keeps its window file while %s fails at a start', async (id) => {
+    const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const flags = { ...flagsOf('joining'), 'window.file': join(folder, 'window') };
+    const first = loopAt(url, flags);
+    await first.at(120);
+    await first.save();
+    const { wire, at } = loopAt(url, flags);
+    wire.fails = (asked) => asked === id;
+    await expect(at(90)).rejects.toThrow(`query ${id}`);
+    wire.fails = () => false;
+    const { snapshot } = await at(0);
+    const peaks = snapshot.workloads.filter(({ workload }) => workload.name === 'db');
+    expect(peaks.map(({ workload, peakBytes }) => `${workload.cluster} ${inMi(peakBytes)}`).sort()).toEqual([
+      'prod 1800',
+      'test 300',
+    ]);
+    expect(readdirSync(folder)).toEqual(['window']);
+  });
+});

@@ -7,6 +7,8 @@ import { findFreePort } from './loopback.ts';
 import type { PrometheusProgram } from './prometheus-binary.ts';
 
 export interface PrometheusServerOptions {
+  /** More than twice the days of history; the default suits two weeks. */
+  readonly blockDays?: number;
   /** Default: any free loopback port. */
   readonly port?: number;
   /** Paths of rule files to load. */
@@ -37,7 +39,7 @@ export interface PrometheusServer extends ChildServer {
  * week (the head accepts samples up to half a block older than its newest), and nothing is compacted meanwhile. The
  * flags exist in 2.x and 3.x, but `prometheus --help` hides them (prometheus/prometheus `cmd/prometheus/main.go`).
  */
-const blockDays = 31;
+const usualBlockDays = 31;
 
 /** Starts a Prometheus on loopback, with an empty data folder that is removed when it stops. */
 export async function startPrometheus(
@@ -76,9 +78,9 @@ async function startOnce(
       `--web.listen-address=127.0.0.1:${port}`,
       '--web.enable-remote-write-receiver',
       `--storage.tsdb.path=${join(folder, 'data')}`,
-      `--storage.tsdb.retention.time=${2 * blockDays}d`,
-      `--storage.tsdb.min-block-duration=${blockDays}d`,
-      `--storage.tsdb.max-block-duration=${blockDays}d`,
+      `--storage.tsdb.retention.time=${2 * (options.blockDays ?? usualBlockDays)}d`,
+      `--storage.tsdb.min-block-duration=${options.blockDays ?? usualBlockDays}d`,
+      `--storage.tsdb.max-block-duration=${options.blockDays ?? usualBlockDays}d`,
       ...(options.flags ?? []),
     ],
     readyUrl: `${url}/-/ready`,

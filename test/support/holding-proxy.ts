@@ -6,6 +6,9 @@ import { text } from 'node:stream/consumers';
 export interface PassingQuery {
   readonly path: string;
   readonly query: string;
+  /** The times at which it is evaluated. */
+  readonly startMs: number;
+  readonly endMs: number;
 }
 
 export interface HoldingProxy {
@@ -15,8 +18,8 @@ export interface HoldingProxy {
   forget(): void;
   /** From now on holds back matching queries. Resolves with the first of them. */
   hold(fits: (query: PassingQuery) => boolean): Promise<PassingQuery>;
-  /** From now on answers every query with this status. */
-  refuse(status: number): void;
+  /** From now on answers every query, or those that match, with this status. */
+  refuse(status: number, fits?: (query: PassingQuery) => boolean): void;
   /** Closes the connections of the held queries, and forwards new ones again. */
   release(): void;
   stop(): Promise<void>;
@@ -28,13 +31,16 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
   const held: ServerResponse[] = [];
   let isHeld: (query: PassingQuery) => boolean = () => false;
   let refusal: number | undefined;
+  let isRefused: (query: PassingQuery) => boolean = () => true;
   let onHeld: (query: PassingQuery) => void = () => undefined;
 
   async function pass(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const body = await text(incoming);
-    const passing = { path: incoming.url ?? '', query: new URLSearchParams(body).get('query') ?? '' };
+    const form = new URLSearchParams(body);
+    const timeOf = (name: string) => 1000 * Number(form.get(name) ?? form.get('time'));
+    const passing = { path: incoming.url ?? '', query: form.get('query') ?? '', startMs: timeOf('start'), endMs: timeOf('end') };
     queries.push(passing);
-    if (refusal !== undefined) {
+    if (refusal !== undefined && isRefused(passing)) {
       const error = { status: 'error', errorType: 'execution', error: 'refused by the test' };
       outgoing.writeHead(refusal, { 'content-type': 'application/json' }).end(JSON.stringify(error));
       return;
@@ -72,8 +78,9 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
         onHeld = resolve;
       });
     },
-    refuse(status) {
+    refuse(status, fits = () => true) {
       refusal = status;
+      isRefused = fits;
     },
     release,
     stop() {

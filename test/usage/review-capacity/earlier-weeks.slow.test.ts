@@ -1,0 +1,249 @@
+/** A lower request and an offer of nodes cover what the store has seen in 35 days. Amounts are in MiB. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mi } from '../../../demo/cluster/units.ts';
+import { formatDate } from '../../../src/base/foundation/time.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+import { startServiceAt } from '../../support/service.ts';
+import { startHoldingProxy } from '../../support/holding-proxy.ts';
+import { ago, nowMs, release, storeOf, surge, withoutOwners } from './month.ts';
+
+const old = { hash: '5d8b7c9f64', to: 10 };
+const withProxy = (app: number | ((timeMs: number) => number), proxy = mi(40)) => [
+  { request: mi(4096), usage: app },
+  { name: 'proxy', request: mi(64), usage: proxy },
+];
+const month = [
+  release('billing/ledger', surge(900, 3400, 19), old),
+  release('billing/ledger', 900, { from: 10 }),
+  release('billing/invoices', surge(500, 2000, 30), old),
+  release('billing/invoices', 500, { from: 10 }),
+  release('billing/ancient', surge(500, 3400, 35.7)),
+  release('crm/api', surge(700, 2030, 12), { ...old, to: 11 }),
+  release('crm/api', 0, { from: 11, containers: [{ request: mi(3072), limit: mi(4096), usage: mi(700) }] }),
+  release('crm/meshed', 0, { containers: withProxy(surge(500, 2000, 20)) }),
+  release('crm/pinned', 0, { containers: [{ request: mi(4096), limit: mi(4096), usage: surge(500, 2000, 20) }] }),
+  release('crm/unmeshed', 0, { ...old, to: 3, containers: withProxy(surge(500, 1000, 20), mi(1500)) }),
+  release('crm/unmeshed', 500, { from: 3 }),
+  release('shop/search', 500),
+  release('shop/search-indexer', surge(500, 3600, 21), { to: 14 }),
+  release('other/search', surge(500, 3600, 21)),
+];
+
+const sixNodes = ['n1', 'n2', 'n4', 'n5', 'n6', 'n7'];
+function payroll(peakMi: number) {
+  const worker = (usage: number) => [{ request: mi(1024), limit: mi(12_000), usage: mi(usage) }];
+  return [
+    ...sixNodes.slice(0, 2).map((node) => release('payroll/worker', 0, { node, containers: worker(900) })),
+    ...sixNodes.map((node) => release('payroll/batch', 0, { node, from: 16, to: 15, containers: worker(peakMi) })),
+  ];
+}
+
+const histories = ['plain', 'no owners', 'renamed', 'unlabeled', 'replaced', 'renamed without owners'] as const;
+const drawn = fc
+  .sample(
+    fc.record({
+      peakDays: fc.double({ min: 0.3, max: 34.8, noNaN: true }),
+      changeDays: fc.constantFrom(2, 4, 9, 20),
+      peak: fc.integer({ min: 1500, max: 3900 }),
+      nameLength: fc.constantFrom(3, 40, 50, 57, 62),
+    }),
+    Number(process.env.EVICTRANK_FUZZ_RUNS ?? histories.length),
+  )
+  .map((one, index) => ({
+    ...one,
+    index,
+    // Half of the peaks are in the window, where only the name finds them if the owner or the label was another one.
+    peakDays: index % 2 === 1 ? one.changeDays + 0.2 + (one.peakDays % 2.5) : one.peakDays,
+    history: histories[index % histories.length] ?? 'plain',
+    name: 'api-of-the-quarterly-statement-reconciliation-service-in-europe'.slice(0, one.nameLength).replace(/-$/, 's'),
+  }));
+
+function* seriesOfDrawn({ index, history, name, peak, peakDays, changeDays }: (typeof drawn)[number]) {
+  const usage = surge(500, peak, peakDays);
+  const pods = (hash: string, life: object) => [
+    release(`shop/${name}`, usage, { hash, ...life }),
+    release(`shop/${name.slice(0, 2)}`, 500, { hash, ...life }),
+  ];
+  const [before, after] = [pods('5d8b7c9f64', { to: changeDays }), pods('7f6c5b8d94', { from: changeDays })];
+  const labels = (cluster?: string) => ({ store: `drawn${index}`, ...(cluster && { cluster }) });
+  const onNewNode = after.map((pod) => ({ ...pod, node: 'n2' }));
+  const parts = ['plain', 'no owners'].includes(history)
+    ? [storeOf({ labels: labels(), pods: [...before, ...after] })]
+    : [
+        storeOf({ labels: labels(history === 'unlabeled' ? undefined : 'old'), pods: before, to: changeDays }),
+        history === 'replaced'
+          ? storeOf({ labels: labels('prod'), pods: onNewNode, nodes: ['n2'], from: changeDays })
+          : storeOf({ labels: labels('prod'), pods: after, from: changeDays }),
+        storeOf({ labels: labels('tools'), pods: [release('ci/runner', 3500, { node: 'n9' })], nodes: ['n9'], from: 2 }),
+      ];
+  for (const part of parts) yield* history.endsWith('owners') ? withoutOwners(part) : part;
+}
+
+function* allSeries() {
+  yield* storeOf({ labels: { store: 'month' }, pods: month });
+  yield* storeOf({ labels: { store: 'ten' }, pods: [release('shop/web', 500)], from: 10 });
+  for (const [store, peak] of Object.entries({ busy: 7000, calm: 10 }))
+    yield* storeOf({ labels: { store }, pods: payroll(peak), nodes: sixNodes, nodeGi: 16 });
+  const fleet = (cluster: string) => ({ store: 'fleet', cluster });
+  yield* storeOf({ labels: fleet('prod'), pods: [release('shop/web', 500), release('shop/api', 500)], from: 14 });
+  const sandbox = [release('shop/api', 3000, { node: 'n9' }), release('shop/webhook', 3000, { node: 'n9' })];
+  yield* storeOf({ labels: fleet('sandbox'), pods: sandbox, nodes: ['n9'], from: 14, to: 2 });
+  for (const one of drawn) yield* seriesOfDrawn(one);
+}
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWith(allSeries(), { blockDays: 80 });
+});
+afterAll(() => prometheus?.stop());
+
+const selector = (store: string) => `--prometheus.selector=store="${store}"`;
+const run = async (store: string, line: string, url = prometheus.url) =>
+  (await commandOutput(nowMs, [...line.split(' '), selector(store), `--prometheus.url=${url}`])).replace(/\s+/g, ' ');
+const reviewOf = async (store: string, flags = '', url?: string): Promise<ReviewJson> =>
+  JSON.parse(await run(store, `review -o json ${flags}`.trim(), url));
+const rowOf = ({ workloads }: ReviewJson, id: string) =>
+  workloads.find(({ namespace, workload }) => `${namespace}/${workload}` === id);
+const inMi = (bytes: number | null | undefined) => (typeof bytes === 'number' ? bytes / mi(1) : bytes);
+const dateOf = (days: number) => `(${[0, 0.25, -0.25].map((off) => formatDate(ago(days + off))).join('|')})`;
+
+describe('a cluster with five weeks', () => {
+  let review: ReviewJson;
+  beforeAll(async () => {
+    review = await reviewOf('month');
+  });
+
+  test.each([
+    ['billing/ledger', 3776, 'earlier_peak'],
+    ['billing/invoices', 2240, 'earlier_peak'],
+    ['billing/ancient', 576, null],
+    ['crm/api', 2272, 'earlier_peak'],
+    ['crm/unmeshed', 1120, 'earlier_peak'],
+    ['shop/search', 576, null],
+  ])('%s should request %i', (id, want, setBy) => {
+    const row = rowOf(review, id);
+    expect([inMi(row?.recommendedRequestBytes), row?.setBy, row?.lookBack?.days]).toEqual([want, setBy, 35]);
+  });
+
+  test('the peak and the ratio stay those of the window', () => {
+    expect(inMi(rowOf(review, 'billing/ledger')?.peakBytes)).toBeCloseTo(900, 0);
+  });
+
+  test('the room goes to the container that had the earlier peak', () => {
+    const [app, proxy] = rowOf(review, 'crm/meshed')?.containers ?? [];
+    expect(inMi(app?.recommendedRequestBytes)).toBeGreaterThanOrEqual(2200);
+    expect(inMi(proxy?.recommendedRequestBytes)).toBe(64);
+  });
+
+  test('a limit that follows its request covers the earlier peak too', async () => {
+    const [app] = rowOf(await reviewOf('month', '--limits'), 'crm/pinned')?.containers ?? [];
+    expect(inMi(app?.recommendedLimitBytes ?? app?.doubtedLimitBytes)).toBe(2240);
+  });
+
+  test.each([
+    ['billing/ledger', `No change is planned for its request of 4096Mi, because it used 3400Mi on ${dateOf(19)}`],
+    ['billing/invoices', `2240Mi covers its peak of 2000Mi on ${dateOf(30)}, the highest in 35 days`],
+    ['shop/search', 'plus a margin of 15%, and covers 35 days'],
+    ['review', 'Lower requests cover the last 35 days. An earlier peak decides the request of other/search \\(3600Mi on'],
+    ['review -o markdown', `billing/ledger \\(3400Mi on ${dateOf(19)}\\)`],
+    ['review --patch', `The amount covers 35 days, with a peak of 2000Mi on ${dateOf(30)}`],
+  ])('%s says what the amount covers', async (line, want) => {
+    expect(await run('month', line)).toMatch(new RegExp(want));
+  });
+
+  test('a shorter look-back leaves out an older peak', async () => {
+    const shorter = await reviewOf('month', '--review.look-back=25d');
+    expect(['invoices', 'ledger'].map((name) => inMi(rowOf(shorter, `billing/${name}`)?.recommendedRequestBytes))).toEqual([576, 3776]);
+  });
+
+  test('the service has the same amounts', async () => {
+    const service = await startServiceAt(nowMs, prometheus.url, [selector('month')]);
+    try {
+      const rowOfService = async () => JSON.parse((await service.get('/api/v1/workloads?namespace=billing')).body).workloads;
+      await expect.poll(rowOfService).toContainEqual(
+        expect.objectContaining({ workload: 'invoices', recommendedRequestBytes: mi(2240), advisedRequestBytes: mi(2240), earlierPeak: expect.stringContaining('2000Mi') }),
+      );
+    } finally {
+      await service.stop();
+    }
+  });
+
+  test('no query is longer than eight days, and a second review asks for no earlier week', async () => {
+    const proxy = await startHoldingProxy(prometheus.url);
+    const folder = mkdtempSync(join(tmpdir(), 'evictrank-month-'));
+    const earlier = () => proxy.queries.filter(({ startMs }) => startMs < ago(12));
+    try {
+      await reviewOf('month', `--window.cache=${folder}/cache`, proxy.url);
+      expect(earlier()).not.toEqual([]);
+      expect(proxy.queries.filter(({ startMs, endMs }) => endMs - startMs > nowMs - ago(8.1))).toEqual([]);
+      proxy.forget();
+      const second = await reviewOf('month', `--window.cache=${folder}/cache`, proxy.url);
+      expect(earlier()).toEqual([]);
+      expect(second.workloads).toEqual(review.workloads);
+    } finally {
+      await proxy.stop();
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  test('if earlier weeks cannot be read, nothing is lowered or offered, and the answer says why', async () => {
+    const proxy = await startHoldingProxy(prometheus.url);
+    proxy.refuse(422, ({ startMs }) => startMs < ago(12));
+    try {
+      const refused = await reviewOf('month', '', proxy.url);
+      expect(refused.workloads.filter(({ changeBytes }) => (changeBytes ?? 0) < 0)).toEqual([]);
+      expect(inMi(rowOf(refused, 'shop/search')?.peakBytes)).toBeCloseTo(500, 0);
+      for (const line of ['review', 'review --patch', 'shop/search'])
+        expect(await run('month', line, proxy.url)).toMatch(/earlier weeks .*(not (been )?read|failed)/);
+      expect(await run('calm', 'review', proxy.url)).toContain('its usage in earlier weeks has not been read');
+    } finally {
+      await proxy.stop();
+    }
+  });
+});
+
+test('a store with ten days still gets its cuts', async () => {
+  expect(await run('ten', 'review')).toMatch(/shop\/web 4096Mi → 576Mi .*cover the last 10 days/);
+});
+
+test('the nodes that stay hold the highest usage of an earlier week', async () => {
+  const poolOf = async (store: string) => (await reviewOf(store)).capacity?.[0]?.pools[0];
+  const [calm, busy] = [await poolOf('calm'), await poolOf('busy')];
+  expect([calm, busy].map((pool) => pool?.removableNodes.length)).toEqual([4, 2]);
+  expect(busy?.spareNodes).toBe(3);
+  expect(await run('busy', 'review')).toMatch(new RegExp(`A peak of 42\\.8Gi on [-\\d]+ keeps 2 nodes that could go otherwise`));
+});
+
+test('a cluster that ran the workload all along, and has ended, may only share its file', async () => {
+  expect(inMi(rowOf(await reviewOf('fleet'), 'shop/api')?.recommendedRequestBytes)).toBe(576);
+  const patches = await run('fleet', 'review --patch');
+  expect(patches).toMatch(/api would get 576Mi in prod, but it also ran in sandbox/);
+  expect(patches).toContain('Deployment/web from 4096Mi to 576Mi');
+});
+
+test.each(drawn)(
+  '$history since day $changeDays: no view advises less than a peak of $peak on day $peakDays',
+  async ({ index, name, peak, history }) => {
+    const store = `drawn${index}`;
+    const { workloads } = await reviewOf(store);
+    const amountsOf = (wanted: string) =>
+      workloads
+        .filter(({ workload, replicas }) => replicas > 0 && workload.replace(/-7f6c5b8d94$/, '') === wanted)
+        .map((row) => inMi(row.recommendedRequestBytes));
+    expect(amountsOf(name.slice(0, 2))).toEqual([576]);
+    expect(amountsOf(name)).toHaveLength(1);
+    expect(amountsOf(name)[0]).toBeGreaterThanOrEqual(peak);
+    const subject = history.endsWith('owners') ? `${name}-7f6c5b8d94` : name;
+    for (const line of [`shop/${subject}`, `review -n shop ${subject} --patch --include-small`]) {
+      const text = await run(store, line);
+      const advised = [...text.matchAll(/(?:to|request|memory:) (\d+)Mi/g)].map(([, amount]) => Number(amount));
+      expect(advised.filter((amount) => amount < peak), text).toEqual([]);
+      expect(text).not.toContain('kind: ReplicaSet');
+    }
+  },
+);

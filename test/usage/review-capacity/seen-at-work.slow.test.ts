@@ -1,0 +1,108 @@
+/** A request is lowered only if the workload was seen doing its work. An ordinary retry or restart takes no cut away. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
+import type { PodSpec } from '../../../demo/cluster/pod.ts';
+import { dayMs, gi, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
+import type { WrittenSeries } from '../../../demo/remote-write.ts';
+import { abstentions } from '../../../src/explain/sizing/recommendation.ts';
+import { clusterOf } from '../../support/cluster.ts';
+import { fixedMoment } from '../../support/moment.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+
+const nowMs = fixedMoment();
+const lastHourMs = Math.floor(nowMs / hourMs - 7) * hourMs;
+const containers = [{ request: gi(4), limit: gi(6), usage: mi(500) }];
+const added: WrittenSeries[] = [];
+
+function add(metric: string, labels: Record<string, string>, fromMs: number, minutes: number) {
+  const timesMs = Array.from({ length: minutes / 4 }, (_, i) => fromMs + 4 * i * minuteMs);
+  added.push({ labels: { __name__: metric, namespace: 'work', ...labels }, timesMs, values: timesMs.map(() => 1) });
+}
+
+function ended(pod: PodSpec, atMs: number, reason: string): PodSpec {
+  add('kube_pod_container_status_terminated_reason', { pod: pod.name, container: 'app', reason }, atMs, 8);
+  const phase = reason === 'Completed' ? 'Succeeded' : 'Failed';
+  return { ...pod, end: { atMs, phase }, deletedMs: atMs + 8 * minuteMs };
+}
+
+/** A run on each of five days, which is just enough. */
+function job(name: string, end: (pod: PodSpec, startMs: number, day: number) => PodSpec | PodSpec[]): PodSpec[] {
+  return [0, 1, 4, 5, 6].flatMap((day) => {
+    const createdMs = lastHourMs - day * dayMs + 5 * minuteMs;
+    const owner = { kind: 'Job', name: `${name}-${29_000_100 - day}` };
+    const workload = { kind: 'CronJob', name };
+    return end({ namespace: 'work', name: `${owner.name}-b7n4d`, node: 'n1', owner, workload, containers, createdMs }, createdMs, day);
+  });
+}
+
+/** The pod is deleted before any scrape shows how it ended. */
+const vanishes = (metric?: string, labels = {}) => (pod: PodSpec, startMs: number) => {
+  const deletedMs = startMs + 40 * minuteMs;
+  if (metric) add(metric, { job_name: pod.owner?.name ?? '', ...labels }, deletedMs + minuteMs, 120);
+  return { ...pod, deletedMs };
+};
+
+function service(name: string, restartEveryMs: number): PodSpec {
+  const restarts = Array.from({ length: Math.floor((4 * dayMs) / restartEveryMs) }, (_, i) => ({
+    atMs: nowMs - 4 * dayMs + (i + 0.5) * restartEveryMs,
+    reason: 'Error' as const,
+  }));
+  const owner = { kind: 'StatefulSet', name };
+  return { namespace: 'work', name: `${name}-0`, node: 'n1', owner, containers: containers.map((one) => ({ ...one, restarts })), createdMs: nowMs - 4 * dayMs };
+}
+
+const broker = { namespace: 'work', name: 'kafka-0', node: 'n1', owner: { kind: 'StrimziPodSet', name: 'kafka' }, containers };
+const pods = [
+  ...job('deadline', vanishes('kube_job_failed', { condition: 'true' })),
+  ...job('unseen', vanishes()),
+  ...job('cleaned-up', vanishes('kube_job_status_succeeded')),
+  ...job('retried', (pod, startMs, day) => [
+    ...(day === 4 ? [ended({ ...pod, name: `${pod.owner?.name}-z9z9z` }, startMs + 8 * minuteMs, 'Error')] : []),
+    ended(pod, startMs + 40 * minuteMs, 'Completed'),
+  ]),
+  service('twice-an-hour', 30 * minuteMs),
+  service('hourly', 65 * minuteMs),
+  service('daily', dayMs),
+  ended(broker, nowMs - 3 * hourMs, 'Error'),
+  { ...broker, incarnation: 'next', createdMs: nowMs - 3 * hourMs + 10 * minuteMs },
+];
+
+let prometheus: TestPrometheus;
+const reviews = new Map<string, ReviewJson>();
+
+beforeAll(async () => {
+  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(128) }], pods });
+  const all = [...seriesOf(cluster, { startMs: nowMs - 7 * dayMs, endMs: nowMs, usageStepMs: 4 * minuteMs }), ...added];
+  add('kube_lease_renew_time', {}, nowMs - 7 * dayMs, 7 * 24 * 60);
+  const stores = {
+    complete: [...all, ...added.slice(-1)],
+    'without failed Jobs': all.filter(({ labels }) => !['kube_job_failed', 'kube_lease_renew_time'].includes(labels.__name__ ?? '')),
+  };
+  prometheus = await startPrometheusWith(
+    Object.entries(stores).flatMap(([store, series]) => series.map((one) => ({ ...one, labels: { ...one.labels, store } }))),
+  );
+  for (const store of Object.keys(stores)) {
+    const flags = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=store="${store}"`];
+    reviews.set(store, JSON.parse(await commandOutput(nowMs, ['review', '-o', 'json', ...flags])));
+  }
+});
+afterAll(() => prometheus?.stop());
+
+test.each([
+  ['complete', 'deadline', abstentions.few_successes],
+  ['complete', 'unseen', 768],
+  ['complete', 'cleaned-up', 768],
+  ['complete', 'retried', 768],
+  ['complete', 'twice-an-hour', abstentions.crashing],
+  ['complete', 'hourly', abstentions.crashing],
+  ['complete', 'daily', 576],
+  ['complete', 'kafka', 576],
+  ['without failed Jobs', 'deadline', abstentions.few_successes],
+  ['without failed Jobs', 'unseen', abstentions.few_successes],
+  ['without failed Jobs', 'cleaned-up', 768],
+  ['without failed Jobs', 'retried', 768],
+])('in a store that is %s, %s gets: %s', (store, name, want) => {
+  const row = reviews.get(store)?.workloads.find(({ workload }) => workload === name);
+  expect(row?.noRecommendation ?? (row?.recommendedRequestBytes ?? 0) / mi(1)).toBe(want);
+});

@@ -1,11 +1,20 @@
+import { workingSetMetric } from './cluster/cadvisor.ts';
 import { seriesOf } from './cluster/cluster-series.ts';
 import type { DemoCluster } from './cluster/description.ts';
 import { runsAt } from './cluster/pod.ts';
-import { dayMs } from './cluster/units.ts';
-import { remoteWrite } from './remote-write.ts';
+import { dayMs, mi, minuteMs } from './cluster/units.ts';
+import { remoteWrite, type WrittenSeries } from './remote-write.ts';
 
 /** Series of a node take this many times as long as those of a pod. */
 const nodeWork = 26;
+
+/** Twelve days ago, the nightly report summed up a whole month, and used twice as much. Its lower request covers that. */
+function earlierRun(nowMs: number): WrittenSeries[] {
+  const timesMs = Array.from({ length: 25 }, (_, i) => nowMs - 12 * dayMs + 2 * i * minuteMs);
+  const pod = `nightly-report-${Math.floor((nowMs - 12 * dayMs) / minuteMs)}-b7n4d`;
+  const labels = { __name__: workingSetMetric, namespace: 'batch', pod };
+  return [{ labels, timesMs, values: timesMs.map(() => mi(420)) }];
+}
 
 /** Writes the days before the cluster's own time, and reports every quarter. */
 export async function writeHistory(
@@ -28,6 +37,7 @@ export async function writeHistory(
       report(`${quarters * 25}%`);
     }
   };
+  if (days === 7) await remoteWrite(earlierRun(nowMs), { url });
   const { samples, series } = await remoteWrite(
     seriesOf(cluster, { startMs: nowMs - days * dayMs, endMs: nowMs, onPart }),
     { url },

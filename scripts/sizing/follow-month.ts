@@ -2,10 +2,12 @@
 import { mebibyte } from '../../src/base/foundation/byte-units.ts';
 import { recommendRequest } from '../../src/explain/sizing/recommendation.ts';
 import { isWorthRestart } from '../../src/explain/sizing/worth-restart.ts';
+import { highest } from '../../src/rank/ledger/hour-rows.ts';
 import { factsOfOnePod, isLargeRaise } from './one-pod.ts';
 
 const weekHours = 168;
 const weeks = 4;
+const lookBackDays = 35;
 /** Each series is scaled to each of these peaks in its first week, and starts with each of these multiples as its request. */
 const peaksMib = [160, 320, 640, 1280, 2560];
 const guesses = [0.7, 1.2, 2, 4];
@@ -16,7 +18,8 @@ const minPeakBytes = 30 * mebibyte;
 type Advisor = (pastHours: readonly number[], requestBytes: number) => number | undefined;
 
 const evictrank: Advisor = (pastHours, requestBytes) => {
-  const facts = factsOfOnePod(pastHours.slice(-weekHours), requestBytes);
+  const lookBack = { days: lookBackDays, peakBytes: highest(pastHours.slice(-24 * lookBackDays, -weekHours)) };
+  const facts = { ...factsOfOnePod(pastHours.slice(-weekHours), requestBytes), lookBack };
   const toBytes = recommendRequest(facts).requestBytes ?? requestBytes;
   if (isLargeRaise(facts, toBytes)) return undefined;
   return isWorthRestart(facts, { fromBytes: requestBytes, toBytes }) ? toBytes : requestBytes;

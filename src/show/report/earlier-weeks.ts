@@ -15,7 +15,6 @@ function keptBytes({ lookBack, hourly, replicas }: WorkloadReview): number {
 /** @param mostNames how many of the protected workloads are named, the largest first. */
 export function earlierWeeksRemark(scoped: ScopedReview, mostNames: number): string | undefined {
   const workloads = scoped.matching ?? scoped.workloads;
-  const unread = workloads.filter(({ recommendation }) => recommendation.abstention === 'look_back_unread');
   const days = workloads.filter((one) => (entryOf(one, scoped)?.changeBytes ?? 0) < 0).map(coveredDays);
   const mostDays = days.reduce((a, b) => Math.max(a, b), 0);
   const kept = sortBy(workloads, keptBytes, { isDescending: true }).flatMap((one) => {
@@ -23,8 +22,6 @@ export function earlierWeeksRemark(scoped: ScopedReview, mostNames: number): str
     return peak === undefined ? [] : `${shortNameOf(one)} (${peak})`;
   });
   const remarks = sentences(
-    unread.length > 0 &&
-      `The earlier weeks of ${count(unread.length, 'workload')} were not read, so nothing is lowered there.`,
     mostDays > 0 &&
       `Lower requests cover ${days.every((one) => one === mostDays) ? 'the last' : 'up to'} ${count(mostDays, 'day')}.`,
     kept.length > 0 && `An earlier peak decides the request of ${enumerate(kept, mostNames)}.`,

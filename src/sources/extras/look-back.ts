@@ -31,6 +31,7 @@ const clusterText = ({ nodes }: Snapshot): string => clustersIn(nodes).join();
 
 export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, LookedBack['workloads']> = {
   name: 'look_back',
+  subject: 'workloads',
   what: 'the earlier weeks of workloads',
   cost: 'No request or limit is lowered. If the store refuses queries that old, shorten --review.look-back.',
   keptMinutes: 60,

@@ -56,7 +56,6 @@ const broker = { namespace: 'work', name: 'kafka-0', node: 'n1', owner: { kind: 
 const pods = [
   ...job('deadline', vanishes('kube_job_failed', { condition: 'true' })),
   ...job('unseen', vanishes()),
-  ...job('cleaned-up', vanishes('kube_job_status_succeeded')),
   ...job('retried', (pod, startMs, day) => [
     ...(day === 4 ? [ended({ ...pod, name: `${pod.owner?.name}-z9z9z` }, startMs + 8 * minuteMs, 'Error')] : []),
     ended(pod, startMs + 40 * minuteMs, 'Completed'),
@@ -92,7 +91,6 @@ afterAll(() => prometheus?.stop());
 test.each([
   ['complete', 'deadline', abstentions.few_successes],
   ['complete', 'unseen', 768],
-  ['complete', 'cleaned-up', 768],
   ['complete', 'retried', 768],
   ['complete', 'twice-an-hour', abstentions.crashing],
   ['complete', 'hourly', abstentions.crashing],
@@ -100,7 +98,6 @@ test.each([
   ['complete', 'kafka', 576],
   ['without failed Jobs', 'deadline', abstentions.few_successes],
   ['without failed Jobs', 'unseen', abstentions.few_successes],
-  ['without failed Jobs', 'cleaned-up', 768],
   ['without failed Jobs', 'retried', 768],
 ])('in a store that is %s, %s gets: %s', (store, name, want) => {
   const row = reviews.get(store)?.workloads.find(({ workload }) => workload === name);

@@ -34,15 +34,11 @@ function podsOfJobs(scope: QueryScope): string {
   return groupBy([cluster, namespace, pod, 'created_by_name'], pods);
 }
 
-/** The pods of the Jobs whose series rose within the range. */
-function ofJobsWith(scope: QueryScope, range: string, metric: string, ...matchers: string[]): string {
+/** The pods of the Jobs that failed within the range. */
+function podsOfFailedJobs(scope: QueryScope, range: string): string {
   const { cluster, namespace } = scope.labels.ksm;
-  const jobs = newly(series(widen(scope, 'pod'), metric, ...matchers), range, [
-    cluster,
-    namespace,
-    'job_name',
-  ]);
-  const named = `label_replace(${jobs}, "created_by_name", "$1", "job_name", "(.*)")`;
+  const failed = series(widen(scope, 'pod'), 'kube_job_failed', 'condition="true"');
+  const named = `label_replace(${newly(failed, range, [cluster, namespace, 'job_name'])}, "created_by_name", "$1", "job_name", "(.*)")`;
   return `(${podsOfJobs(scope)} and on (${labelList([cluster, namespace, 'created_by_name'])}) ${named})`;
 }
 
@@ -82,27 +78,23 @@ export const ledgerColumns = {
       const by = labelNames(keys, ofContainer);
       const completed = maxBy(by, `${endedFor(scope, 'reason="Completed"')} > 0`);
       const containers = `${newly(endedFor(scope, 'reason!="Completed"'), range, by)} unless ${completed}`;
-      const jobs = ofJobsWith(scope, range, 'kube_job_failed', 'condition="true"');
+      const jobs = podsOfFailedJobs(scope, range);
       return maxBy([keys.cluster, keys.namespace, keys.pod], `(${containers}) or ${jobs}`);
     },
   },
-  /** `successOutcome` in the hour in which a pod completed without an error. Else 0 for a Job's pod, if a failed Job would be seen. */
+  /** `successOutcome` in the hour in which a pod reached the phase Succeeded. Else 0 for a Job's pod, if a failed Job would be seen. */
   outcomes: {
     exporter: 'ksm',
     isAboutRuns: true,
     text(scope, range) {
       const { cluster, namespace, pod } = scope.labels.ksm;
       const by = [cluster, namespace, pod];
-      const failed = maxBy(by, `${overRange(endedFor(scope, 'reason!="Completed"'), range)} > 0`);
-      const successes = [
-        `(${newly(endedFor(scope, 'reason="Completed"'), range, by)})`,
-        ofJobsWith(scope, range, 'kube_job_status_succeeded'),
-      ];
+      const succeeded = `stddev_over_time(${series(scope, 'kube_pod_status_phase', 'phase="Succeeded"')}[${range}]) > 0`;
       const signs = ['kube_job_failed', allOfObjects].map((metric) =>
         groupBy([cluster], series(widen(scope, 'namespace', 'pod'), metric)),
       );
       const watched = `${podsOfJobs(scope)} and on (${labelList([cluster])}) (${signs.join(' or ')})`;
-      return `(${groupBy(by, successes.join(' or '))} unless ${failed}) or 0 * ${groupBy(by, watched)}`;
+      return `${groupBy(by, succeeded)} or 0 * ${groupBy(by, watched)}`;
     },
   },
   /** The number of usage samples in the pod's whole run. */

@@ -24,7 +24,7 @@ const amount = z
   .optional();
 const nameHint = 'must name one workload, such as shop/api or shop/Deployment/api';
 const reasonHint = 'must say why, in at most 500 characters';
-const example = '{workload: shop/api, floor: 2Gi, reason: needed at the end of the month}';
+const example = '{workload: shop/api, floor: 2Gi, reason: needed after a failover}';
 
 const entry = z
   .strictObject(

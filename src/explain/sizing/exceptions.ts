@@ -67,7 +67,7 @@ export function recommendWithException(
   return { ...wanted, requestBytes, neededBytes, setBy };
 }
 
-/** Returns a text such as `floor of 2048Mi: needed at the end of the month`. */
+/** Returns a text such as `floor of 2048Mi: needed after a failover`. */
 export function exceptionText(facts: ExceptedFacts): string | undefined {
   if (facts.exception === undefined) return undefined;
   const { isIgnored, floorBytes, capBytes, reason, cluster } = facts.exception;

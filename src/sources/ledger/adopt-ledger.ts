@@ -55,7 +55,7 @@ const lastHourOf = ({ lives, peaks }: NamedPods): number =>
   Math.max(peaks?.lastHour ?? 0, ...lives.map(({ lastHour }) => lastHour));
 
 /** For each name in the ledger, the cluster in which most of its last pods run now. No cluster gets two names. */
-function followPods(ledger: Ledger, pods: readonly Pod[]): ReadonlyMap<string, string> {
+export function followPods(ledger: Ledger, pods: readonly Pod[]): ReadonlyMap<string, string> {
   const running = groupBy(pods, (pod) => keyOfPod({ ...pod, cluster: undefined }));
   const claims = [...groupBy([...ledger.pods], ([key]) => clusterInKey(key))].flatMap(([name, all]) => {
     const lastHour = all.reduce((last, [, named]) => Math.max(last, lastHourOf(named)), 0);

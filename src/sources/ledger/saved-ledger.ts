@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { usualClusterLabels } from '../../base/config/cluster-selector.ts';
+import { openSelector, usualClusterLabels } from '../../base/config/cluster-selector.ts';
 import type { Config } from '../../base/config/options.ts';
 import { tenantOf } from '../../base/config/tenant.ts';
 import { describeError } from '../../base/foundation/errors.ts';
@@ -11,9 +11,9 @@ import type { Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import { queryScope } from '../../rank/inputs/queries/scope.ts';
 import type { Ledger } from '../../rank/ledger/ledger.ts';
 import { clusterNamesOf } from '../../rank/ledger/rename-clusters.ts';
-import { adoptLedger, type LedgerNames, type NamedLedger } from './adopt-ledger.ts';
+import { adoptLedger, followPods, type LedgerNames, type NamedLedger } from './adopt-ledger.ts';
 import { readWindowFile, readWindowHeader, setWindowFileAside, writeWindowFile } from './window-file.ts';
-import type { WindowOrigin } from './window-format.ts';
+import { WindowFileError, type WindowOrigin } from './window-format.ts';
 
 /** Keeps a ledger beyond the life of the process. Failures of the file become problems, and refreshes continue. */
 export interface LedgerFile {
@@ -53,6 +53,13 @@ const progressOf = ({ cursors, totals, uncountedHours }: Ledger): number =>
     ...[...totals.values()].flatMap(Object.values),
   ].reduce((sum, value) => sum + value, 0);
 
+/** The fingerprint without the matchers that choose clusters, which users must edit if their cluster is renamed. */
+function storeFingerprint(config: Config): string {
+  const open = openSelector(config);
+  return windowOrigin(open === undefined ? config : { ...config, prometheusSelector: open.matchers })
+    .fingerprint;
+}
+
 /** Undefined if there is no readable file of this store. `load` reports the reason. */
 export async function readSavedNames(config: Config): Promise<LedgerNames | undefined> {
   if (config.windowFile === undefined) return undefined;
@@ -85,19 +92,40 @@ export function ledgerFileOf(
   let savedProgress = 0;
   let triedAtMs = 0;
 
-  async function read(nowMs: number): Promise<NamedLedger | undefined> {
+  /** After a change of the selected cluster, only its pods show whether it is the same one. @throws WindowFileError */
+  async function readOfSameCluster(path: string, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
+    const header = await readWindowHeader(path).catch(() => undefined);
+    if (header?.clusters?.length !== 1) return undefined;
+    if (header.store !== storeFingerprint({ ...config, clusterLabel: header.clusterLabel })) return undefined;
+    const origin = { ...windowOrigin(config), fingerprint: header.fingerprint };
+    const ledger = await readWindowFile(path, { origin, windowMs });
+    if (ledger !== undefined && followPods(ledger, pods).size === 0)
+      throw new WindowFileError('it was saved with another selector, and its pods are not running');
+    return ledger && { clusterLabel: header.clusterLabel, clusters: header.clusters, ledger };
+  }
+
+  /** @throws WindowFileError, and errors of the file system */
+  async function readNamed(path: string, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
+    const names = await readSavedNames(config);
+    const reselected = names === undefined ? await readOfSameCluster(path, pods) : undefined;
+    if (reselected !== undefined) return reselected;
+    const origin = windowOrigin({ ...config, clusterLabel: names?.clusterLabel });
+    const ledger = await readWindowFile(path, { origin, windowMs });
+    return ledger && { ...names, ledger };
+  }
+
+  async function read(nowMs: number, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
     if (file === undefined) return undefined;
     try {
-      const saved = (await readSavedNames(config)) ?? { clusterLabel };
-      const origin = windowOrigin({ ...config, clusterLabel: saved.clusterLabel });
-      const ledger = await readWindowFile(file, { origin, windowMs });
-      if (ledger === undefined) return undefined;
+      const saved = await readNamed(file, pods);
+      if (saved === undefined) return undefined;
+      const { ledger } = saved;
       savedProgress = progressOf(ledger);
       logger.info(
         { file, hours: ledger.cursors.usage.hours.size + ledger.summaryHours.size },
         'window loaded',
       );
-      return { ...saved, ledger };
+      return saved;
     } catch (error) {
       const message = `the window file is not used: ${describeError(error)}. Peaks are read from Prometheus.`;
       const remedy = await setWindowFileAside(file, nowMs).then(
@@ -113,12 +141,17 @@ export function ledgerFileOf(
   function originOf(ledger: Ledger): WindowOrigin {
     const clusters = clusterLabel === undefined ? [names().onlyName ?? ''] : clusterNamesOf(ledger);
     const fits = Buffer.byteLength(JSON.stringify(clusters)) <= maxNamesLength;
-    return { ...windowOrigin(config), clusterLabel, clusters: fits ? clusters : undefined };
+    return {
+      ...windowOrigin(config),
+      store: storeFingerprint(config),
+      clusterLabel,
+      clusters: fits ? clusters : undefined,
+    };
   }
 
   return {
     async load(nowMs, pods) {
-      const saved = inherited ?? (await read(nowMs));
+      const saved = inherited ?? (await read(nowMs, pods));
       return saved && adoptLedger(saved, { clusterLabel, renames: names().renames, pods });
     },
     isDue: (ledger, nowMs) =>

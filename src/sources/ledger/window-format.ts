@@ -37,7 +37,8 @@ const anyHeader = z.object({
   fingerprint: z.string(),
   /** If a file lacks the tenant, only its fingerprint is compared. */
   tenant: z.string().optional(),
-  /** Files of version 0.17 and before lack these two. The label is also part of the fingerprint. */
+  /** Files of version 0.17 and before lack these three. The label is also part of both fingerprints. */
+  store: z.string().optional(),
   clusterLabel: z.string().optional(),
   clusters: z.array(z.string()).readonly().optional(),
   hoursKept: z.int().positive().max(10_000),
@@ -64,6 +65,8 @@ const floatsOf = ({ version }: Header): typeof Float32Array | typeof Float64Arra
 /** Hashes of where the peaks were read. Peaks of another origin are not used. */
 export interface WindowOrigin extends LedgerNames {
   readonly fingerprint: string;
+  /** The same hash without the matchers that choose clusters. */
+  readonly store?: string | undefined;
   readonly tenant: string;
   readonly cache?: CacheMark;
 }

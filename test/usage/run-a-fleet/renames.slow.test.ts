@@ -144,6 +144,27 @@ describe.each(stores)('on a real $name', ({ url, dialect }) => {
     expect(snapshot.problems.map(({ kind }) => kind)).not.toContain('clusters_mixed');
   });
 
+  it.each([
+    ['a renamed cluster', 1800, 1],
+    ['a replaced cluster with the same node names', 300, 2],
+  ])('after the selector is changed to %s, has a peak of %iMi', async (story, wantPeak, wantFiles) => {
+    const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const serviceOf = (name: string) =>
+      loopAt(url, {
+        ...flagsOf(story),
+        'prometheus.selector': `story="${story}",cluster="${name}"`,
+        'window.file': join(folder, 'window'),
+      });
+    const [first, second] = [serviceOf('old'), serviceOf('new')];
+    await first.at(660);
+    await first.save();
+    const { snapshot } = await second.at(0);
+    await second.save();
+    expect(inMi(snapshot.workloads.find(({ workload }) => workload.name === 'db')?.peakBytes)).toBe(wantPeak);
+    expect(readdirSync(folder)).toHaveLength(wantFiles);
+  });
+
   it.each(['store_lag', 'other_clusters'])('keeps its window file while %s fails at a start', async (id) => {
     const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -5,6 +5,7 @@ import {
   reviewInputIds,
 } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import { stagedInputs } from '../../src/rank/inputs/catalogue/detail-inputs.ts';
+import { factCatalogue } from '../../src/rank/inputs/facts/catalogue.ts';
 
 /** What reviews and other answers read in addition to the inputs of a refresh: input, metrics, cost. */
 export function reviewInputRows(): string[][] {
@@ -14,9 +15,9 @@ export function reviewInputRows(): string[][] {
     const { sources, cost } = allInputs[id];
     return [id, { metric: sources.map(({ metric }) => metric).join(', '), cost }] as const;
   });
-  return [...Object.entries(stagedInputs), ...described].map(([id, { metric, cost }]) => [
+  return [...Object.entries(stagedInputs), ...described].map(([id, input]) => [
     `\`${id}\``,
-    `\`${metric.replaceAll(', ', '`, `')}\``,
-    cost,
+    `\`${input.metric.replaceAll(', ', '`, `')}\``,
+    'fact' in input ? factCatalogue[input.fact].cost : input.cost,
   ]);
 }

@@ -14,6 +14,7 @@ import { largestLike } from '../../rank/cluster/pools/node-supply.ts';
 import { providerLookup } from '../../rank/cluster/workloads/amount-setters.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Unchecked } from '../../rank/inputs/facts/catalogue.ts';
+import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -92,7 +93,7 @@ export interface Review {
   readonly unchecked?: readonly Unchecked[] | undefined;
   /** The length of the store's data, if that is shorter than the window. */
   readonly dataSeconds?: number | undefined;
-  /** Missing data and its effect. */
+  /** The texts of the facts that the review itself could not read, and of faults in the history. */
   readonly gaps: readonly string[];
   /** Missing data that affects findings, but no recommended request. */
   readonly findingGaps: readonly string[];
@@ -233,10 +234,11 @@ export function* reviewInSteps(
       freedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, -bytes), 0),
       addedBytes: changes.reduce((sum, bytes) => sum + Math.max(0, bytes), 0),
     },
-    unchecked: uncheckedIn(snapshot),
+    unchecked: uncheckedIn(snapshot)?.concat(facts.unchecked),
     dataSeconds: snapshot.dataSeconds,
     gaps: [
-      ...facts.gaps,
+      ...uncheckedTexts(facts.unchecked),
+      ...(facts.faults ?? []),
       ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
     ],
     findingGaps: sentences(

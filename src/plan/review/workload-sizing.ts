@@ -31,6 +31,8 @@ export interface ReviewFacts
     CorrectionFacts {
   readonly source: 'prometheus' | 'snapshot';
   readonly setterOf?: SetterLookup | undefined;
+  /** The messages of extras that failed. */
+  readonly faults?: readonly string[];
   /** The memory amounts of the workload's last pod. */
   lastSpecOf(workload: WorkloadKey): PodSpec | undefined;
 }
@@ -43,8 +45,13 @@ export const noFacts: ReviewFacts = {
   nodeCpuCores: () => undefined,
   defaultRequestsBytes: () => [],
   waitingPods: [],
-  gaps: [
-    'Snapshot review: containers, CPU, pending pods and hourly data are not available, so patches, the node estimate and some findings are omitted.',
+  unchecked: [
+    {
+      fact: 'review_details',
+      reason: 'A snapshot has no containers, CPU, pending pods or hourly data',
+      effect: 'Patches, the node estimate and some findings are omitted.',
+      step: 'review with Prometheus as the source',
+    },
   ],
   failure: undefined,
   historyOf: () => noWorkloadHistory,

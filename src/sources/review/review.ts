@@ -7,7 +7,7 @@ import { buildFacts } from '../../plan/review/facts.ts';
 import { noFacts, type ReviewFacts } from '../../plan/review/workload-sizing.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
-import { joinWorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
+import { failedQuery, joinWorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { collectReviewInputs } from '../../rank/inputs/refresh/collect.ts';
@@ -84,7 +84,7 @@ export async function readForReview(
     ]);
     // A report lists these failures itself.
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];
-    const facts = { ...read, templateOf, gaps: [...read.gaps, ...failures.map(({ message }) => message)] };
+    const facts = { ...read, templateOf, faults: failures.map(({ message }) => message) };
     return {
       snapshot: { ...snapshotWithPools, unchecked },
       week: week && { ...week, kills: copy.kills },
@@ -103,8 +103,13 @@ export async function withMarks(
     return { ...facts, markOf: await readHighWaterMarks({ ...backend, timeMs: snapshot.evaluatedAtMs }) };
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
-    const gap = `The query for high-water marks failed. ${stagedInputs.high_water_marks.cost} ${error.message}`;
-    return { ...facts, gaps: [...facts.gaps, gap], failure: facts.failure ?? error };
+    const failed = failedQuery(
+      'review_details',
+      'high-water marks',
+      stagedInputs.high_water_marks.cost,
+      error,
+    );
+    return { ...facts, unchecked: [...facts.unchecked, failed], failure: facts.failure ?? error };
   }
 }
 

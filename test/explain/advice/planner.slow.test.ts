@@ -99,7 +99,11 @@ const requestAction = (found: FoundPod, snapshot: Snapshot) =>
   );
 
 function patchesOf(snapshot: Snapshot) {
-  const facts = { ...noFacts, gaps: [], specOf: ({ requestBytes = 0 }: Pod) => app(requestBytes / mi(1)) };
+  const facts = {
+    ...noFacts,
+    unchecked: [],
+    specOf: ({ requestBytes = 0 }: Pod) => app(requestBytes / mi(1)),
+  };
   const rule = { margin: snapshot.requestMargin, windowHours: 168, changesLimits: false };
   return reviewPatches(reviewCapacity(snapshot, facts, rule));
 }

@@ -60,7 +60,7 @@ function reviewOf(containers: readonly Container[], more: Partial<WorkloadSummar
   }));
   const facts = {
     ...noFacts,
-    gaps: [],
+    unchecked: [],
     specOf: () => spec,
     historyOf: () => ({
       facts: {},

@@ -95,6 +95,17 @@ function* seriesOfCluster({ name, nodes, pods }: Cluster): Generator<WrittenSeri
     if (first >= 0 && first < end)
       yield { ...one, timesMs: one.timesMs.slice(first, end), values: one.values.slice(first, end) };
   }
+  for (const { namespace, name: pod, uid, end, deletedMs } of cluster.pods) {
+    if (end === undefined) continue;
+    const reason = end.phase === 'Failed' ? 'Error' : 'Completed';
+    const labels = { cluster: name, namespace, pod, uid, container: 'app', reason };
+    yield {
+      labels: { __name__: 'kube_pod_container_status_terminated_reason', ...labels },
+      timesMs: [end.atMs],
+      values: [1],
+      staleAtMs: deletedMs,
+    };
+  }
 }
 
 export function* seriesOfWorld(world: World): Generator<WrittenSeries> {

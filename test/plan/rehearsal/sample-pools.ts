@@ -162,7 +162,7 @@ export function sample(
     {
       ...noFacts,
       source: 'prometheus',
-      gaps: [],
+      unchecked: [],
       lastSpecOf: (key) => app((idle.find(({ workload }) => workload === key)?.requestBytes ?? 0) / 2 ** 20),
       historyOf: () => ({ facts: {}, isStartSeen: true }),
       specOf({ workload }) {

@@ -58,7 +58,7 @@ const gpuPool: PoolCapacity = {
 const snapshot = { ...measured, workloads: measured.workloads.map((one) => ({ ...one, oomKills: 0 })) };
 const review = reviewCapacity(
   snapshot,
-  { ...noFacts, source: 'prometheus', gaps: [], specOf: (pod) => app((pod.requestBytes ?? 0) / mi(1)) },
+  { ...noFacts, source: 'prometheus', unchecked: [], specOf: (pod) => app((pod.requestBytes ?? 0) / mi(1)) },
   settings,
 );
 const evicted = (namespace: string, name: string, signal = 'memory.available') =>
@@ -227,7 +227,7 @@ describe('totals', () => {
       const facts = {
         ...noFacts,
         source: 'prometheus' as const,
-        gaps: [],
+        unchecked: [],
         specOf,
         nodeCpuCores: () => cores,
       };

@@ -87,7 +87,7 @@ describe('a workload with a peak of 1000Mi', () => {
       settings: { exceptions },
     });
     const snapshot = { ...built, workloads: built.workloads.map((one) => ({ ...one, oomKills })) };
-    const facts = { ...noFacts, gaps: [], specOf: () => app(request, limit) };
+    const facts = { ...noFacts, unchecked: [], specOf: () => app(request, limit) };
     const review = reviewCapacity(snapshot, facts, { ...settings, changesLimits: true });
     const [row] = reviewDocument(review, 0).workloads;
     return {

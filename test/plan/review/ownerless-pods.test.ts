@@ -23,7 +23,7 @@ function remarkOn(peaks: number[]) {
     peaks: Object.fromEntries(pods.map(({ name, usageBytes = 0 }) => [name, usageBytes])),
   });
   const workloads = snapshot.workloads.map((summary) => ({ ...summary, oomKills: 0 }));
-  const facts = { ...noFacts, source: 'prometheus' as const, gaps: [], specOf: () => app(2048) };
+  const facts = { ...noFacts, source: 'prometheus' as const, unchecked: [], specOf: () => app(2048) };
   const review = reviewCapacity({ ...snapshot, workloads }, facts, settings);
   return ownerlessRemarks(chooseWorkloads(review, choiceOf({}))).join();
 }

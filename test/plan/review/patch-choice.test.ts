@@ -21,7 +21,7 @@ function patchesOf(
   const snapshot = snapshotOf([node], { peaks: { api: mi(100) } });
   const facts = {
     ...noFacts,
-    gaps: [],
+    unchecked: [],
     specOf: () => app(request, limit),
     historyOf: () => ({ facts: {}, isStartSeen: true }),
   };
@@ -94,7 +94,7 @@ test.each([
   });
   const snapshot = snapshotOf([node], { peaks: { a: mi(900), b: mi(900) } });
   const text = reviewPatches(
-    reviewCapacity(snapshot, { ...noFacts, gaps: [], specOf: () => app(100) }, settings),
+    reviewCapacity(snapshot, { ...noFacts, unchecked: [], specOf: () => app(100) }, settings),
   );
   expect(
     [...text.matchAll(/^ {2}name: (\w+)$/gm)].map(([, name = '']) => name).sort((a, b) => a.localeCompare(b)),

@@ -22,7 +22,7 @@ function patchesOf(kind: string, spec: PodSpec | undefined, { peaksMi = {}, free
   );
   const facts = {
     ...noFacts,
-    gaps: [],
+    unchecked: [],
     specOf: () => spec,
     historyOf: () => ({ facts: {}, containerHours: () => new Map(hours) }),
   };

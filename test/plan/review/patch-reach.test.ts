@@ -27,7 +27,7 @@ function patchOf(workloads: Record<string, string[]>, templateOf?: TemplateLooku
   });
   const node = nodeOf({ capacityBytes: mi(64_000), allocatableBytes: mi(64_000), pods });
   const snapshot = snapshotOf([node], { peaks: Object.fromEntries(pods.map(({ name }) => [name, mi(400)])) });
-  const facts = { ...noFacts, source: 'prometheus' as const, gaps: [], specOf, templateOf };
+  const facts = { ...noFacts, source: 'prometheus' as const, unchecked: [], specOf, templateOf };
   const review = reviewCapacity(snapshot, facts, settings);
   return reviewPatches({
     ...review,

@@ -20,7 +20,7 @@ function factsWith(options: {
   return {
     ...noFacts,
     source: 'prometheus',
-    gaps: [],
+    unchecked: [],
     specOf: ({ name }) => (options.unknownPods?.includes(name) === true ? undefined : spec),
     nodeCpuCores: () => options.cpuCores,
   };

@@ -54,7 +54,7 @@ function reviewOfClusters(given: SampleClusters, changesLimits: boolean): Review
     {
       ...noFacts,
       source: 'prometheus',
-      gaps: [],
+      unchecked: [],
       nodeCpuCores: () => 4,
       specOf: ({ cluster = '' }) => app(given[cluster]?.request ?? 0, given[cluster]?.limit),
     },

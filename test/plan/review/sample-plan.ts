@@ -86,7 +86,7 @@ export function samplePlan(
     {
       ...noFacts,
       source: 'prometheus',
-      gaps: [],
+      unchecked: [],
       nodeCpuCores: () => 4,
       specOf: ({ name }) => app(given[name]?.request ?? 0, given[name]?.limit),
     },

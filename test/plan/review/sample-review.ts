@@ -30,7 +30,7 @@ export function reviewOf(
     {
       ...noFacts,
       source: 'prometheus',
-      gaps: [],
+      unchecked: [],
       nodeCpuCores: () => 4,
       specOf: () => spec,
       historyOf: () => ({ facts: {}, isStartSeen: true }),

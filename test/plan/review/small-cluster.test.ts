@@ -43,7 +43,7 @@ test.each([
     { name: 'database', qosClass: 'Guaranteed', ...amounts },
     { name: 'web', priority: 100, ...amounts },
   ] as const;
-  const review = reviewCapacity(clusterWith([...pods], threshold), { ...noFacts, gaps: [] }, settings);
+  const review = reviewCapacity(clusterWith([...pods], threshold), { ...noFacts, unchecked: [] }, settings);
   const { lines } = windowSection(chooseWorkloads(review, choiceOf({})));
   expect(lines.join(' ').includes('at their memory threshold')).toBe(isSaid);
   expect(JSON.stringify(review.workloads.map(({ findings }) => findings)).includes('is evicted before')).toBe(

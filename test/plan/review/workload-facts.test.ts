@@ -39,12 +39,14 @@ test('the containers of a pod are known if requests and limits are', () => {
 test('limits that are not exported do not count as unset', () => {
   const facts = joinWorkloadFacts(collected({ ...answered, limits: [] }));
   expect(facts.specOf(podOf({ name: 'api' }))).toBeUndefined();
-  expect(facts.gaps).toContainEqual(expect.stringMatching(/^There are no series for limits/));
+  expect(facts.unchecked).toMatchObject([
+    { fact: 'review_details', metrics: ['kube_pod_container_resource_limits'] },
+  ]);
 });
 
 test('if no container requests memory, none has a memory limit', () => {
   const requests = [{ labels: { ...ofApp, resource: 'cpu' }, value: 0.1 }];
   const facts = joinWorkloadFacts(collected({ ...answered, requests, limits: [] }));
   expect(facts.specOf(podOf({ name: 'api' }))?.containers.map(({ name }) => name)).toEqual(['app']);
-  expect(facts.gaps).toEqual([]);
+  expect(facts.unchecked).toEqual([]);
 });

@@ -75,7 +75,7 @@ export function sizedCluster(weeks: readonly Week[], moment: Moment, nodeCount: 
     podSpecs: undefined,
     queried: {
       source: 'prometheus',
-      gaps: [],
+      unchecked: [],
     },
   });
   return { snapshot, facts };

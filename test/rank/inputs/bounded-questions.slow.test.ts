@@ -108,7 +108,9 @@ describe('if the backend limits samples', () => {
         scope,
         timeMs: nowMs,
       });
-      expect(joinWorkloadFacts(collected).gaps.filter((gap) => gap.includes('failed'))).toEqual([]);
+      expect(
+        joinWorkloadFacts(collected).unchecked.filter(({ reason }) => reason.includes('failed')),
+      ).toEqual([]);
       return Object.entries(collected.rows).map(([id, { samples }]) => [
         id,
         samples.map(({ labels, value }) => JSON.stringify([Object.entries(labels).sort(), value])).sort(),

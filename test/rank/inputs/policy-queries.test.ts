@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { minuteMs } from '../../../demo/cluster/units.ts';
 import { allInputs } from '../../../src/rank/inputs/catalogue/catalogue.ts';
-import { verticalMetrics } from '../../../src/rank/inputs/facts/catalogue.ts';
+import { verticalMetrics, withoutSeries } from '../../../src/rank/inputs/facts/catalogue.ts';
+import { factRows } from '../../../src/rank/inputs/facts/rows.ts';
 import { runningInstants } from '../../../src/rank/inputs/ledger/running-instants.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { plainScope } from '../../support/plain-scope.ts';
@@ -38,4 +39,13 @@ test('the averages of a downsampled store show the same instants as raw samples'
   const [first, second] = await prometheus.query(runningInstants.text(plainScope, '1h'), nowMs);
   expect(first?.value).toBeGreaterThan(0);
   expect(second?.value).toBe(first?.value);
+});
+
+test('a cluster without quotas is told to keep the sign that ends the advice', () => {
+  const unchecked = [
+    ...withoutSeries('quotas', ['kube_resourcequota']),
+    ...withoutSeries('limit_ranges', ['kube_limitrange']),
+  ];
+  const step = 'keep kube_resourcequota, kube_limitrange and kube_lease_renew_time';
+  expect(factRows(unchecked).flatMap((row) => row.step ?? [])).toEqual([step, step]);
 });

@@ -474,7 +474,11 @@ test('sizes no workload if two clusters share the store', async () => {
   expect(doubtsOf(snapshot)).toEqual(['clusters_mixed', 'clusters_mixed']);
   expect(unsized(snapshot)).toHaveLength(snapshot.workloads.length);
   expect(snapshot.problems).toMatchObject([{ remedy: expect.stringContaining('--labels.cluster=cluster') }]);
-  const review = reviewCapacity(snapshot, { ...noFacts, gaps: [] }, { margin: 0.15, changesLimits: false });
+  const review = reviewCapacity(
+    snapshot,
+    { ...noFacts, unchecked: [] },
+    { margin: 0.15, changesLimits: false },
+  );
   expect(reviewPatches(review)).toMatch(/^# Left out: 4 workloads with .* contradictory series .*\n$/);
 });
 

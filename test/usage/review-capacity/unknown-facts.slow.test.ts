@@ -56,7 +56,7 @@ test('the review patches only in the cluster that has series of limits', async (
     { cluster: 'a', status: 'ready' },
     { cluster: 'b', status: 'needs_decision' },
   ]);
-  expect(text).toContain('Cluster b has no series for limits');
+  expect(text).toContain('Prometheus has no series of kube_pod_container_resource_limits in b.');
 });
 
 test("the service's planner patches only in the cluster that has series of limits", async () => {

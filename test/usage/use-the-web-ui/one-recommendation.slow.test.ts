@@ -279,7 +279,7 @@ describe('the review of a snapshot', () => {
     ['html', (text: string) => text.split('<h2>')[0] ?? ''],
     ['json', (text: string) => text.split('"cluster"')[0] ?? ''],
   ])('names missing data at the top: %s', async (format, headOf) => {
-    const sentence = /Snapshot review: containers, CPU/;
+    const sentence = /A snapshot has no containers, CPU/;
     expect(headOf(await ofSnapshot(`--output=${format}`))).toMatch(sentence);
     expect(await reviewOutput(cluster, prometheus.url, [`--output=${format}`])).not.toMatch(sentence);
   });
@@ -287,7 +287,7 @@ describe('the review of a snapshot', () => {
   test('names its source in every line of CSV, and missing data at the top of patches', async () => {
     const rows = csvRows(await ofSnapshot('--output=csv'));
     expect(new Set(rows.map(({ source }) => source))).toEqual(new Set(['snapshot']));
-    expect(await ofSnapshot('--patch')).toMatch(/^(# .*\n)+# Incomplete: Snapshot review/);
+    expect(await ofSnapshot('--patch')).toMatch(/^(# .*\n)+# Incomplete: A snapshot has no/);
   });
 
   test('has only numbers that the review of its Prometheus has, too', () => {

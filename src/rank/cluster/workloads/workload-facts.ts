@@ -9,6 +9,7 @@ import {
   type ReviewInputId,
   reviewInputIds,
 } from '../../inputs/catalogue/catalogue.ts';
+import { type FactId, type Unchecked, withoutSeries } from '../../inputs/facts/catalogue.ts';
 import type { CollectedInput, CollectedReview } from '../../inputs/refresh/collect.ts';
 import { clusterOf, generationKey, joinKey } from '../names/keys.ts';
 import type { Node } from '../nodes/cluster.ts';
@@ -57,8 +58,8 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
     setterOf: settersFromSeries(rows),
     nodeCpuCores: ({ cluster, name }: Pick<Node, 'cluster' | 'name'>) => cpu.get(joinKey(cluster, name)),
     waitingPods: waitingPodsOf({ samples: rows.waiting_requests.samples, keys }),
-    gaps: gapsOf(collected, pods, missingIn),
-    /** The first error behind `gaps`. */
+    unchecked: uncheckedOf(collected, pods, missingIn),
+    /** The first error behind `unchecked`. */
     failure: reviewInputIds.map((id) => rows[id].error).find((error) => error !== undefined),
   };
 }
@@ -98,25 +99,33 @@ function specLookup({ rows }: CollectedReview, missingIn: MissingLookup): (pod: 
   };
 }
 
-/** One sentence for each query that failed or lacks needed series, with the effect on the review. */
-function gapsOf({ rows }: CollectedReview, pods: readonly Pod[], missingIn: MissingLookup): string[] {
+/** The facts whose query failed, or that lack needed series. */
+function uncheckedOf({ rows }: CollectedReview, pods: readonly Pod[], missingIn: MissingLookup): Unchecked[] {
   const withResources = pods.filter((pod) => !hasNoResources(pod));
   const clusters =
     pods.length === 0 ? [undefined] : [...new Set(withResources.map(({ cluster }) => cluster))];
   return reviewInputIds.flatMap((id) => {
     const { outcome, error } = rows[id];
-    const name = id.replaceAll('_', ' ');
-    const { cost } = allInputs[id];
-    if (error !== undefined) return [failedText(name, cost, error)];
+    const { fact = 'review_details', cost, sources } = allInputs[id];
+    if (error !== undefined) return failedQuery(fact, id.replaceAll('_', ' '), cost, error);
     const lacking = clusters.filter((cluster) => missingIn(cluster).includes(id));
-    if (outcome === 'empty' && (id === 'containers' || lacking.length > 0))
-      return [`There are no series for ${name}. ${cost}`];
-    return lacking.flatMap((cluster) =>
-      cluster ? `Cluster ${cluster} has no series for ${name}. ${cost}` : [],
+    const places = outcome === 'empty' && id === 'containers' ? [undefined] : lacking;
+    return withoutSeries(fact, [sources[0].metric]).flatMap((one) =>
+      places.map((cluster) => ({ ...one, cluster })),
     );
   });
 }
 
-function failedText(name: string, cost: string, error: PrometheusError): string {
-  return `The query for ${name} failed. ${cost} ${error.message}`;
+export function failedQuery(
+  fact: FactId,
+  name: string,
+  effect: string,
+  { message }: PrometheusError,
+): Unchecked {
+  return {
+    fact,
+    reason: `The query for ${name} failed: ${message.replace(/\.$/, '')}`,
+    effect,
+    step: 'try again',
+  };
 }

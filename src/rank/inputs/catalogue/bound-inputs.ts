@@ -5,7 +5,7 @@ export const boundInputs = inputTable(
   { ...aboutPods, identity: ['namespace'] },
   {
     quotas: {
-      cost: 'A raise that exceeds a ResourceQuota is not reported.',
+      fact: 'quotas',
       sources: [
         ksm(
           'kube_resourcequota',
@@ -15,7 +15,7 @@ export const boundInputs = inputTable(
       ],
     },
     limit_maxima: {
-      cost: 'A request that a LimitRange refuses is not reported.',
+      fact: 'limit_ranges',
       sources: [
         ksm(
           'kube_limitrange',

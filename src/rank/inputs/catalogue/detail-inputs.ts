@@ -10,9 +10,6 @@ import {
 } from '../queries/source.ts';
 import { containerRequests } from './core-inputs.ts';
 
-const noClasses = 'QoS classes, patches and the node estimate are missing.';
-const noInits = 'Init containers are ignored.';
-
 /**
  * VerticalPodAutoscalers that change pods; in mode Off they only recommend. Each listed mode has a series, which is 1 if it is
  * set. So all are 0 for a mode that the exporter doesn't know.
@@ -30,30 +27,30 @@ export const detailInputs = inputTable(
   {
     containers: {
       whenEmpty: 'problem',
-      cost: noClasses,
+      fact: 'review_details',
       sources: [ksm('kube_pod_container_info', ofContainer)],
     },
     requests: {
       whenEmpty: 'problem',
-      cost: noClasses,
+      fact: 'review_details',
       sources: [ksm('kube_pod_container_resource_requests', [...ofContainer, 'resource'])],
     },
     limits: {
       whenEmpty: 'problem',
-      cost: noClasses,
+      fact: 'review_details',
       sources: [ksm('kube_pod_container_resource_limits', [...ofContainer, 'resource'])],
     },
     // Sidecars have the label restart_policy="Always". kube-state-metrics exports it since 2.11.
     init_containers: {
-      cost: noClasses,
+      fact: 'review_details',
       sources: [ksm('kube_pod_init_container_info', [...ofContainer, 'restart_policy'])],
     },
     init_requests: {
-      cost: noInits,
+      fact: 'init_containers',
       sources: [ksm('kube_pod_init_container_resource_requests', [...ofContainer, 'resource'])],
     },
     init_limits: {
-      cost: noInits,
+      fact: 'init_containers',
       sources: [ksm('kube_pod_init_container_resource_limits', [...ofContainer, 'resource'])],
     },
     last_terminated: {
@@ -94,7 +91,7 @@ export const detailInputs = inputTable(
     },
     limit_ranges: {
       identity: ['namespace'],
-      cost: 'Requests that match the default of a LimitRange are not reported.',
+      fact: 'limit_ranges',
       sources: [
         ksm(
           'kube_limitrange',
@@ -108,7 +105,7 @@ export const detailInputs = inputTable(
     deployment_owners: {
       identity: ['namespace'],
       whenEmpty: 'good',
-      cost: "An operator's Deployment gets a patch that the operator reverts.",
+      fact: 'deployment_owners',
       sources: [
         ksm(
           'kube_deployment_owner',
@@ -120,7 +117,7 @@ export const detailInputs = inputTable(
     vertical_autoscalers: {
       identity: ['namespace'],
       whenEmpty: 'good',
-      cost: 'A workload gets a patch that its VerticalPodAutoscaler overwrites.',
+      fact: 'vertical_autoscalers',
       sources: [
         activeAutoscalers('kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode'),
         // The metric had this name before kube-state-metrics 2.9.
@@ -135,12 +132,12 @@ export const detailInputs = inputTable(
   },
 );
 
-/** Describes the inputs that need several queries: their metrics, and the effect if one is missing. This table sends no query. */
+/** Describes the inputs that need several queries: their metrics, and their fact or cost. This table sends no query. */
 export const stagedInputs = {
   oom_kills: {
     metric:
       'kube_pod_container_status_last_terminated_reason, kube_pod_container_status_restarts_total, kube_pod_container_status_terminated_reason, kube_pod_init_container_status_last_terminated_reason, kube_pod_init_container_status_restarts_total, kube_pod_init_container_status_terminated_reason, container_oom_events_total',
-    cost: 'OOM kills are unknown: they raise no request, and no request or limit is lowered.',
+    fact: 'oom_kills',
   },
   failed_runs: {
     metric: 'kube_pod_status_phase, kube_pod_info',
@@ -182,7 +179,7 @@ export const stagedInputs = {
   },
   memory_autoscalers: {
     metric: 'kube_horizontalpodautoscaler_info, kube_horizontalpodautoscaler_spec_target_metric',
-    cost: 'A workload with the name of an autoscaler gets no recommended request.',
+    fact: 'horizontal_autoscalers',
   },
   node_lives: {
     metric: 'kube_node_status_allocatable',
@@ -196,7 +193,7 @@ export const stagedInputs = {
     metric: 'kube_replicaset_owner, kube_statefulset_replicas, kube_cronjob_info',
     cost: 'Deployments that are scaled to zero are not reviewed, and a deleted StatefulSet or CronJob counts until it leaves the window.',
   },
-  node_pools: { metric: 'kube_node_labels, kube_node_role', cost: 'Pools are named by taints and size.' },
+  node_pools: { metric: 'kube_node_labels, kube_node_role', fact: 'pools' },
   volumes: {
     metric:
       'kube_pod_spec_volumes_persistentvolumeclaims_info, kube_persistentvolumeclaim_info, kube_persistentvolume_info, kube_storageclass_info',
@@ -205,7 +202,7 @@ export const stagedInputs = {
   disruption_budgets: {
     metric:
       'kube_poddisruptionbudget_status_pod_disruptions_allowed, kube_poddisruptionbudget_status_expected_pods',
-    cost: 'A budget may refuse the drain of a node that is offered for removal.',
+    fact: 'budgets',
   },
   cpu_requests: {
     metric: 'kube_pod_container_resource_requests, kube_node_status_allocatable',

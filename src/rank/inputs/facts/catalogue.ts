@@ -3,12 +3,15 @@
  * A metric without series proves that there is no such object only if another series shows that it would be collected.
  */
 
+import { enumerate } from '../../../base/foundation/words.ts';
+
 /** What the store is asked for, in addition to whole metrics. `signs.ts` has the queries. */
 export type Sign =
   | 'restarts'
   | 'sidecars'
   | 'sidecar_restarts'
   | 'job_pods'
+  | 'pods_without_uid'
   | 'pool_labels'
   | `kube_${string}`
   | `kubelet_${string}`;
@@ -36,6 +39,8 @@ export interface Fact {
   readonly step?: string;
   /** True if a command takes the fact from the Kubernetes API. */
   readonly isInApi?: true;
+  /** True if only a review reads the fact, so that it is listed only while it is unchecked. */
+  readonly isOfReview?: true;
 }
 
 // No collector's default allow-list has these metrics, so each shows that all series of its kind are collected. The settings
@@ -79,6 +84,8 @@ const facts = {
     needs: [
       { metric: 'kube_pod_status_reason', shownBy: allOfPods },
       { metric: 'kubelet_evictions', shownBy: allOfKubelets },
+      // Without a uid, only its creation time shows that a pod of a StatefulSet was replaced.
+      { metric: 'kube_pod_created', expectedWith: 'pods_without_uid' },
     ],
   },
   horizontal_autoscalers: {
@@ -157,6 +164,12 @@ const facts = {
     needs: [{ metric: 'kube_poddisruptionbudget_status_pod_disruptions_allowed', shownBy: allOfObjects }],
     isInApi: true,
   },
+  review_details: {
+    name: 'containers, pending pods and CPU of nodes',
+    cost: 'QoS classes, patches and the node estimate are missing.',
+    needs: [],
+    isOfReview: true,
+  },
   priorities: {
     name: 'priorities',
     cost: 'Some pods have no rank, and the ratio alert takes their workloads for important.',
@@ -179,7 +192,8 @@ export interface Unchecked {
   readonly reason: string;
   /** The metrics whose absence is the reason. */
   readonly metrics?: readonly string[];
-  /** Replaces the usual step. */
+  /** These replace the usual cost and step. */
+  readonly effect?: string | undefined;
   readonly step?: string;
   /** True if the Kubernetes API has answered, and only series can supply the rest. */
   readonly needsSeries?: true;
@@ -188,4 +202,14 @@ export interface Unchecked {
 /** @param cluster undefined asks about any cluster. */
 export function isUnchecked(list: readonly Unchecked[] | undefined, fact: FactId, cluster?: string): boolean {
   return !!list?.some((one) => one.fact === fact && (!cluster || (one.cluster ?? cluster) === cluster));
+}
+
+export function lacksMetric(list: readonly Unchecked[], metric: string): boolean {
+  return list.some(({ metrics }) => metrics?.includes(metric));
+}
+
+/** Returns nothing if no metric is missing. */
+export function withoutSeries(fact: FactId, metrics: readonly string[]): Unchecked[] {
+  if (metrics.length === 0) return [];
+  return [{ fact, reason: `Prometheus has no series of ${enumerate(metrics)}`, metrics }];
 }

@@ -1,5 +1,6 @@
 /** The list of what was read and what is unchecked, as `check`, the status and a review's JSON show it. */
 
+import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { type FactId, factCatalogue, factIds, type Unchecked } from './catalogue.ts';
@@ -19,11 +20,11 @@ export interface FactRow {
 }
 
 export function factRows(unchecked: readonly Unchecked[]): FactRow[] {
-  return factIds.map((id) => {
-    const { name, cost, step, isInApi = false } = factCatalogue[id];
+  return factIds.flatMap((id): FactRow | [] => {
+    const { name, cost, step, isInApi = false, isOfReview } = factCatalogue[id];
     const own = unchecked.filter(({ fact }) => fact === id);
     const [first] = own;
-    if (first === undefined) return { id, name, state: 'read' };
+    if (first === undefined) return isOfReview ? [] : { id, name, state: 'read' };
     const clusters = own.flatMap(({ cluster }) => cluster ?? []).sort(compareText);
     return {
       id,
@@ -31,11 +32,23 @@ export function factRows(unchecked: readonly Unchecked[]): FactRow[] {
       state: 'unchecked',
       ...(clusters.length === own.length && { clusters }),
       reason: first.reason,
-      effect: cost,
-      step: first.step ?? step ?? `keep ${enumerate(first.metrics ?? [])}`,
+      effect: first.effect ?? cost,
+      step: first.step ?? step ?? keepStep(first, unchecked),
       isInApi: isInApi && first.step === undefined && !first.needsSeries,
     };
   });
+}
+
+/** A cluster without such objects has no series to keep, so the step adds their sign, and all else that the sign stands for. */
+function keepStep(own: Unchecked, all: readonly Unchecked[]): string {
+  const signsOf = ({ fact, metrics }: Unchecked): string[] =>
+    factCatalogue[fact].needs.flatMap(({ metric, shownBy = [] }) =>
+      metrics?.includes(metric) ? shownBy : [],
+    );
+  const signs = signsOf(own);
+  const alike = all.filter((other) => other === own || signsOf(other).some((sign) => signs.includes(sign)));
+  const kept = new Set([...alike.flatMap(({ metrics = [] }) => metrics), ...signs]);
+  return `keep ${enumerate([...kept], Infinity)}`;
 }
 
 export const placeOf = ({ clusters }: FactRow): string => (clusters ? ` in ${enumerate(clusters, 3)}` : '');
@@ -50,7 +63,16 @@ export function apiHint(rows: readonly FactRow[]): string | undefined {
   return `With ${flags}, a command reads ${enumerate(names, 3)} from the cluster instead.`;
 }
 
-/** For a list of kills or evictions, whose reader needs to know what it may lack. */
+/** One text for each reason, with its effect and its step. */
+export function uncheckedTexts(unchecked: readonly Unchecked[]): string[] {
+  return [...groupBy(unchecked, ({ reason }) => reason).values()]
+    .flatMap(factRows)
+    .flatMap((row) =>
+      row.state === 'read' ? [] : `${row.reason}${placeOf(row)}. ${row.effect} To fix this, ${row.step}.`,
+    );
+}
+
+/** For a list of kills, whose reader needs to know what it may lack. */
 export function periodCaveats(unchecked: readonly Unchecked[]): string[] {
   return factRows(unchecked).flatMap((row) => {
     if (row.state === 'read') return [];

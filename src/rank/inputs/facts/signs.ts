@@ -1,7 +1,6 @@
 /** Asks which facts of the catalogue the series of each cluster show. One instant query has a row for each sign that it finds. */
 
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
-import { enumerate } from '../../../base/foundation/words.ts';
 import { groupBy, labelList, maxBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
 import { poolLabelsOf } from '../pools/pool-labels.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
@@ -17,6 +16,7 @@ import {
   type Sign,
   type Unchecked,
   verticalMetrics,
+  withoutSeries,
 } from './catalogue.ts';
 
 /** Every cluster has this cheap metric, so it shows which clusters there are, and since when. */
@@ -33,6 +33,7 @@ const selections: Readonly<Partial<Record<Sign, (scope: QueryScope) => string>>>
   sidecar_restarts: (scope) =>
     `${series(scope, 'kube_pod_init_container_status_restarts_total')} > 0 and on (${labelList(labelNames(scope.labels.ksm, ofContainer))}) ${sidecarsOf(scope)}`,
   job_pods: (scope) => series(scope, 'kube_pod_info', 'created_by_kind="Job"'),
+  pods_without_uid: (scope) => series(scope, 'kube_pod_info', `${scope.labels.ksm.uid}=""`),
   pool_labels: (scope) =>
     poolLabelsOf(scope)
       .map((label) => series(scope, 'kube_node_labels', `${label}!=""`))
@@ -136,7 +137,7 @@ function uncheckedOf(fact: FactId, found: ReadonlySet<string>): Unchecked[] {
     return shownBy === undefined ? expectedWith === undefined : !found.has(shownBy);
   };
   const metrics = factCatalogue[fact].needs.filter(isMissing).map(({ metric }) => metric);
-  if (metrics.length === 0) return [];
-  if (fact === 'pools') return [{ fact, reason: 'No series has a label that names a pool' }];
-  return [{ fact, reason: `Prometheus has no series of ${enumerate(metrics)}`, metrics }];
+  if (fact === 'pools' && metrics.length > 0)
+    return [{ fact, reason: 'No series has a label that names a pool' }];
+  return withoutSeries(fact, metrics);
 }

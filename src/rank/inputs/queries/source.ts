@@ -1,4 +1,5 @@
 import { groupBy, maxBy } from '../../../base/prometheus/promql.ts';
+import { type FactId, factCatalogue } from '../facts/catalogue.ts';
 import { type Exporter, labelNames, type QueryScope, series } from './scope.ts';
 import type { ReplaceableMetric } from './substitutes.ts';
 
@@ -50,7 +51,9 @@ export interface InputSpec {
   readonly whenEmpty: 'normal' | 'problem' | 'good';
   /** Labels needed to join series. Series without them are ignored and reported. */
   readonly identity: readonly ('namespace' | 'pod' | 'node')[];
-  /** The effect if the input is missing, as a sentence. */
+  /** The fact that is unchecked without this input. */
+  readonly fact?: FactId;
+  /** The effect if the input is missing, as a sentence. An input with a fact has the cost of that fact. */
   readonly cost: string;
   /** What the user can do if the input is missing. */
   readonly remedy: string;
@@ -62,7 +65,9 @@ export interface InputSpec {
 }
 
 /** An input that takes its other fields from the defaults of its table. */
-export type InputRow = Partial<InputSpec> & Pick<InputSpec, 'cost' | 'sources'>;
+export type InputRow = Partial<InputSpec> &
+  Pick<InputSpec, 'sources'> &
+  ({ cost: string } | { fact: FactId });
 
 /** Inputs by id. Rows override the defaults in `usual`. */
 export function inputTable<Id extends string>(
@@ -70,7 +75,8 @@ export function inputTable<Id extends string>(
   rows: Readonly<Record<Id, InputRow>>,
 ): Readonly<Record<Id, InputSpec>> {
   const ids = Object.keys(rows) as Id[];
-  return Object.fromEntries(ids.map((id) => [id, { ...usual, ...rows[id] }])) as Record<Id, InputSpec>;
+  const specOf = (row: InputRow) => ({ ...usual, cost: row.fact && factCatalogue[row.fact].cost, ...row });
+  return Object.fromEntries(ids.map((id) => [id, specOf(rows[id])])) as Record<Id, InputSpec>;
 }
 
 /** Defaults of the inputs about pods. */

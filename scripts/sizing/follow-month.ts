@@ -18,7 +18,10 @@ const minPeakBytes = 30 * mebibyte;
 type Advisor = (pastHours: readonly number[], requestBytes: number) => number | undefined;
 
 const evictrank: Advisor = (pastHours, requestBytes) => {
-  const lookBack = { days: lookBackDays, peakBytes: highest(pastHours.slice(-24 * lookBackDays, -weekHours)) };
+  const lookBack = {
+    days: lookBackDays,
+    peakBytes: highest(pastHours.slice(-24 * lookBackDays, -weekHours)),
+  };
   const facts = { ...factsOfOnePod(pastHours.slice(-weekHours), requestBytes), lookBack };
   const toBytes = recommendRequest(facts).requestBytes ?? requestBytes;
   if (isLargeRaise(facts, toBytes)) return undefined;

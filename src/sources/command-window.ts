@@ -1,4 +1,5 @@
 /** How a command reads the window: for which pods, from which cache, and next to which other work. */
+import type { LookedBack } from '../rank/ledger/looked-back.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { prepareCacheFile } from './cache-folder.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
@@ -13,11 +14,16 @@ export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods'> 
   /** Only the main reading of a command passes a context, so only that reading uses the cache. */
   readonly context?: SourceContext;
   /** Reads other history. In a small cluster it runs while the window is read, so its snapshot may lack peaks and workloads. */
-  readonly sideWork?: ((snapshot: Snapshot, ledger: LedgerReader) => Promise<void>) | undefined;
+  readonly sideWork?: ((snapshot: Snapshot, kept: KeptHistory) => Promise<void>) | undefined;
 }
 
-interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>> {
+/** What the cache fills and saves. */
+export interface KeptHistory {
   readonly ledger: LedgerReader;
+  readonly lookedBack: LookedBack;
+}
+
+interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>>, KeptHistory {
   /** Does the side work if it had to wait, and saves the cache. */
   finish(snapshot: Snapshot): Promise<void>;
 }
@@ -31,7 +37,8 @@ export async function createCommandWindow(
   // The cache has the whole history of all pods up to now, so no other question may use it or add to it.
   const isCacheable =
     context !== undefined && context.presentMs === undefined && subject === 'all' && !isCoreOnly;
-  const cache = isCacheable ? await chooseCache(source, backend, context) : undefined;
+  const lookedBack: LookedBack = { workloads: new Map(), pools: new Map() };
+  const cache = isCacheable ? await chooseCache(source, backend, context, lookedBack) : undefined;
   const ledger = createLedgerReader({
     ...backend,
     windowMs,
@@ -42,17 +49,18 @@ export async function createCommandWindow(
   let isSideBySide = false;
   return {
     ledger,
+    lookedBack,
     async readWindow(refresh, { nodes, rank: rankPresent }) {
       isSideBySide = sideWork !== undefined && refresh.pods.length <= maxPodsSideBySide;
       await cache?.open(refresh, { nodes, pods: refresh.pods.length });
       const shown = await shownPods?.(await rankPresent(), backend);
       await Promise.all([
         ledger.advance({ ...refresh, shownPods: shown }),
-        isSideBySide && rankPresent().then((present) => sideWork?.(present, ledger)),
+        isSideBySide && rankPresent().then((present) => sideWork?.(present, { ledger, lookedBack })),
       ]);
     },
     async finish(snapshot) {
-      if (!isSideBySide) await sideWork?.(snapshot, ledger);
+      if (!isSideBySide) await sideWork?.(snapshot, { ledger, lookedBack });
       // The file doesn't record that invalid peaks were dropped, so the next command would not report them.
       if (snapshot.problems.every(({ kind }) => kind !== 'samples_dropped')) await ledger.save();
     },
@@ -63,6 +71,7 @@ async function chooseCache(
   source: PrometheusSource,
   backend: SourceBackend,
   { environment, note }: SourceContext,
+  lookedBack: LookedBack,
 ): Promise<WindowCache | undefined> {
   const { windowMs, windowCache: given, prometheusDialect: dialect } = source.config;
   if (given === 'none') return undefined;
@@ -73,6 +82,7 @@ async function chooseCache(
     file,
     windowMs,
     dialect,
+    lookedBack,
     renames: source.renames,
     note: given === undefined ? undefined : note,
   });

@@ -22,11 +22,20 @@ export const basicExtras: readonly SnapshotExtra[] = [
  * @throws PrometheusError naming the query that failed, or UnusableInputsError.
  */
 export async function refreshOnce(parts: RefreshParts, nowMs: number): Promise<Snapshot> {
-  const { client, ledger = withoutLedger, isAbout, podSpecs, teamLabel, extras = [], present } = parts;
+  const {
+    client,
+    ledger = withoutLedger,
+    lookedBack,
+    isAbout,
+    podSpecs,
+    teamLabel,
+    extras = [],
+    present,
+  } = parts;
   const { snapshot: core, initNeedBytes, scope, findNode } = await refreshCore(parts, nowMs);
   // Nodes from the kubelets already have their growth and limits, so only sizing is left to run.
   const [snapshot, basics] = present ? [present.withGrowth(core), [sizing]] : [core, basicExtras];
-  const facts = { snapshot, initNeedBytes, findNode, ledger, isAbout, podSpecs, teamLabel };
+  const facts = { snapshot, initNeedBytes, findNode, ledger, lookedBack, isAbout, podSpecs, teamLabel };
   return (await applyExtrasOnce([...basics, ...extras], { client, scope }, facts)).snapshot;
 }
 

@@ -6,6 +6,7 @@ import type { Sample } from '../base/prometheus/client.ts';
 import type { Pod } from '../rank/cluster/pods/pod.ts';
 import type { AuditedCollector } from '../rank/inputs/audit/evidence.ts';
 import type { Question } from '../rank/inputs/queries/ask-in-parts.ts';
+import type { LookedBack } from '../rank/ledger/looked-back.ts';
 import type { SnapshotSettings } from '../rank/ranking/build-snapshot.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import type { SnapshotExtra } from './extras/snapshot-extra.ts';
@@ -38,6 +39,7 @@ export interface RefreshParts extends StoreQuestion {
   readonly ledger?:
     | Pick<LedgerReader, 'advance' | 'read' | 'podHistory' | 'hasCaughtUp' | 'nodeWeek'>
     | undefined;
+  readonly lookedBack?: LookedBack;
   /** Fills the ledger in place of `ledger.advance`, for a command that first looks at the ranking without peaks. */
   readonly readWindow?: (refresh: LedgerRefresh, cluster: ClusterWithoutWeek) => Promise<void>;
   readonly priorityClasses: ReadonlyMap<string, number>;

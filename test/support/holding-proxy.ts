@@ -38,7 +38,12 @@ export async function startHoldingProxy(targetUrl: string): Promise<HoldingProxy
     const body = await text(incoming);
     const form = new URLSearchParams(body);
     const timeOf = (name: string) => 1000 * Number(form.get(name) ?? form.get('time'));
-    const passing = { path: incoming.url ?? '', query: form.get('query') ?? '', startMs: timeOf('start'), endMs: timeOf('end') };
+    const passing = {
+      path: incoming.url ?? '',
+      query: form.get('query') ?? '',
+      startMs: timeOf('start'),
+      endMs: timeOf('end'),
+    };
     queries.push(passing);
     if (refusal !== undefined && isRefused(passing)) {
       const error = { status: 'error', errorType: 'execution', error: 'refused by the test' };

@@ -32,6 +32,7 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { discardAfter, forget } from '../../rank/ledger/forget.ts';
 import { hoursIn, hoursWithMore, rangesOf } from '../../rank/ledger/hour-states.ts';
 import { createLedger, type Ledger, lastCompleteHour, lateMs, windowAt } from '../../rank/ledger/ledger.ts';
+import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import { recordOwners } from '../../rank/ledger/record-specs.ts';
 import { runningKeys } from '../../rank/ledger/running-keys.ts';
 import { type ClusterSize, momentSteps } from '../nodes/moments.ts';
@@ -41,12 +42,15 @@ import { recentHours } from './check-steps.ts';
 import { type LedgerRefresh, usageSourceOf } from './reading.ts';
 import type { LedgerFile } from './saved-ledger.ts';
 import { select } from './selection.ts';
+import { restoreLookBack, storeLookBack } from './stored-look-back.ts';
 import { type CacheMark, WindowFileError, type WindowOrigin } from './window-format.ts';
 
 interface CacheSettings extends Backend {
   readonly file: string;
   readonly windowMs: number;
   readonly dialect: string;
+  /** It is filled from the file, and saved to it. */
+  readonly lookedBack: LookedBack;
   readonly renames?: Renames | undefined;
   /** Undefined for a file that the user didn't name. Its failures only cost time, so they are not mentioned. */
   readonly note: ((text: string) => void) | undefined;
@@ -71,7 +75,7 @@ interface OpenedStore {
 }
 
 export function createWindowCache(settings: CacheSettings): WindowCache {
-  const { file, windowMs, scope, dialect, renames = [], note } = settings;
+  const { file, windowMs, scope, dialect, renames = [], lookedBack, note } = settings;
   let checked: Ledger | undefined;
   let toSave: OpenedStore | undefined;
 
@@ -108,11 +112,13 @@ export function createWindowCache(settings: CacheSettings): WindowCache {
     if (!isSame) throw new WindowFileError('Prometheus has other data than when it was saved');
     keepCompleteHours(cached, refresh);
     checked = cached.ledger;
+    if (cached.mark.lookBack) restoreLookBack(cached.mark.lookBack, lookedBack);
     toSave = { ...toSave, mark: { ...mark, createdAtMs: cached.mark.createdAtMs } };
   }
 
   async function save(ledger: Ledger, { origin, mark, isStillThere }: OpenedStore): Promise<void> {
-    if (await isStillThere()) await writeCacheFile(file, { ledger, mark }, origin);
+    if (await isStillThere())
+      await writeCacheFile(file, { ledger, mark: { ...mark, lookBack: storeLookBack(lookedBack) } }, origin);
     else
       note?.(
         `--window.cache ${file} was not saved, because the history in Prometheus changed while it was read. Run the command again`,

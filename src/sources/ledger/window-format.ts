@@ -6,6 +6,7 @@ import { type HourRow, peakAt, raise } from '../../rank/ledger/hour-rows.ts';
 import { createLedger, type Ledger } from '../../rank/ledger/ledger.ts';
 import type { LedgerNames } from './adopt-ledger.ts';
 import { factsSchema, namesSchema, restoreFormat1, restoreLedger, storeLedger } from './stored-ledger.ts';
+import { lookBackSchema } from './stored-look-back.ts';
 import { nodesSchema, restoreNodes, storeNodes } from './stored-nodes.ts';
 
 /**
@@ -16,7 +17,8 @@ import { nodesSchema, restoreNodes, storeNodes } from './stored-nodes.ts';
  */
 const firstLine = Buffer.from('evictrank window\n');
 const formatVersion = 3;
-const maxHeaderBytes = 65_536;
+/** The header of a cache has the earlier weeks of its workloads, about a kilobyte for each. */
+const maxHeaderBytes = 2 ** 27;
 const rowsAtOnce = 1024;
 
 const count = z.int().nonnegative();
@@ -27,6 +29,7 @@ const cacheMarkSchema = z.object({
   /** The digests of complete hours, from `firstHour` on. */
   firstHour: count,
   digests: z.array(z.string()),
+  lookBack: lookBackSchema.optional(),
 });
 /** Marks a window file as the cache of commands. The service's file has no mark. See window-cache.ts. */
 export type CacheMark = z.output<typeof cacheMarkSchema>;
@@ -196,7 +199,7 @@ export async function beginsAsCache({ read }: ByteSource): Promise<boolean> {
 export async function readHeader({ read, sizeBytes }: ByteSource): Promise<Header> {
   if (!(await read(firstLine.length)).equals(firstLine)) throw new WindowFileError('it is not a window file');
   const headerBytes = (await read(4)).readUInt32LE();
-  if (headerBytes > maxHeaderBytes) throw new WindowFileError('its header is damaged');
+  if (headerBytes > Math.min(sizeBytes, maxHeaderBytes)) throw new WindowFileError('its header is damaged');
   const bytes = await read(headerBytes);
   const { version } = parse(z.object({ version: z.number() }), bytes, 'header');
   if (version > formatVersion) throw new WindowFileError(`it has format ${version}, not ${formatVersion}`);

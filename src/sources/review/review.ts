@@ -15,9 +15,9 @@ import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { withPrometheus } from '../backend.ts';
+import type { KeptHistory } from '../command-window.ts';
 import { withListedPolicies } from '../extras/listed-policies.ts';
 import type { LedgerHistory } from '../ledger/history-at.ts';
-import type { LedgerReader } from '../ledger/reader.ts';
 import { withoutListed } from '../listed-facts.ts';
 import { loadSnapshot } from '../load.ts';
 import { readPodSpecs } from '../pod-specs.ts';
@@ -58,8 +58,8 @@ export async function readForReview(
   const podSpecs = await readPodSpecs(source, context);
   return withPrometheus(source, context, async (backend) => {
     let week: ReportWeek | undefined;
-    async function readWeek(present: Snapshot, ledger: LedgerReader): Promise<void> {
-      week = await readReportWeek(present, backend, { ledger, isForReport: needsWeek });
+    async function readWeek(present: Snapshot, kept: KeptHistory): Promise<void> {
+      week = await readReportWeek(present, backend, { ...kept, isForReport: needsWeek });
     }
     const question = {
       atMs: context.clock(),

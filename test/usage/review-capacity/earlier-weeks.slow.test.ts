@@ -6,10 +6,10 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
+import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { commandOutput, type ReviewJson } from '../../support/review.ts';
 import { startServiceAt } from '../../support/service.ts';
-import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { ago, nowMs, release, storeOf, surge, withoutOwners } from './month.ts';
 
 const old = { hash: '5d8b7c9f64', to: 10 };
@@ -26,7 +26,9 @@ const month = [
   release('crm/api', surge(700, 2030, 12), { ...old, to: 11 }),
   release('crm/api', 0, { from: 11, containers: [{ request: mi(3072), limit: mi(4096), usage: mi(700) }] }),
   release('crm/meshed', 0, { containers: withProxy(surge(500, 2000, 20)) }),
-  release('crm/pinned', 0, { containers: [{ request: mi(4096), limit: mi(4096), usage: surge(500, 2000, 20) }] }),
+  release('crm/pinned', 0, {
+    containers: [{ request: mi(4096), limit: mi(4096), usage: surge(500, 2000, 20) }],
+  }),
   release('crm/unmeshed', 0, { ...old, to: 3, containers: withProxy(surge(500, 1000, 20), mi(1500)) }),
   release('crm/unmeshed', 500, { from: 3 }),
   release('shop/search', 500),
@@ -39,11 +41,20 @@ function payroll(peakMi: number) {
   const worker = (usage: number) => [{ request: mi(1024), limit: mi(12_000), usage: mi(usage) }];
   return [
     ...sixNodes.slice(0, 2).map((node) => release('payroll/worker', 0, { node, containers: worker(900) })),
-    ...sixNodes.map((node) => release('payroll/batch', 0, { node, from: 16, to: 15, containers: worker(peakMi) })),
+    ...sixNodes.map((node) =>
+      release('payroll/batch', 0, { node, from: 16, to: 15, containers: worker(peakMi) }),
+    ),
   ];
 }
 
-const histories = ['plain', 'no owners', 'renamed', 'unlabeled', 'replaced', 'renamed without owners'] as const;
+const histories = [
+  'plain',
+  'no owners',
+  'renamed',
+  'unlabeled',
+  'replaced',
+  'renamed without owners',
+] as const;
 const drawn = fc
   .sample(
     fc.record({
@@ -60,7 +71,9 @@ const drawn = fc
     // Half of the peaks are in the window, where only the name finds them if the owner or the label was another one.
     peakDays: index % 2 === 1 ? one.changeDays + 0.2 + (one.peakDays % 2.5) : one.peakDays,
     history: histories[index % histories.length] ?? 'plain',
-    name: 'api-of-the-quarterly-statement-reconciliation-service-in-europe'.slice(0, one.nameLength).replace(/-$/, 's'),
+    name: 'api-of-the-quarterly-statement-reconciliation-service-in-europe'
+      .slice(0, one.nameLength)
+      .replace(/-$/, 's'),
   }));
 
 function* seriesOfDrawn({ index, history, name, peak, peakDays, changeDays }: (typeof drawn)[number]) {
@@ -75,11 +88,20 @@ function* seriesOfDrawn({ index, history, name, peak, peakDays, changeDays }: (t
   const parts = ['plain', 'no owners'].includes(history)
     ? [storeOf({ labels: labels(), pods: [...before, ...after] })]
     : [
-        storeOf({ labels: labels(history === 'unlabeled' ? undefined : 'old'), pods: before, to: changeDays }),
+        storeOf({
+          labels: labels(history === 'unlabeled' ? undefined : 'old'),
+          pods: before,
+          to: changeDays,
+        }),
         history === 'replaced'
           ? storeOf({ labels: labels('prod'), pods: onNewNode, nodes: ['n2'], from: changeDays })
           : storeOf({ labels: labels('prod'), pods: after, from: changeDays }),
-        storeOf({ labels: labels('tools'), pods: [release('ci/runner', 3500, { node: 'n9' })], nodes: ['n9'], from: 2 }),
+        storeOf({
+          labels: labels('tools'),
+          pods: [release('ci/runner', 3500, { node: 'n9' })],
+          nodes: ['n9'],
+          from: 2,
+        }),
       ];
   for (const part of parts) yield* history.endsWith('owners') ? withoutOwners(part) : part;
 }
@@ -90,7 +112,11 @@ function* allSeries() {
   for (const [store, peak] of Object.entries({ busy: 7000, calm: 10 }))
     yield* storeOf({ labels: { store }, pods: payroll(peak), nodes: sixNodes, nodeGi: 16 });
   const fleet = (cluster: string) => ({ store: 'fleet', cluster });
-  yield* storeOf({ labels: fleet('prod'), pods: [release('shop/web', 500), release('shop/api', 500)], from: 14 });
+  yield* storeOf({
+    labels: fleet('prod'),
+    pods: [release('shop/web', 500), release('shop/api', 500)],
+    from: 14,
+  });
   const sandbox = [release('shop/api', 3000, { node: 'n9' }), release('shop/webhook', 3000, { node: 'n9' })];
   yield* storeOf({ labels: fleet('sandbox'), pods: sandbox, nodes: ['n9'], from: 14, to: 2 });
   for (const one of drawn) yield* seriesOfDrawn(one);
@@ -104,7 +130,10 @@ afterAll(() => prometheus?.stop());
 
 const selector = (store: string) => `--prometheus.selector=store="${store}"`;
 const run = async (store: string, line: string, url = prometheus.url) =>
-  (await commandOutput(nowMs, [...line.split(' '), selector(store), `--prometheus.url=${url}`])).replace(/\s+/g, ' ');
+  (await commandOutput(nowMs, [...line.split(' '), selector(store), `--prometheus.url=${url}`])).replace(
+    /\s+/g,
+    ' ',
+  );
 const reviewOf = async (store: string, flags = '', url?: string): Promise<ReviewJson> =>
   JSON.parse(await run(store, `review -o json ${flags}`.trim(), url));
 const rowOf = ({ workloads }: ReviewJson, id: string) =>
@@ -146,10 +175,16 @@ describe('a cluster with five weeks', () => {
   });
 
   test.each([
-    ['billing/ledger', `No change is planned for its request of 4096Mi, because it used 3400Mi on ${dateOf(19)}`],
+    [
+      'billing/ledger',
+      `No change is planned for its request of 4096Mi, because it used 3400Mi on ${dateOf(19)}`,
+    ],
     ['billing/invoices', `2240Mi covers its peak of 2000Mi on ${dateOf(30)}, the highest in 35 days`],
     ['shop/search', 'plus a margin of 15%, and covers 35 days'],
-    ['review', 'Lower requests cover the last 35 days. An earlier peak decides the request of other/search \\(3600Mi on'],
+    [
+      'review',
+      'Lower requests cover the last 35 days. An earlier peak decides the request of other/search \\(3600Mi on',
+    ],
     ['review -o markdown', `billing/ledger \\(3400Mi on ${dateOf(19)}\\)`],
     ['review --patch', `The amount covers 35 days, with a peak of 2000Mi on ${dateOf(30)}`],
   ])('%s says what the amount covers', async (line, want) => {
@@ -158,16 +193,26 @@ describe('a cluster with five weeks', () => {
 
   test('a shorter look-back leaves out an older peak', async () => {
     const shorter = await reviewOf('month', '--review.look-back=25d');
-    expect(['invoices', 'ledger'].map((name) => inMi(rowOf(shorter, `billing/${name}`)?.recommendedRequestBytes))).toEqual([576, 3776]);
+    expect(
+      ['invoices', 'ledger'].map((name) => inMi(rowOf(shorter, `billing/${name}`)?.recommendedRequestBytes)),
+    ).toEqual([576, 3776]);
   });
 
   test('the service has the same amounts', async () => {
     const service = await startServiceAt(nowMs, prometheus.url, [selector('month')]);
     try {
-      const rowOfService = async () => JSON.parse((await service.get('/api/v1/workloads?namespace=billing')).body).workloads;
-      await expect.poll(rowOfService).toContainEqual(
-        expect.objectContaining({ workload: 'invoices', recommendedRequestBytes: mi(2240), advisedRequestBytes: mi(2240), earlierPeak: expect.stringContaining('2000Mi') }),
-      );
+      const rowOfService = async () =>
+        JSON.parse((await service.get('/api/v1/workloads?namespace=billing')).body).workloads;
+      await expect
+        .poll(rowOfService)
+        .toContainEqual(
+          expect.objectContaining({
+            workload: 'invoices',
+            recommendedRequestBytes: mi(2240),
+            advisedRequestBytes: mi(2240),
+            earlierPeak: expect.stringContaining('2000Mi'),
+          }),
+        );
     } finally {
       await service.stop();
     }
@@ -200,7 +245,9 @@ describe('a cluster with five weeks', () => {
       expect(inMi(rowOf(refused, 'shop/search')?.peakBytes)).toBeCloseTo(500, 0);
       for (const line of ['review', 'review --patch', 'shop/search'])
         expect(await run('month', line, proxy.url)).toMatch(/earlier weeks .*(not (been )?read|failed)/);
-      expect(await run('calm', 'review', proxy.url)).toContain('its usage in earlier weeks has not been read');
+      expect(await run('calm', 'review', proxy.url)).toContain(
+        'its usage in earlier weeks has not been read',
+      );
     } finally {
       await proxy.stop();
     }
@@ -216,7 +263,9 @@ test('the nodes that stay hold the highest usage of an earlier week', async () =
   const [calm, busy] = [await poolOf('calm'), await poolOf('busy')];
   expect([calm, busy].map((pool) => pool?.removableNodes.length)).toEqual([4, 2]);
   expect(busy?.spareNodes).toBe(3);
-  expect(await run('busy', 'review')).toMatch(new RegExp(`A peak of 42\\.8Gi on [-\\d]+ keeps 2 nodes that could go otherwise`));
+  expect(await run('busy', 'review')).toMatch(
+    /A peak of 42\.8Gi on [-\d]+ keeps 2 nodes that could go otherwise/,
+  );
 });
 
 test('a cluster that ran the workload all along, and has ended, may only share its file', async () => {
@@ -241,8 +290,13 @@ test.each(drawn)(
     const subject = history.endsWith('owners') ? `${name}-7f6c5b8d94` : name;
     for (const line of [`shop/${subject}`, `review -n shop ${subject} --patch --include-small`]) {
       const text = await run(store, line);
-      const advised = [...text.matchAll(/(?:to|request|memory:) (\d+)Mi/g)].map(([, amount]) => Number(amount));
-      expect(advised.filter((amount) => amount < peak), text).toEqual([]);
+      const advised = [...text.matchAll(/(?:to|request|memory:) (\d+)Mi/g)].map(([, amount]) =>
+        Number(amount),
+      );
+      expect(
+        advised.filter((amount) => amount < peak),
+        text,
+      ).toEqual([]);
       expect(text).not.toContain('kind: ReplicaSet');
     }
   },

@@ -23,7 +23,11 @@ interface Release {
 }
 
 /** One pod of a Deployment that requests 4096, named as Kubernetes names it. */
-export function release(id: string, usage: number | ((timeMs: number) => number), given: Release = {}): PodSpec {
+export function release(
+  id: string,
+  usage: number | ((timeMs: number) => number),
+  given: Release = {},
+): PodSpec {
   const { hash = '7f6c5b8d94', from = 40, to, node = 'n1' } = given;
   const [namespace = '', name = ''] = id.split('/');
   const app = { request: mi(4096), limit: mi(6144), usage: typeof usage === 'number' ? mi(usage) : usage };
@@ -49,8 +53,19 @@ interface Store {
 }
 
 /** Before the window, only what a look-back reads is written, which keeps the store small. */
-export function* storeOf({ labels, pods, nodes = ['n1'], nodeGi = 128, from = 36, to = 0 }: Store): Generator<WrittenSeries> {
-  const cluster = clusterOf({ nowMs, nodes: nodes.map((name) => ({ name, capacityBytes: gi(nodeGi) })), pods });
+export function* storeOf({
+  labels,
+  pods,
+  nodes = ['n1'],
+  nodeGi = 128,
+  from = 36,
+  to = 0,
+}: Store): Generator<WrittenSeries> {
+  const cluster = clusterOf({
+    nowMs,
+    nodes: nodes.map((name) => ({ name, capacityBytes: gi(nodeGi) })),
+    pods,
+  });
   const [startMs, endMs] = [ago(from), to === 0 ? nowMs + 10 * minuteMs : ago(to)];
   const weekMs = Math.min(endMs, Math.max(startMs, ago(7.2)));
   const common = { usageStepMs: 4 * minuteMs, externalLabels: labels };
@@ -59,7 +74,8 @@ export function* storeOf({ labels, pods, nodes = ['n1'], nodeGi = 128, from = 36
     for (const one of seriesOf(cluster, { ...period, stateStepMs: dayMs }))
       if (one.labels.__name__ === 'container_memory_working_set_bytes') yield one;
     for (const one of seriesOf({ ...cluster, pods: [] }, period))
-      if (/^kube_node_(info|labels|status_(allocatable|capacity))$/.test(one.labels.__name__ ?? '')) yield one;
+      if (/^kube_node_(info|labels|status_(allocatable|capacity))$/.test(one.labels.__name__ ?? ''))
+        yield one;
   }
   if (weekMs < endMs) yield* seriesOf(cluster, { startMs: weekMs, endMs, ...common });
 }

@@ -17,7 +17,11 @@ const added: WrittenSeries[] = [];
 
 function add(metric: string, labels: Record<string, string>, fromMs: number, minutes: number) {
   const timesMs = Array.from({ length: minutes / 4 }, (_, i) => fromMs + 4 * i * minuteMs);
-  added.push({ labels: { __name__: metric, namespace: 'work', ...labels }, timesMs, values: timesMs.map(() => 1) });
+  added.push({
+    labels: { __name__: metric, namespace: 'work', ...labels },
+    timesMs,
+    values: timesMs.map(() => 1),
+  });
 }
 
 function ended(pod: PodSpec, atMs: number, reason: string): PodSpec {
@@ -27,21 +31,30 @@ function ended(pod: PodSpec, atMs: number, reason: string): PodSpec {
 }
 
 /** A run on each of five days, which is just enough. */
-function job(name: string, end: (pod: PodSpec, startMs: number, day: number) => PodSpec | PodSpec[]): PodSpec[] {
+function job(
+  name: string,
+  end: (pod: PodSpec, startMs: number, day: number) => PodSpec | PodSpec[],
+): PodSpec[] {
   return [0, 1, 4, 5, 6].flatMap((day) => {
     const createdMs = lastHourMs - day * dayMs + 5 * minuteMs;
     const owner = { kind: 'Job', name: `${name}-${29_000_100 - day}` };
     const workload = { kind: 'CronJob', name };
-    return end({ namespace: 'work', name: `${owner.name}-b7n4d`, node: 'n1', owner, workload, containers, createdMs }, createdMs, day);
+    return end(
+      { namespace: 'work', name: `${owner.name}-b7n4d`, node: 'n1', owner, workload, containers, createdMs },
+      createdMs,
+      day,
+    );
   });
 }
 
 /** The pod is deleted before any scrape shows how it ended. */
-const vanishes = (metric?: string, labels = {}) => (pod: PodSpec, startMs: number) => {
-  const deletedMs = startMs + 40 * minuteMs;
-  if (metric) add(metric, { job_name: pod.owner?.name ?? '', ...labels }, deletedMs + minuteMs, 120);
-  return { ...pod, deletedMs };
-};
+const vanishes =
+  (metric?: string, labels = {}) =>
+  (pod: PodSpec, startMs: number) => {
+    const deletedMs = startMs + 40 * minuteMs;
+    if (metric) add(metric, { job_name: pod.owner?.name ?? '', ...labels }, deletedMs + minuteMs, 120);
+    return { ...pod, deletedMs };
+  };
 
 function service(name: string, restartEveryMs: number): PodSpec {
   const restarts = Array.from({ length: Math.floor((4 * dayMs) / restartEveryMs) }, (_, i) => ({
@@ -49,15 +62,30 @@ function service(name: string, restartEveryMs: number): PodSpec {
     reason: 'Error' as const,
   }));
   const owner = { kind: 'StatefulSet', name };
-  return { namespace: 'work', name: `${name}-0`, node: 'n1', owner, containers: containers.map((one) => ({ ...one, restarts })), createdMs: nowMs - 4 * dayMs };
+  return {
+    namespace: 'work',
+    name: `${name}-0`,
+    node: 'n1',
+    owner,
+    containers: containers.map((one) => ({ ...one, restarts })),
+    createdMs: nowMs - 4 * dayMs,
+  };
 }
 
-const broker = { namespace: 'work', name: 'kafka-0', node: 'n1', owner: { kind: 'StrimziPodSet', name: 'kafka' }, containers };
+const broker = {
+  namespace: 'work',
+  name: 'kafka-0',
+  node: 'n1',
+  owner: { kind: 'StrimziPodSet', name: 'kafka' },
+  containers,
+};
 const pods = [
   ...job('deadline', vanishes('kube_job_failed', { condition: 'true' })),
   ...job('unseen', vanishes()),
   ...job('retried', (pod, startMs, day) => [
-    ...(day === 4 ? [ended({ ...pod, name: `${pod.owner?.name}-z9z9z` }, startMs + 8 * minuteMs, 'Error')] : []),
+    ...(day === 4
+      ? [ended({ ...pod, name: `${pod.owner?.name}-z9z9z` }, startMs + 8 * minuteMs, 'Error')]
+      : []),
     ended(pod, startMs + 40 * minuteMs, 'Completed'),
   ]),
   service('twice-an-hour', 30 * minuteMs),
@@ -72,14 +100,21 @@ const reviews = new Map<string, ReviewJson>();
 
 beforeAll(async () => {
   const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(128) }], pods });
-  const all = [...seriesOf(cluster, { startMs: nowMs - 7 * dayMs, endMs: nowMs, usageStepMs: 4 * minuteMs }), ...added];
+  const all = [
+    ...seriesOf(cluster, { startMs: nowMs - 7 * dayMs, endMs: nowMs, usageStepMs: 4 * minuteMs }),
+    ...added,
+  ];
   add('kube_lease_renew_time', {}, nowMs - 7 * dayMs, 7 * 24 * 60);
   const stores = {
     complete: [...all, ...added.slice(-1)],
-    'without failed Jobs': all.filter(({ labels }) => !['kube_job_failed', 'kube_lease_renew_time'].includes(labels.__name__ ?? '')),
+    'without failed Jobs': all.filter(
+      ({ labels }) => !['kube_job_failed', 'kube_lease_renew_time'].includes(labels.__name__ ?? ''),
+    ),
   };
   prometheus = await startPrometheusWith(
-    Object.entries(stores).flatMap(([store, series]) => series.map((one) => ({ ...one, labels: { ...one.labels, store } }))),
+    Object.entries(stores).flatMap(([store, series]) =>
+      series.map((one) => ({ ...one, labels: { ...one.labels, store } })),
+    ),
   );
   for (const store of Object.keys(stores)) {
     const flags = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=store="${store}"`];

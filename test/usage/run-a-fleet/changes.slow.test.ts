@@ -239,7 +239,9 @@ describe.skipIf(missing)(`review --patch${missing}`, () => {
       prometheus.forget();
       const { stdout } = await review(`fleet="single"${matcher}`, '--patch');
       expect(memoryIn(stdout)).toBeLessThan(300);
-      expect(prometheus.queries.filter(({ query }) => /container_memory.*cluster(!~|=~)/.test(query))).toHaveLength(times);
+      expect(
+        prometheus.queries.filter(({ query }) => /container_memory.*cluster(!~|=~)/.test(query)),
+      ).toHaveLength(times);
     },
   );
 

@@ -70,6 +70,7 @@
 - refresh.interval
 - review.environment
 - review.exception
+- review.look-back
 - review.margin
 - review.off-node-drivers
 - review.release

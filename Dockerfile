@@ -2,7 +2,7 @@
 # docker build --tag evictrank-demo --target demo .   writes the demo's cluster to a Prometheus
 
 # The JavaScript is the same for all platforms, so it is built only once. Only BuildKit sets BUILDPLATFORM.
-FROM --platform=${BUILDPLATFORM:-linux} node:24.18.0-bookworm-slim AS build
+FROM --platform=${BUILDPLATFORM:-linux} node:26.15.1-trixie-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -14,7 +14,7 @@ FROM build AS demo
 USER 65532:65532
 ENTRYPOINT ["node", "scripts/run.mjs", "demo/fill.ts"]
 
-FROM gcr.io/distroless/nodejs24-debian13:nonroot AS evictrank
+FROM gcr.io/distroless/nodejs26-debian13:nonroot AS evictrank
 ENV NODE_ENV=production PATH="/nodejs/bin:$PATH"
 WORKDIR /app
 COPY --from=build /app/package.json /app/LICENSE ./

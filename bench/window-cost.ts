@@ -90,7 +90,13 @@ async function ask(
         scope,
         ledger,
         priorityClasses: new Map(),
-        settings: { threshold: { percentage: 0.05 }, windowMs, requestMargin: 0.15, hasClusterLabel: false },
+        settings: {
+          threshold: { percentage: 0.05 },
+          windowMs,
+          lookBackSeconds: windowMs / 1000,
+          requestMargin: 0.15,
+          hasClusterLabel: false,
+        },
       },
       timeMs,
     );

@@ -20,7 +20,7 @@ const lastPace = { length: 5, stepMs: minuteMs } as const;
 /** The times of the scrapes of each refresh. The first one is also the time of the refresh. */
 function scheduleOf(nowMs: number, days: number): readonly (readonly number[])[] {
   const schedule: number[][] = [];
-  for (let timeMs = Math.ceil((nowMs - days * dayMs) / hourMs + 1) * hourMs; timeMs < nowMs; ) {
+  for (let timeMs = Math.ceil((nowMs - days * dayMs) / hourMs + 1) * hourMs; timeMs < nowMs;) {
     const { length, stepMs } =
       paces.find((pace) => timeMs + pace.length * pace.stepMs <= nowMs - pace.agoMs) ?? lastPace;
     schedule.push(Array.from({ length }, (_, i) => timeMs + i * stepMs));

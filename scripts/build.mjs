@@ -40,7 +40,7 @@ try {
       license,
       outDir: next,
       copyPublicDir: false,
-      target: 'node20',
+      target: 'node26',
       minify: false,
       rolldownOptions: {
         input: entries,

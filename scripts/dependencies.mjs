@@ -8,9 +8,8 @@ export const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Ends the process with a clear message if this Node is too old for the project. */
 export function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 19)) {
-    console.error(`Node ${process.versions.node} is too old: install Node 20.19 or later`);
+  if (Number.parseInt(process.versions.node, 10) < 26) {
+    console.error(`Node ${process.versions.node} is too old: install Node 26 or later`);
     process.exit(1);
   }
 }

@@ -15,10 +15,6 @@ import {
   withHidden,
 } from './store.ts';
 
-// Grafana reads the language of the browser; Node 20 has no `navigator`.
-if (!('navigator' in globalThis)) {
-  Object.defineProperty(globalThis, 'navigator', { value: { languages: ['en'], language: 'en' } });
-}
 // The CommonJS build, because the other one imports names that Node doesn't find in its dependencies.
 export const grafana = createRequire(import.meta.url)('@grafana/data') as typeof import('@grafana/data');
 

@@ -85,7 +85,7 @@ export async function startThanos(
 
 /** Waits for the stores, because Query is ready before it has found them. */
 async function untilConnected(url: string, stores: number): Promise<void> {
-  for (const giveUpAt = performance.now() + 30_000; performance.now() < giveUpAt; ) {
+  for (const giveUpAt = performance.now() + 30_000; performance.now() < giveUpAt;) {
     const { data } = (await (await fetch(`${url}/api/v1/stores`)).json()) as {
       data: { sidecar?: { lastError: unknown }[] };
     };

@@ -34,7 +34,7 @@ export function writeDataFolder(folder: string, outlines: Iterable<Outline>, spa
   const indexOf = createIndexWriter(series.map(({ pairs }) => pairs));
   const headMs = Math.floor((span.untilMs - hourMs) / shortestBlockMs) * shortestBlockMs;
   let samples = writeLog(join(folder, 'wal'), series, { ...span, fromMs: headMs }, layer);
-  for (let { fromMs } = span; fromMs < headMs; ) {
+  for (let { fromMs } = span; fromMs < headMs;) {
     const endOf = (lengthMs: number): number => (Math.floor(fromMs / lengthMs) + 1) * lengthMs;
     const untilMs = blockLengthsMs.map(endOf).find((ms) => ms < headMs) ?? endOf(shortestBlockMs);
     const id = `0${layer}${String(fromMs).padStart(24, '0')}`;

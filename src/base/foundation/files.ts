@@ -50,7 +50,7 @@ export function readTextSync(file: string): string {
   try {
     descriptor = openSync(file, 'r');
     const bytes = Buffer.allocUnsafe(fileLimits.yamlBytes + 1);
-    for (let size = 0; size < bytes.length; ) {
+    for (let size = 0; size < bytes.length;) {
       const added = readSync(descriptor, bytes, size, bytes.length - size, null);
       if (added === 0) return decodeText(bytes.subarray(0, size));
       size += added;

@@ -161,7 +161,7 @@ async function reach(
   const failed = new Map<RunningWorkload, Failure>();
   const reached: Reached[] = [];
   const all = [...places].flatMap(([wanted, { found }]) => found.map((one) => [wanted, one] as const));
-  for (let state = first; ; ) {
+  for (let state = first; ;) {
     const chains = byId(state.roots);
     const targets = new Map<Target, RunningWorkload>();
     for (const [wanted, found] of all) {

@@ -67,7 +67,7 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
   ];
   const each = new Map(all.map((one) => [joinKey(one.ranked.node.cluster, one.ranked.node.name), one]));
   const alerts: FiredAlert[] = [];
-  for (const waiting = [...each.values()]; waiting.length > 0; ) {
+  for (const waiting = [...each.values()]; waiting.length > 0;) {
     const some = waiting.splice(0, nodesAtOnce);
     alerts.push(...(await Promise.all(some.map((one) => replayAlert(one, parts, range)))).flat());
   }

@@ -60,7 +60,7 @@ const longestGapMs = 1_000;
  */
 async function whileHeavyWorkRuns(mostMs: number): Promise<void> {
   const endMs = performance.now() + mostMs;
-  for (let idleMs = 0; idleMs < longestGapMs && performance.now() < endMs; ) {
+  for (let idleMs = 0; idleMs < longestGapMs && performance.now() < endMs;) {
     await delay(pollMs);
     idleMs = isHeavyWorkRunning() ? 0 : idleMs + pollMs;
   }

@@ -51,10 +51,7 @@ const automaticHeapMebibytes = Math.min(
   1024,
   (process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 21,
 );
-/**
- * The size of the young generation, as by default in Node.js 20 and 22. The default of Node.js 24 is four times as large, which
- * doesn't fit into a small container.
- */
+/** The size of the young generation. The default of Node.js is too large for a small container. */
 const youngMebibytes = 48;
 
 function isOutOfMemory(failure: unknown): boolean {

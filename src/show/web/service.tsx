@@ -129,7 +129,7 @@ export function useResource<T>(path: string | undefined, body?: string, version?
   const turns = useRef({ asked: 0, answered: 0 }).current;
   const failedIn = useRef('');
   if (answer.error !== undefined) failedIn.current = generation;
-  // Requests that nobody waits for would hold the few connections that a browser opens to one host.
+  // Requests that no page waits for would hold the few connections that a browser opens to one host.
   // biome-ignore lint/correctness/useExhaustiveDependencies: each question has its own requests
   const requests = useMemo(() => new AbortController(), [question]);
   useEffect(() => () => requests.abort(), [requests]);

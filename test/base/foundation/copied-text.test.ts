@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withPlainSpaces, withPlainYamlSpaces } from '../../../src/base/foundation/copied-text.ts';
 import { parseDocuments } from '../../../src/base/foundation/parse-documents.ts';
@@ -39,9 +39,9 @@ test.each([
   expect(() => parseDocuments(copied(text))).toThrow(message);
 });
 
-test('changes nothing in YAML but no-break spaces', () => {
+test('changes nothing in YAML but no-break spaces', async () => {
   const unit = fc.constantFrom(...'a:-#"\'|>[]{},\n \u00a0', '---', '\ufeff', 'a: ', '\n  ', '\u0018');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 30 }), (text) => {
       expect(withPlainSpaces(withPlainYamlSpaces(text))).toBe(withPlainSpaces(text));
     }),

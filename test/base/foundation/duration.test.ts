@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatDuration, parseDurationMs } from '../../../src/base/foundation/time.ts';
 
@@ -19,8 +19,8 @@ describe('a Prometheus duration', () => {
     expect(parseDurationMs(text)).toBeUndefined();
   });
 
-  it('parses what it formats', () => {
-    fc.assert(
+  it('parses what it formats', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e12 }), (ms) => parseDurationMs(formatDuration(ms)) === ms),
     );
   });

@@ -29,8 +29,8 @@ describe('logfmt', () => {
     expect(formatLogfmt(fields)).toBe(line);
   });
 
-  it('is one line that reads back, whatever is logged', () => {
-    assertProperty(
+  it('is one line that reads back, whatever is logged', async () => {
+    await assertProperty(
       fc.property(fc.array(fc.string({ unit: 'binary' }), { minLength: 1, maxLength: 4 }), (values) => {
         const fields = Object.fromEntries(values.map((value, i) => [`k${i}`, value]));
         const line = formatLogfmt(fields);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { JsonSplitter } from '../../../src/base/foundation/json-pieces.ts';
@@ -45,7 +45,7 @@ it('opens Lists, but not other objects with items', () => {
   ).toEqual([cart]);
 });
 
-it('finds the same items as JSON.parse, wherever the chunks end', () => {
+it('finds the same items as JSON.parse, wherever the chunks end', async () => {
   const property = fc.property(
     fc.array(fc.jsonValue()),
     fc.integer({ min: 1, max: 90 }),
@@ -60,5 +60,5 @@ it('finds the same items as JSON.parse, wherever the chunks end', () => {
       expect(pieces.map(({ value }) => value)).toEqual([...whole.items, { ...whole, items: [] }]);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -105,8 +105,8 @@ describe('canonical text', () => {
       parseQuantity(`${whole}${fraction === undefined ? '' : `.${fraction}`}${suffix}`),
     );
 
-  test('a formatted quantity parses to the same value', () => {
-    assertProperty(
+  test('a formatted quantity parses to the same value', async () => {
+    await assertProperty(
       fc.property(arbitraryQuantity, (quantity) => {
         expect(parseQuantity(formatQuantity(quantity)).nanos).toBe(quantity.nanos);
       }),
@@ -114,8 +114,8 @@ describe('canonical text', () => {
     );
   });
 
-  test('whole values are rounded away from zero', () => {
-    assertProperty(
+  test('whole values are rounded away from zero', async () => {
+    await assertProperty(
       fc.property(arbitraryQuantity, ({ nanos, format }) => {
         const rest = wholeValue({ nanos, format }) * 10n ** 9n - nanos;
         expect(nanos < 0n ? -rest : rest).toBeGreaterThanOrEqual(0n);

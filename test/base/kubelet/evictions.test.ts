@@ -88,8 +88,8 @@ describe('eviction distance', () => {
     });
   });
 
-  test('a pod is always evicted above the upper bound, and never below the lower one', () => {
-    assertProperty(
+  test('a pod is always evicted above the upper bound, and never below the lower one', async () => {
+    await assertProperty(
       fc.property(
         arbitraryMemoryCandidates,
         fc.integer({ min: -20, max: 20 }),
@@ -144,9 +144,9 @@ describe('evictUntilRelieved evicts', () => {
     ]);
   });
 
-  test('the same pods as a kubelet that watches both memory signals', () => {
+  test('the same pods as a kubelet that watches both memory signals', async () => {
     const headrooms = fc.integer({ min: -25, max: 25 });
-    assertProperty(
+    await assertProperty(
       fc.property(
         arbitraryMemoryCandidates,
         headrooms,

@@ -95,8 +95,8 @@ describe('for any pods', () => {
   const positions = (candidates: readonly EvictionCandidate[], policy = memoryPolicy) =>
     rankCandidates(candidates, policy).map(({ candidate }) => `${candidate.namespace}/${candidate.name}`);
 
-  test('the order of the input does not change the result', () => {
-    assertProperty(
+  test('the order of the input does not change the result', async () => {
+    await assertProperty(
       fc.property(
         arbitraryCandidates.chain((pods) =>
           fc.tuple(
@@ -112,8 +112,8 @@ describe('for any pods', () => {
     );
   });
 
-  test('the comparators are a total preorder: antisymmetric and transitive', () => {
-    assertProperty(
+  test('the comparators are a total preorder: antisymmetric and transitive', async () => {
+    await assertProperty(
       fc.property(
         arbitraryCandidate,
         arbitraryCandidate,
@@ -130,8 +130,8 @@ describe('for any pods', () => {
     );
   });
 
-  test('raising a priority never moves a pod forward', () => {
-    assertProperty(
+  test('raising a priority never moves a pod forward', async () => {
+    await assertProperty(
       fc.property(arbitraryCandidates, arbitraryPolicy, fc.nat(), fc.nat(5), (pods, policy, pick, raise) => {
         const chosen = at(pods, pick);
         const raised = { ...chosen, priority: chosen.priority + raise };
@@ -142,8 +142,8 @@ describe('for any pods', () => {
     );
   });
 
-  test('raising a usage never moves a pod back', () => {
-    assertProperty(
+  test('raising a usage never moves a pod back', async () => {
+    await assertProperty(
       fc.property(arbitraryCandidates, arbitraryPolicy, fc.nat(), fc.nat(8), (pods, policy, pick, raise) => {
         const chosen = at(pods, pick);
         fc.pre(chosen.usage !== undefined);
@@ -155,8 +155,8 @@ describe('for any pods', () => {
     );
   });
 
-  test('raising a request never moves a pod forward', () => {
-    assertProperty(
+  test('raising a request never moves a pod forward', async () => {
+    await assertProperty(
       fc.property(arbitraryCandidates, arbitraryPolicy, fc.nat(), fc.nat(8), (pods, policy, pick, raise) => {
         const chosen = at(pods, pick);
         const raised = { ...chosen, request: chosen.request + raise };
@@ -167,8 +167,8 @@ describe('for any pods', () => {
     );
   });
 
-  test('ranks ascend, and only tied pods share one', () => {
-    assertProperty(
+  test('ranks ascend, and only tied pods share one', async () => {
+    await assertProperty(
       fc.property(arbitraryCandidates, arbitraryPolicy, (pods, policy) => {
         const evictable = rankCandidates(pods, policy).filter(({ candidate }) => !candidate.isProtected);
         evictable.forEach((one, index) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import {
   createAnswerReader,
@@ -81,9 +81,9 @@ const metric = fc.dictionary(fc.string(), trickyText, { maxKeys: 4 });
 const pieces = fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 5 });
 
 describe('a response that is read in pieces', () => {
-  it('gives the same samples as when read at once', () => {
+  it('gives the same samples as when read at once', async () => {
     const rows = fc.array(fc.record({ metric, value: fc.tuple(fc.nat(), value) }), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(rows, pieces, (result, lengths) => {
         const body = answer('vector', result, { warnings: ['careful'] });
         const whole = read(JSON.stringify(JSON.parse(body), null, 1), readSample);

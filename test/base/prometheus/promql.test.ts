@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { oneOf, quoteRegex, quoteString, select } from '../../../src/base/prometheus/promql.ts';
 
@@ -16,16 +16,16 @@ test.each([
   expect(quoteString(text)).toBe(expected);
 });
 
-test('no text can end a literal early', () => {
-  fc.assert(
+test('no text can end a literal early', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       expect(quoteString(text)).toMatch(/^"([^"\\\p{Cc}\uFFFD]|\\["\\nrt]|\\u[0-9a-f]{4})*"$/u);
     }),
   );
 });
 
-test('a quoted regular expression matches only its text', () => {
-  fc.assert(
+test('a quoted regular expression matches only its text', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (text, other) => {
       const pattern = new RegExp(`^(?:${quoteRegex(text)})$`, 's');
       expect(pattern.test(text)).toBe(true);

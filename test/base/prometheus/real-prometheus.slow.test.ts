@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import type { Config } from '../../../src/base/config/options.ts';
@@ -120,7 +120,7 @@ describe.each(BACKENDS)('a real $dialect', ({ dialect, program, startLimited }) 
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 40 });
     const control = fc.string({ unit: fc.nat(0x9f).map((code) => String.fromCodePoint(code)), minLength: 1 });
     await fc.assert(
-      fc.asyncProperty(fc.oneof(text, control), async (value) => {
+      fc.property(fc.oneof(text, control), async (value) => {
         const { rows } = await ask(`absent(nothing{value=${quoteString(value)}})`);
         expect(rows).toEqual([{ labels: { value }, value: 1 }]);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   createAnswerReader,
@@ -6,10 +6,10 @@ import {
   readSampleSharing,
 } from '../../../src/base/prometheus/answer-reader.ts';
 
-it('reads the same samples with the names of earlier answers as without', () => {
+it('reads the same samples with the names of earlier answers as without', async () => {
   const name = fc.oneof(fc.constantFrom('shop', 'api-1', ''), fc.string());
   const labels = fc.dictionary(fc.constantFrom('namespace', 'pod', 'uid', 'constructor'), name);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(labels)), (answers) => {
       const names = new Map<string, string>();
       for (const series of answers) {

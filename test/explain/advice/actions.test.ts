@@ -192,9 +192,9 @@ describe('the actions for a node', () => {
     expect(deleted(-1)).toBe('kubectl delete pod -n default database-0');
   });
 
-  test('never delete a pod that is more important than one it saves', () => {
+  test('never delete a pod that is more important than one it saves', async () => {
     let advised = 0;
-    assertProperty(
+    await assertProperty(
       fcProperty((node, snapshot) => {
         const deletion = nodeActions(node, snapshot, typical).find(({ command }) =>
           command.includes('delete'),

@@ -53,8 +53,8 @@ const bases: readonly Basis[] = ['now', 'peak'];
 const mebibyte = 2 ** 20;
 
 describe('a counterfactual', () => {
-  test('gives the rank that the pod has after the change, on both bases', () => {
-    assertProperty(
+  test('gives the rank that the pod has after the change, on both bases', async () => {
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) => {
         everyPod(snapshot, (ranked, node) => {
           for (const found of findCounterfactuals(ranked, node, snapshot)) {
@@ -94,8 +94,8 @@ describe('a counterfactual', () => {
     expect(summary?.recommendedRequestBytes).toBe('it' in peaks ? expectedMi * mebibyte : undefined);
   });
 
-  test('exists for every other priority in use below the critical ones, except for static pods', () => {
-    assertProperty(
+  test('exists for every other priority in use below the critical ones, except for static pods', async () => {
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) => {
         everyPod(snapshot, (ranked, node) => {
           const found = findCounterfactuals(ranked, node, snapshot).filter(({ kind }) => kind === 'priority');
@@ -170,8 +170,8 @@ describe('a class with an unknown value', () => {
 });
 
 describe('the request to write into a manifest', () => {
-  test('is never less than the bytes it must cover, and at most 1Mi more', () => {
-    assertProperty(
+  test('is never less than the bytes it must cover, and at most 1Mi more', async () => {
+    await assertProperty(
       fc.property(fc.integer({ min: 1, max: 2 ** 45 }), (bytes) => {
         const written = quantityToNumber(parseQuantity(requestText(bytes)));
         expect(written).toBeGreaterThanOrEqual(bytes);

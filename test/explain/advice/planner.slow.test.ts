@@ -155,11 +155,11 @@ function pastPlanOf(
 const remediesOf = (...given: Parameters<typeof pastPlanOf>) => pastPlanOf(...given).remedies;
 
 /** `check` yields once for each remedy that it has checked. */
-function forClusters(
+async function forClusters(
   check: (pods: readonly Pod[], snapshot: Snapshot, lossBytes: number) => Iterable<unknown>,
 ) {
   let checked = 0;
-  assertProperty(
+  await assertProperty(
     fc.property(
       arbitraryPods,
       fc.boolean(),

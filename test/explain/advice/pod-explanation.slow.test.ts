@@ -163,9 +163,9 @@ function everyPod(
 }
 
 describe('every explanation', () => {
-  test('names as many earlier pods as its rank implies', () => {
+  test('names as many earlier pods as its rank implies', async () => {
     let counted = 0;
-    assertProperty(
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) =>
         everyPod(snapshot, ({ summary }, { now }) => {
           const before = /; evicted before it: (.*)\.$/.exec(summary)?.[1];
@@ -182,8 +182,8 @@ describe('every explanation', () => {
     expect(counted).toBeGreaterThan(100);
   });
 
-  test('says that no other pod has a lower priority only if that is true', () => {
-    assertProperty(
+  test('says that no other pod has a lower priority only if that is true', async () => {
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) =>
         everyPod(snapshot, ({ summary }, ranked, node) => {
           if (!summary.includes('no other pod')) return;
@@ -196,8 +196,8 @@ describe('every explanation', () => {
     );
   });
 
-  test('compares with the nearest pods of other ranks, by the comparator that decides between the two', () => {
-    assertProperty(
+  test('compares with the nearest pods of other ranks, by the comparator that decides between the two', async () => {
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) =>
         everyPod(snapshot, (explanation, ranked, node) => {
           for (const basis of ['now', 'peak'] as const) {
@@ -239,9 +239,9 @@ describe('every explanation', () => {
     );
   });
 
-  test('gives the distance of the snapshot, or says why it is unknown', () => {
+  test('gives the distance of the snapshot, or says why it is unknown', async () => {
     const reasons = new Set<string>();
-    assertProperty(
+    await assertProperty(
       fc.property(arbitrarySnapshot, (snapshot) =>
         everyPod(snapshot, ({ distance }, ranked) => {
           expect(distance.bytes).toBe(ranked.distanceBytes);

@@ -146,9 +146,9 @@ function costOf({ reservations, changes, addedBytes }: Protection): Cost {
 }
 
 describe('a protection', () => {
-  test('works in the simulator, and no cheaper set of changes keeps all pods', () => {
+  test('works in the simulator, and no cheaper set of changes keeps all pods', async () => {
     let [withClasses, withRequests] = [0, 0];
-    assertProperty(
+    await assertProperty(
       fc.property(arbitraryCluster, (pods) => {
         fc.pre(pods.some(({ namespace }) => namespace === 'a'));
         const plan = planProtection(clusterOf(pods), ({ namespace }) => namespace === 'a');

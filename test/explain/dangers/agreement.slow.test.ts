@@ -24,7 +24,7 @@ afterAll(session.end);
 const browser = await startBrowser();
 afterAll(() => browser.close());
 
-const clusters = fc.sample(arbitraryCluster, { seed: 5, numRuns: 40 });
+const clusters = await fc.sample(arbitraryCluster, { seed: 5, numRuns: 40 });
 const urgencies = ['steady', 'past', 'any_time', 'soon', 'now'];
 
 function seriesOf(text: string, name: string): { labels: Record<string, string>; value: number }[] {

@@ -159,8 +159,8 @@ describe('the list', () => {
     ]);
   });
 
-  test('has an entry for a node exactly if its state is evicting or tight', () => {
-    void fc.assert(
+  test('has an entry for a node exactly if its state is evicting or tight', async () => {
+    await fc.assert(
       fc.property(arbitraryCluster, (snapshot) => {
         const listed = findDangers(snapshot).flatMap(({ workload, node }) => (workload ? [] : node));
         const inDanger = snapshot.nodes.filter((node) => isDanger(worstSignal(node).state));
@@ -266,8 +266,8 @@ describe('the cause and the steps', () => {
     },
   );
 
-  test('delete no pod first', () => {
-    for (const snapshot of fc.sample(arbitraryCluster, { seed: 5, numRuns: 60 }))
+  test('delete no pod first', async () => {
+    for (const snapshot of await fc.sample(arbitraryCluster, { seed: 5, numRuns: 60 }))
       for (const danger of findDangers(snapshot))
         expect(stepFor(danger, snapshot)?.kind).not.toBe('delete_pod');
   });
@@ -309,8 +309,8 @@ describe('the cause and the steps', () => {
     });
   });
 
-  test('never start with a deletion, and have none for the past', () => {
-    void fc.assert(
+  test('never start with a deletion, and have none for the past', async () => {
+    await fc.assert(
       fc.property(arbitraryCluster, (snapshot) => {
         for (const { step } of dangerListOf(snapshot).dangers)
           expect(step?.command ?? '').not.toContain('delete');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sortBy } from '../../../src/base/foundation/sort.ts';
 import { closestPodOf } from '../../../src/explain/advice/names/named-workload.ts';
@@ -157,9 +157,9 @@ test.each([
   expect(findDangers(clusterWith({ name: 'n1', pods }, ...calmNodes))[0]?.cause.type).toBe(type);
 });
 
-test("a name's verdict is never calmer than the entry that points to it", () => {
+test("a name's verdict is never calmer than the entry that points to it", async () => {
   const leastLevels = { now: ['bad'], soon: ['bad', 'watch'], any_time: ['bad', 'watch'] };
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryCluster, (snapshot) => {
       const verdicts = verdictsOf(snapshot);
       for (const { workload, when } of findDangers(snapshot)) {

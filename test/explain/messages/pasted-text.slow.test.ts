@@ -200,8 +200,8 @@ describe("the kubelet's messages", () => {
     );
   const seeded = { seed: 1, numRuns: 2000 };
 
-  test('mean the same when wrapped, quoted and colored', () => {
-    void fc.assert(
+  test('mean the same when wrapped, quoted and colored', async () => {
+    await fc.assert(
       fc.property(messages, pastings, (message, paste) => {
         expect(explain(message)).toHaveLength(1);
         expect(explain(paste(message)), paste(message)).toEqual(explain(message));
@@ -210,13 +210,13 @@ describe("the kubelet's messages", () => {
     );
   });
 
-  test('mean the same or say what is missing when cut off, never something else', () => {
+  test('mean the same or say what is missing when cut off, never something else', async () => {
     const cuts = fc.constantFrom<(text: string, at: number) => string>(
       (text, at) => text.slice(0, at),
       (text, at) => `${text.slice(0, at)}...`,
       (text, at) => text.slice(at),
     );
-    void fc.assert(
+    await fc.assert(
       fc.property(messages, pastings, cuts, fc.nat(), (message, paste, cut, at) => {
         const text = paste(cut(message, at % message.length));
         const [whole] = explain(message);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { quantityOfBytes, quantityToNumber } from '../../../src/base/foundation/quantity.ts';
 import type { PodSpec } from '../../../src/base/kubelet/pod-spec.ts';
@@ -43,8 +43,8 @@ const pod = fc
   });
 
 describe('the containers of a pod', () => {
-  test('together request what the pod needs, plus rounding if no limit changes', () => {
-    fc.assert(
+  test('together request what the pod needs, plus rounding if no limit changes', async () => {
+    await fc.assert(
       fc.property(pod, ({ spec, hours, need }) => {
         const sizing = sizeContainers(spec, hours, need);
         const request = quantityToNumber(podRequest(applySizing(spec, sizing), 'memory'));
@@ -74,8 +74,8 @@ describe('the containers of a pod', () => {
     );
   });
 
-  test('get no limit below their own peak and margin', () => {
-    fc.assert(
+  test('get no limit below their own peak and margin', async () => {
+    await fc.assert(
       fc.property(pod, ({ spec, hours, need }) => {
         for (const { peakBytes = 0, recommendedLimitBytes } of sizeContainers(spec, hours, need)) {
           if (recommendedLimitBytes === undefined) continue;
@@ -85,8 +85,8 @@ describe('the containers of a pod', () => {
     );
   });
 
-  test('never request more than their limit, and keep the class of the pod', () => {
-    fc.assert(
+  test('never request more than their limit, and keep the class of the pod', async () => {
+    await fc.assert(
       fc.property(pod, ({ spec, hours, need }) => {
         const sized = applySizing(spec, sizeContainers(spec, hours, need));
         for (const { requests, limits } of [...sized.containers, ...sized.initContainers]) {
@@ -99,8 +99,8 @@ describe('the containers of a pod', () => {
     );
   });
 
-  test('request no more than their limit, and keep it, unless limits may change', () => {
-    fc.assert(
+  test('request no more than their limit, and keep it, unless limits may change', async () => {
+    await fc.assert(
       fc.property(pod, ({ spec, hours, need }) => {
         for (const one of sizeContainers(spec, hours, { ...need, changesLimits: false })) {
           expect(one.recommendedLimitBytes).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PodSpec } from '../../../src/base/kubelet/pod-spec.ts';
 import { proposeChanges } from '../../../src/explain/advice/remedies/proposals.ts';
@@ -218,7 +218,7 @@ test.each([
   expect(one?.pods.flatMap((ranked) => proposeChanges(ranked, need, snapshot))).toHaveLength(length);
 });
 
-test('no patch lowers anything in a killed pod or exceeds its nodes, and healthy pods get a recommendation', () => {
+test('no patch lowers anything in a killed pod or exceeds its nodes, and healthy pods get a recommendation', async () => {
   const amount = fc.integer({ min: 16, max: 4000 });
   const container = fc
     .tuple(amount, amount, amount, fc.option(amount, { nil: undefined, freq: 2 }))
@@ -229,7 +229,7 @@ test('no patch lowers anything in a killed pod or exceeds its nodes, and healthy
       killedAt: killedAt && Math.min(killedAt, limit),
     }));
   const pods = fc.array(container, { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(pods, fc.constantFrom(5000, 60_000), (containers, roomMi) => {
       const review = reviewOf(containers, { nodeRoomBytes: mi(roomMi) });
       const changes = patched(review);

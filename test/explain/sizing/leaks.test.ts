@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findLeak } from '../../../src/explain/sizing/leaks.ts';
 
@@ -76,8 +76,8 @@ describe('a leak', () => {
     expect(findLeak(hours)).toBeUndefined();
   });
 
-  test('is not found in noise', () => {
+  test('is not found in noise', async () => {
     const noise = fc.array(fc.integer({ min: 800, max: 1000 }), { minLength: 168, maxLength: 168 });
-    fc.assert(fc.property(noise, (hours) => findLeak(hours) === undefined));
+    await fc.assert(fc.property(noise, (hours) => findLeak(hours) === undefined));
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { quantityToNumber } from '../../../src/base/foundation/quantity.ts';
 import { listContainers } from '../../../src/base/kubelet/pod-spec.ts';
@@ -10,7 +10,7 @@ import { app, memory, mi } from '../../plan/review/sample-review.ts';
 const size = fc.nat(300);
 const container = fc.record({ request: size, room: fc.option(size), usage: size, isSidecar: fc.boolean() });
 
-test('a raised pod requests the wanted amount, and no container exceeds its limit or requests less', () => {
+test('a raised pod requests the wanted amount, and no container exceeds its limit or requests less', async () => {
   const containers = fc.array(container, { minLength: 1, maxLength: 4 });
   const property = fc.property(containers, size, size, (rows, overhead, added) => {
     const all = rows.map(({ request, room, isSidecar }, i) => ({
@@ -36,7 +36,7 @@ test('a raised pod requests the wanted amount, and no container exceeds its limi
       expect(memoryOf(requests)).toBeLessThanOrEqual(memoryOf(limits) ?? Infinity);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('a pod-level request stays within the pod-level limit, and excludes the overhead', () => {

@@ -56,7 +56,7 @@ describe('no request causes an internal error', () => {
   it('with any path and query', async () => {
     const api = await start();
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         path,
         query,
         fc.constantFrom('GET', 'HEAD', 'POST', 'PUT', 'OPTIONS'),
@@ -91,7 +91,7 @@ describe('no request causes an internal error', () => {
   ])('with any body for %s', async (at, right) => {
     const api = await start();
     await fc.assert(
-      fc.asyncProperty(fc.oneof(nearly(right), fc.jsonValue()), async (body) => {
+      fc.property(fc.oneof(nearly(right), fc.jsonValue()), async (body) => {
         expectAnswer(await api.post(at, JSON.stringify(body) ?? ''), body);
       }),
       { numRuns: runs },
@@ -121,7 +121,7 @@ describe('no request causes an internal error', () => {
     const request =
       'POST /api/v1/simulations HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}';
     await fc.assert(
-      fc.asyncProperty(fc.oneof(nearlyText(request), fc.string({ unit: 'binary' })), async (bytes) => {
+      fc.property(fc.oneof(nearlyText(request), fc.string({ unit: 'binary' })), async (bytes) => {
         const answer = await new Promise<string>((resolve) => {
           let received = '';
           const socket = connect(Number(port), '127.0.0.1', () => socket.end(Buffer.from(bytes, 'latin1')));
@@ -148,7 +148,7 @@ describe('no request causes an internal error', () => {
       nearlyText('Bearer sixteen-characters').map((given) => given.replaceAll(/[^\x20-\x7e]/g, '')),
     );
     await fc.assert(
-      fc.asyncProperty(authorization, async (given) => {
+      fc.property(authorization, async (given) => {
         const { status } = await api.send('/metrics', { headers: { authorization: given } });
         const isRight = /^bearer +sixteen-characters *$/i.test(given.trim());
         expect(status).toBe(isRight ? 200 : 401);

@@ -26,7 +26,7 @@ describe('an almost valid snapshot file', () => {
     const { snapshot, ...head } = JSON.parse(serializeSnapshot(sampleSnapshot(), '1.2.3'));
     const file = join(folderWith({}), 'snapshot.json');
     await fc.assert(
-      fc.asyncProperty(nearly(snapshot), async (changed) => {
+      fc.property(nearly(snapshot), async (changed) => {
         fc.pre(JSON.stringify(changed) !== JSON.stringify(snapshot));
         writeFileSync(file, JSON.stringify({ ...head, snapshot: changed }));
         await expect(readSnapshotFile(file)).rejects.toBeInstanceOf(SnapshotFileError);
@@ -45,7 +45,7 @@ describe('an almost valid snapshot file', () => {
       flips: fc.array(fc.nat(), { maxLength: 3 }),
     });
     await fc.assert(
-      fc.asyncProperty(place, async ({ packs, cut, flips }) => {
+      fc.property(place, async ({ packs, cut, flips }) => {
         const bytes = Buffer.from(packs ? packed : whole);
         for (const at of flips) bytes[at % bytes.length] = (bytes[at % bytes.length] ?? 0) ^ (1 << (at % 8));
         const file = join(folder, 'damaged');
@@ -71,7 +71,7 @@ it('almost valid kubectl files are ranked, or rejected in one line', async () =>
     { namespace: 'a', name: 'x', stats: { memory: { workingSetBytes: 5 } } },
   ] as never);
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(
         fc.tuple(nearly(pods), fc.constant<unknown>(summary)),
         fc.tuple(fc.constant<unknown>(pods), nearly(summary)),
@@ -115,7 +115,7 @@ it('an almost valid web configuration is accepted, or rejected with a ConfigErro
     'tls_server_config:\n  cert_file: a\n  key_file: b\nbasic_auth_users:\n  alice: $2y$10$QOauhQNbBCuQDKes6eFzPeMqBSjb7Mr5DUmpZ\nbearer_token_files: [c]\n';
   const file = join(folderWith({}), 'web.yaml');
   await fc.assert(
-    fc.asyncProperty(fc.oneof(nearlyText(text), fc.string({ unit: 'binary' })), async (content) => {
+    fc.property(fc.oneof(nearlyText(text), fc.string({ unit: 'binary' })), async (content) => {
       writeFileSync(file, content);
       await readWebConfig(file).catch((error: unknown) => expect(error).toBeInstanceOf(ConfigError));
     }),

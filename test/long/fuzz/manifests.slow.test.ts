@@ -21,19 +21,26 @@ const items = [
 test.each([
   ['JSON', nearly({ kind: 'List', items }).map((changed) => JSON.stringify(changed))],
   ['YAML', nearlyText(items.map((item) => stringify(item)).join('---\n'))],
-])('almost valid manifests in %s are placed, or rejected with the name of the file', (_format, texts) => {
-  assertProperty(
-    fc.property(texts, (text) => {
-      try {
-        const { wanted } = wantedWorkloads(parseManifests('app.yaml', text, 'default'), snapshot, new Map());
-        for (const { verdict, moved, replicas } of admitWorkloads(snapshot.nodes, wanted)) {
-          expect(verdict === 'fails' || moved >= replicas).toBe(true);
+])(
+  'almost valid manifests in %s are placed, or rejected with the name of the file',
+  async (_format, texts) => {
+    await assertProperty(
+      fc.property(texts, (text) => {
+        try {
+          const { wanted } = wantedWorkloads(
+            parseManifests('app.yaml', text, 'default'),
+            snapshot,
+            new Map(),
+          );
+          for (const { verdict, moved, replicas } of admitWorkloads(snapshot.nodes, wanted)) {
+            expect(verdict === 'fails' || moved >= replicas).toBe(true);
+          }
+        } catch (error) {
+          if (!(error instanceof FileError)) throw error;
+          expect(error.message).toMatch(/^app\.yaml: /);
         }
-      } catch (error) {
-        if (!(error instanceof FileError)) throw error;
-        expect(error.message).toMatch(/^app\.yaml: /);
-      }
-    }),
-    runs,
-  );
-});
+      }),
+      runs,
+    );
+  },
+);

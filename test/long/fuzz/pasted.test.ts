@@ -35,16 +35,19 @@ it.each([
       flags: [flag, { name: 'eviction-soft', value: '' }],
     },
   },
-])('the reader of $name answers damaged input, or throws an expected error', ({ read, text, object }) => {
-  const documents = nearly(object).map((value) => JSON.stringify(value));
-  assertProperty(
-    fc.property(fc.oneof(nearlyText(text), documents, fc.string({ unit: 'binary' })), (input) => {
-      try {
-        read(input);
-      } catch (error) {
-        expect(error).toBeInstanceOf(EvictrankError);
-      }
-    }),
-    runs,
-  );
-});
+])(
+  'the reader of $name answers damaged input, or throws an expected error',
+  async ({ read, text, object }) => {
+    const documents = nearly(object).map((value) => JSON.stringify(value));
+    await assertProperty(
+      fc.property(fc.oneof(nearlyText(text), documents, fc.string({ unit: 'binary' })), (input) => {
+        try {
+          read(input);
+        } catch (error) {
+          expect(error).toBeInstanceOf(EvictrankError);
+        }
+      }),
+      runs,
+    );
+  },
+);

@@ -19,8 +19,8 @@ const anyText = fc.oneof(
 );
 
 describe('any text', () => {
-  it('is a quantity that stays the same when formatted and parsed again, or a QuantityError', () => {
-    assertProperty(
+  it('is a quantity that stays the same when formatted and parsed again, or a QuantityError', async () => {
+    await assertProperty(
       fc.property(anyText, (text) => {
         const error = errorOf(() => {
           const quantity = parseQuantity(text);
@@ -37,8 +37,8 @@ describe('any text', () => {
     ['a minimum reclaim', (text: string) => parseMinimumReclaim('memory.available', text)],
     ['a Go duration', parseGoDuration],
     ['a KubeletConfiguration', parseKubeletConfig],
-  ])('is %s, or causes an expected error', (_name, parse) => {
-    assertProperty(
+  ])('is %s, or causes an expected error', async (_name, parse) => {
+    await assertProperty(
       fc.property(
         fc.oneof(anyText, nearlyText('1h30m'), nearlyText('evictionHard: {memory.available: 5%}')),
         (text) => {
@@ -49,9 +49,9 @@ describe('any text', () => {
     );
   });
 
-  it('is a valid setting, or causes a ConfigError', () => {
+  it('is a valid setting, or causes a ConfigError', async () => {
     const flags = Object.values(options).map(({ flag }) => flag);
-    assertProperty(
+    await assertProperty(
       fc.property(fc.dictionary(fc.constantFrom(...flags), anyText, { maxKeys: 4 }), (given) => {
         const error = errorOf(() => loadConfig({ flags: given, environment: {} }));
         if (error !== undefined) expect(error).toBeInstanceOf(ConfigError);
@@ -60,9 +60,9 @@ describe('any text', () => {
     );
   });
 
-  it('is a valid settings file, or causes a ConfigError', () => {
+  it('is a valid settings file, or causes a ConfigError', async () => {
     const file = 'prometheus.url: http://x\nprometheus.header:\n  - "A: b"\nreview.margin: 15%\n';
-    assertProperty(
+    await assertProperty(
       fc.property(fc.oneof(nearlyText(file), fc.string({ unit: 'binary' })), (fileText) => {
         const error = errorOf(() => loadConfig({ flags: {}, environment: {}, fileText }));
         if (error !== undefined) expect(error).toBeInstanceOf(ConfigError);

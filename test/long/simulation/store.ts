@@ -107,7 +107,7 @@ export function openStore(prometheusUrl: string, plan: Plan): Store {
   }
 
   async function quiet(turns = 2, isAwaited = () => true): Promise<void> {
-    for (let calm = 0; calm < turns && isAwaited(); ) {
+    for (let calm = 0; calm < turns && isAwaited();) {
       const before = underWay === 0 ? queries : undefined;
       const { idle } = performance.eventLoopUtilization();
       await delay(2);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packFirstFit } from '../../../src/plan/placement/nodes-needed.ts';
 
@@ -15,9 +15,9 @@ describe('the estimate of nodes', () => {
     expect(packFirstFit(pods, nodes)).toEqual({ nodes: used, unplaced });
   });
 
-  test('never uses fewer nodes than the sum of memory needs, and loses no pod', () => {
+  test('never uses fewer nodes than the sum of memory needs, and loses no pod', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 10 }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.integer({ min: 1, max: 20 }), (pods, count) => {
         const nodes = Array.from({ length: count }, () => pod(10, 1));
         const { nodes: used, unplaced } = packFirstFit(

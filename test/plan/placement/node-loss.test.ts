@@ -72,8 +72,8 @@ function replay(pods: readonly ReturnType<typeof podOf>[]) {
   return { nodes: clusterOf(after), pending };
 }
 
-test('places the pods of a lost node, and evicts others, as a simple replay does', () => {
-  assertProperty(
+test('places the pods of a lost node, and evicts others, as a simple replay does', async () => {
+  await assertProperty(
     fc.property(arbitraryPods, (facts) => {
       const pods = facts.map(({ kind, ...pod }, i) =>
         podOf({ ...pod, name: `p${i}`, workload: { kind, name: `w${i}` } }),

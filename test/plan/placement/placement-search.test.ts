@@ -6,9 +6,9 @@ import { matchesSelector } from '../../../src/plan/placement/selectors.ts';
 import { Tournament } from '../../../src/plan/placement/tournament.ts';
 import { assertProperty } from '../../support/property.ts';
 
-test('a tournament finds the first of the highest scores after every change', () => {
+test('a tournament finds the first of the highest scores after every change', async () => {
   const score = fc.constantFrom(Number.NEGATIVE_INFINITY, -1, 0, 0.5, 1);
-  assertProperty(
+  await assertProperty(
     fc.property(fc.array(score, { minLength: 1 }), fc.array(fc.tuple(fc.nat(), score)), (first, changes) => {
       const scores: number[] = [...first];
       const tournament = new Tournament(scores);
@@ -39,7 +39,7 @@ const avoids = (owner: Member, other: Member) =>
       (namespaces?.length ? namespaces : [owner.namespace]).includes(other.namespace),
   );
 
-test('anti-affinity closes the same nodes as comparing every pair of pods', () => {
+test('anti-affinity closes the same nodes as comparing every pair of pods', async () => {
   const word = fc.constantFrom('a', 'b');
   const words = fc.array(word, { maxLength: 2 });
   const labels = fc.dictionary(word, word, { maxKeys: 2 });
@@ -56,7 +56,7 @@ test('anti-affinity closes the same nodes as comparing every pair of pods', () =
       matchExpressions: fc.array(expression, { maxLength: 1 }),
     }),
   });
-  assertProperty(
+  await assertProperty(
     fc.property(fc.array(fc.tuple(word, labels, fc.array(term, { maxLength: 2 }))), (facts) => {
       const pods = [...facts, ...facts].map((one, i) => memberOf(...one, `n${i}`));
       const search = createAntiAffinity();

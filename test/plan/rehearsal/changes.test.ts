@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
@@ -146,11 +146,11 @@ test('a pool with a held-back raise gives up no node', () => {
   expect(sample(nodes).pool).toMatchObject({ removableNodes: [], removalLimit: { kind: 'held_raises' } });
 });
 
-test('if the bound shows plenty of room, no trial fails', () => {
+test('if the bound shows plenty of room, no trial fails', async () => {
   const sizes = fc.tuple(fc.nat(25), fc.nat(25), fc.nat(50));
   const pools = fc.array(fc.array(sizes, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
   let skipped = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(pools, fc.nat(100), (layout, trial) => {
       const nodes = layout.map((pods, i) => ({
         name: `n${i}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { busier, nodesOf, type Past, type SampleNode, sample } from './sample-pools.ts';
@@ -58,9 +58,9 @@ const weeks = fc.record({
   busyPods: fc.nat(6),
 });
 
-test('--include-large never lowers the number of nodes that can be removed now', () => {
+test('--include-large never lowers the number of nodes that can be removed now', async () => {
   let offers = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(weeks, ({ nodes: length, ordinary, large, busyPods }) => {
       const workloads = [
         ...ordinary.map((one, i) => ({ ...one, name: `web${i}` })),

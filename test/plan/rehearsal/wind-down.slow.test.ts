@@ -1,5 +1,5 @@
 /** Moves the moment of a review through a day in which workloads wind down to no pods. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { idleAs, nodesOf, type Past, type SamplePod, sample } from './sample-pools.ts';
@@ -51,7 +51,7 @@ function reviewAt(hour: number, all: readonly Daily[], nodeCount: number): Retur
   });
 }
 
-test('no patch and no offer of nodes lacks room in the busiest hour', () => {
+test('no patch and no offer of nodes lacks room in the busiest hour', async () => {
   const seen = { raises: 0, heldRaises: 0, offers: 0 };
   const property = fc.property(
     fc.array(daily, { minLength: 2, maxLength: 3 }),
@@ -91,6 +91,6 @@ test('no patch and no offer of nodes lacks room in the busiest hour', () => {
       }
     },
   );
-  fc.assert(property, { seed: 1, numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? 10) });
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? 10) });
   expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(0);
 });

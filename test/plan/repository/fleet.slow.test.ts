@@ -351,7 +351,7 @@ releases:
     timeout: 600_000,
   }, async () => {
     let edits = 0;
-    const property = fc.asyncProperty(fleets, async ({ members, unused, tool, destinations, ...rest }) => {
+    const property = fc.property(fleets, async ({ members, unused, tool, destinations, ...rest }) => {
       const placed = members.flatMap(({ folder, ...one }) =>
         folder === undefined ? [] : { ...one, folder },
       );
@@ -383,7 +383,7 @@ releases:
   });
 
   it('writes every change with a complete setting', { timeout: 600_000 }, async () => {
-    const property = fc.asyncProperty(fleets, async ({ members, unused, tool, destinations }) => {
+    const property = fc.property(fleets, async ({ members, unused, tool, destinations }) => {
       // These peaks are far enough from the request to be worth a restart.
       const fleet = members.map(({ name, folder = 'blue', peak }) => ({
         name,

@@ -8,7 +8,7 @@ const numRuns = Number(process.env.EVICTRANK_FUZZ_RUNS ?? 5);
 
 describe.skipIf(missing)(`in a generated repository${missing}`, () => {
   it.each(styles)('with %s, a proven edit is deployed, and staging stays as it is', async (style) => {
-    const property = fc.asyncProperty(plans, async (plan) => {
+    const property = fc.property(plans, async (plan) => {
       const { files, releases, deployed } = generate(style, plan);
       const before = deployed(files, 'prod');
       const workloads = names.map((name, index) =>

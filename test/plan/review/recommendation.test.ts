@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { MINIMUM_REQUEST_BYTES } from '../../../src/explain/sizing/memory-amount.ts';
@@ -183,10 +183,10 @@ describe('a recommended request', () => {
     expect(recommendRequest(factsOf(facts)).confidence).toBe(confidence);
   });
 
-  test('is never below the peak, nor below its floors, and grows with the peak', () => {
+  test('is never below the peak, nor below its floors, and grows with the peak', async () => {
     const bytes = fc.integer({ min: mi(1), max: 2 ** 40 });
     const margins = fc.oneof(fc.constant('auto' as const), fc.double({ min: 0, max: 2, noNaN: true }));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, bytes, margins, (a, b, margin) => {
         const request = (peak: number): number =>
           recommendRequest(factsOf({ hours: hoursOf(168, peak), margin })).requestBytes ?? Number.NaN;

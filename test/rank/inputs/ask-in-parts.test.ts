@@ -25,7 +25,7 @@ const podName = fc.stringMatching(/^[a-z]([a-z0-9-]{0,60}[a-z0-9])?$/);
 describe('askByName', () => {
   it('queries each name once, within the limits of all backends', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(podName, { maxLength: 400 }),
         fc.integer({ min: 1, max: 50 }),
         async (names, most) => {

@@ -91,7 +91,7 @@ const createReader = () => {
 it('whatever happens to pods, the cluster is the same as if everything were read again', async () => {
   const steps = fc.array(fc.array(fc.constantFrom(...actions), { minLength: 6, maxLength: 6 }));
   await fc.assert(
-    fc.asyncProperty(steps, async (steps) => {
+    fc.property(steps, async (steps) => {
       const slots = slotsOf(3);
       const { client } = clientOf(slots);
       const read = createReader();

@@ -232,7 +232,7 @@ it.each([
   const standIn = await startStandIn([], { leftOpen });
   const client = clientFor(standIn.url);
   const lateness = fc.integer({ min: 0, max: minuteMs });
-  const check = fc.asyncProperty(
+  const check = fc.property(
     samples,
     intervals,
     lateness,

@@ -10,6 +10,7 @@ import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 export const settings: SnapshotSettings = {
   threshold: { quantity: parseQuantity('100') },
   windowMs: 604_800_000,
+  lookBackSeconds: 604_800,
   requestMargin: 0.15,
   hasClusterLabel: false,
 };

@@ -119,14 +119,14 @@ describe('a pod whose PriorityClass has an unknown value', () => {
   });
 });
 
-test('no value of the unknown classes contradicts a rank, a distance or a simulation', () => {
+test('no value of the unknown classes contradicts a rank, a distance or a simulation', async () => {
   const arbitraryPod = fc.record({
     usageBytes: fc.option(fc.constantFrom(100, 150, 250, 300), { nil: undefined, freq: 8 }),
     priority: fc.constantFrom(0, 10),
     priorityClass: fc.constantFrom(undefined, undefined, 'a', 'b'),
   });
   const values = [-2, -1, 0, 5, 10, 20, 21];
-  assertProperty(
+  await assertProperty(
     fc.property(fc.array(arbitraryPod, { minLength: 1, maxLength: 5 }), (facts) => {
       const nodeWith = (classes: Readonly<Record<string, number>>): RankedNode => {
         const pods = facts.map((one, i) => {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Danger } from '../../../src/explain/dangers/danger.ts';
 import { findDangers } from '../../../src/explain/dangers/list.ts';
@@ -27,7 +27,7 @@ function alertAbout({ kind, when, place }: Danger): string | undefined {
   return `EvictrankNode${when === 'now' ? 'UnderMemoryPressure' : 'NearEviction'}`;
 }
 
-test("the runbook has the steps of alert and command, in the command's order", () => {
+test("the runbook has the steps of alert and command, in the command's order", async () => {
   const fillers = [{ kind: 'Pod', name: 'spool' }, undefined].flatMap((workload) =>
     ([[], ['DiskPressure']] as const).map((conditions) =>
       clusterWith({
@@ -42,7 +42,7 @@ test("the runbook has the steps of alert and command, in the command's order", (
     ),
   );
   const compared = new Set<string>();
-  for (const snapshot of [...fillers, ...fc.sample(arbitraryCluster, { seed: 3, numRuns: 60 })]) {
+  for (const snapshot of [...fillers, ...(await fc.sample(arbitraryCluster, { seed: 3, numRuns: 60 }))]) {
     for (const danger of findDangers(snapshot)) {
       const [alert, first] = [alertAbout(danger), stepFor(danger, snapshot)];
       if (alert === undefined || first === undefined) continue;

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { findFreePort } from '../../../demo/loopback.ts';
@@ -143,7 +143,7 @@ it('fires what the preview lists, for generated settings', async () => {
     ['--team-label=team'],
     [`--set=${over}.timeOver=0.25`],
     [`--set=${over}.exposedOnly=true`],
-    ...fc.sample(generated, { seed: 6, numRuns: 20 }).map((parts) => parts.flat()),
+    ...(await fc.sample(generated, { seed: 6, numRuns: 20 })).map((parts) => parts.flat()),
   ];
   const previewed: string[] = [];
   const reasons = new Set<string>();

@@ -82,8 +82,8 @@ const allowed = [
   new RegExp(`^(${Object.keys(abstentions).join('|')})$`),
 ];
 
-test('no name and no text of the cluster is left, and only known texts remain', () => {
-  assertProperty(
+test('no name and no text of the cluster is left, and only known texts remain', async () => {
+  await assertProperty(
     fc.property(arbitrarySnapshot, (snapshot) => {
       expect(serializeRedacted(snapshot, '1.2.3')).not.toContain('Zq');
       expect(
@@ -158,8 +158,8 @@ test('the same name always has the same pseudonym, and other names have others',
   ]);
 });
 
-test('numbers, ranks and their order stay the same', () => {
-  assertProperty(fc.property(arbitrarySnapshot, expectSameNumbers));
+test('numbers, ranks and their order stay the same', async () => {
+  await assertProperty(fc.property(arbitrarySnapshot, expectSameNumbers));
 });
 
 function expectSameNumbers(snapshot: Snapshot): void {

@@ -230,7 +230,7 @@ describe('evictrank NAME', () => {
 });
 
 test('every screen of a generated cluster is short, and has the dangers in their order', async () => {
-  for (const snapshot of fc.sample(arbitraryCluster, { seed: 7, numRuns: 15 })) {
+  for (const snapshot of await fc.sample(arbitraryCluster, { seed: 7, numRuns: 15 })) {
     const overview = await screen(snapshot);
     const listed = findDangers(snapshot).filter(({ when }) => when !== 'steady');
     const shown = [...overview.matchAll(/^(?:now|in ~\d+ min|tight) +(\S+)/gm)].map(([, subject]) => subject);

@@ -30,6 +30,7 @@ async function snapshotOf(url: string): Promise<Snapshot> {
   const settings = {
     threshold: config.kubeletMemoryThreshold,
     windowMs: 3_600_000,
+    lookBackSeconds: 3600,
     requestMargin: 0.15,
     hasClusterLabel: false,
   };

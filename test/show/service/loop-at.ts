@@ -36,7 +36,7 @@ export function loopAt(url: string, flags = {}, fullHeap?: FullHeap) {
   let isRefreshing = false;
   /** Passes once only hanging queries are left, so that a busy machine decides nothing. */
   async function deadline(): Promise<void> {
-    for (let quiet = 0; quiet < 4 && isRefreshing; ) {
+    for (let quiet = 0; quiet < 4 && isRefreshing;) {
       const before = answered;
       const use = performance.eventLoopUtilization();
       await delay(5);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { formatAddress, parseAddress, withoutPresentTime } from '../../../src/show/web/address.ts';
@@ -12,8 +12,8 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-it('preserves all names of nodes, namespaces and pods', () => {
-  fc.assert(
+it('preserves all names of nodes, namespaces and pods', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ minLength: 1, unit: 'grapheme' }), { minLength: 1 }), (path) => {
       expect(parseAddress(formatAddress(path)).path).toEqual(path);
     }),

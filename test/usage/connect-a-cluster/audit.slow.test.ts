@@ -290,7 +290,7 @@ const faults = {
   doubled: double({ job: 'other' }),
   'doubled with other values': double({ job: 'other' }, 4),
 };
-const damages = fc.sample(
+const damages = await fc.sample(
   fc.tuple(subjects, fc.constantFrom(...metrics), fc.constantFrom(...Object.entries(faults)), fc.boolean()),
   { seed: 46, numRuns: 60 },
 );

@@ -180,6 +180,7 @@ describe('the evictions of the demo', () => {
       settings: {
         threshold: config.kubeletMemoryThreshold,
         windowMs: dayMs,
+        lookBackSeconds: dayMs / 1000,
         requestMargin: 0.15,
         hasClusterLabel: false,
       },

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
@@ -55,26 +55,26 @@ const histories = [
   'replaced',
   'renamed without owners',
 ] as const;
-const drawn = fc
-  .sample(
+const drawn = (
+  await fc.sample(
     fc.record({
       peakDays: fc.double({ min: 0.3, max: 34.8, noNaN: true }),
       changeDays: fc.constantFrom(2, 4, 9, 20),
       peak: fc.integer({ min: 1500, max: 3900 }),
       nameLength: fc.constantFrom(3, 40, 50, 57, 62),
     }),
-    Number(process.env.EVICTRANK_FUZZ_RUNS ?? histories.length),
+    { numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? histories.length) },
   )
-  .map((one, index) => ({
-    ...one,
-    index,
-    // Half of the peaks are in the window, where only the name finds them if the owner or the label was another one.
-    peakDays: index % 2 === 1 ? one.changeDays + 0.2 + (one.peakDays % 2.5) : one.peakDays,
-    history: histories[index % histories.length] ?? 'plain',
-    name: 'api-of-the-quarterly-statement-reconciliation-service-in-europe'
-      .slice(0, one.nameLength)
-      .replace(/-$/, 's'),
-  }));
+).map((one, index) => ({
+  ...one,
+  index,
+  // Half of the peaks are in the window, where only the name finds them if the owner or the label was another one.
+  peakDays: index % 2 === 1 ? one.changeDays + 0.2 + (one.peakDays % 2.5) : one.peakDays,
+  history: histories[index % histories.length] ?? 'plain',
+  name: 'api-of-the-quarterly-statement-reconciliation-service-in-europe'
+    .slice(0, one.nameLength)
+    .replace(/-$/, 's'),
+}));
 
 function* seriesOfDrawn({ index, history, name, peak, peakDays, changeDays }: (typeof drawn)[number]) {
   const usage = surge(500, peak, peakDays);
@@ -203,16 +203,14 @@ describe('a cluster with five weeks', () => {
     try {
       const rowOfService = async () =>
         JSON.parse((await service.get('/api/v1/workloads?namespace=billing')).body).workloads;
-      await expect
-        .poll(rowOfService)
-        .toContainEqual(
-          expect.objectContaining({
-            workload: 'invoices',
-            recommendedRequestBytes: mi(2240),
-            advisedRequestBytes: mi(2240),
-            earlierPeak: expect.stringContaining('2000Mi'),
-          }),
-        );
+      await expect.poll(rowOfService).toContainEqual(
+        expect.objectContaining({
+          workload: 'invoices',
+          recommendedRequestBytes: mi(2240),
+          advisedRequestBytes: mi(2240),
+          earlierPeak: expect.stringContaining('2000Mi'),
+        }),
+      );
     } finally {
       await service.stop();
     }

@@ -1,5 +1,5 @@
 /** Weeks are generated from a known need, stored in a real Prometheus, and reviewed together. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
@@ -47,7 +47,7 @@ const kinds = ['Deployment', 'StatefulSet', 'RayCluster'] as const;
 const cases = kinds.flatMap((kind) =>
   events.flatMap((event) => (kind === 'RayCluster' && event !== 'none' ? [] : [{ kind, event }])),
 );
-const weeks = fc.sample(traits, cases.length).map((own, i) => {
+const weeks = (await fc.sample(traits, { numRuns: cases.length })).map((own, i) => {
   const { kind, event } = cases[i] ?? { kind: 'Deployment', event: 'none' };
   return {
     ...own,
@@ -125,16 +125,18 @@ const habits = {
   'crashed last week': undefined,
   'runs by day': undefined,
 } as const;
+const moments = await fc.sample(
+  fc.noBias(fc.tuple(fc.integer({ min: 300, max: 3000 }), fc.integer({ min: 0, max: 59 }))),
+  { numRuns: 2 },
+);
 const partlySeen = Object.entries(habits).flatMap(([habit, reason], i) =>
-  fc
-    .sample(fc.noBias(fc.tuple(fc.integer({ min: 300, max: 3000 }), fc.integer({ min: 0, max: 59 }))), 2)
-    .map(([need, minute], j) => ({
-      habit: habit as keyof typeof habits,
-      reason,
-      need,
-      minute,
-      name: `p${i}x${j}`,
-    })),
+  moments.map(([need, minute], j) => ({
+    habit: habit as keyof typeof habits,
+    reason,
+    need,
+    minute,
+    name: `p${i}x${j}`,
+  })),
 );
 
 function runsOf({ habit, need, minute, name }: (typeof partlySeen)[number]): PodSpec[] {

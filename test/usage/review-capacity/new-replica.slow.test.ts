@@ -1,6 +1,6 @@
 /** Each generated week is run twice: as it is, and with one more replica that started in the last hour. Amounts are in MiB. */
 // cspell:ignore bcdf bcdfghjklmnpqrstvwxz
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../../demo/cluster/pod.ts';
@@ -13,7 +13,7 @@ import { type ReviewJson, runReview } from '../../support/review.ts';
 const nowMs = fixedMoment();
 const ago = (hours: number) => nowMs - hours * hourMs;
 
-const drawn = fc.sample(
+const drawn = await fc.sample(
   fc.record({
     request: fc.constantFrom(512, 1024, 8192),
     usual: fc.constantFrom(400, 900, 5200),
@@ -28,7 +28,7 @@ const drawn = fc.sample(
     newMinutes: fc.integer({ min: 6, max: 59 }),
     newShare: fc.constantFrom(0.1, 0.2, 0.4, 1),
   }),
-  Number(process.env.EVICTRANK_FUZZ_RUNS ?? 18),
+  { numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? 18) },
 );
 type Week = (typeof drawn)[number];
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { gi, hourMs, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
@@ -69,7 +69,7 @@ const nightly = (request: number): WrittenSeries[] =>
     ...podOf('train', `big-${i}`, [request, 22], life),
   ]);
 /** Pools of any size that run a job twice. Its request and need are in percent of the node. */
-const pools = fc.sample(
+const pools = await fc.sample(
   fc.noBias(
     fc.record({
       size: fc.constantFrom(32, 64, 256),

@@ -3,7 +3,6 @@ import type { PodEnd } from '../../../src/explain/incidents/pod-end.ts';
 import { fileNameIn } from '../../../src/rank/cluster/names/names.ts';
 import { searchMatcher } from '../../../src/rank/cluster/names/workload-name.ts';
 import { killLeadOf } from '../../../src/show/answers/incidents/kill-lead.ts';
-import { namesakeLookup } from '../../../src/sources/review/other-clusters.ts';
 
 it.each([
   ['west/shop/api', ['west']],
@@ -33,11 +32,4 @@ it.each([
   ['arn:aws:eks/"$&', 'review-arn_aws_eks_.html'],
 ])('names the download of the cluster %s', (cluster, name) => {
   expect(fileNameIn('review.html', cluster)).toBe(name);
-});
-
-it("finds a role's namesakes by the name of its owner", () => {
-  const clustersOf = namesakeLookup([{ cluster: 'west', prefix: 'train' }]);
-  expect(clustersOf({ cluster: 'east', namespace: 'ml', kind: 'RayCluster', name: 'train:worker' })).toEqual([
-    'west',
-  ]);
 });

@@ -1,5 +1,3 @@
-/// <reference lib="es2024.arraybuffer" />
-
 const largeBytes = 2 ** 20;
 
 /** Joins chunks in a new buffer, which can be transferred to another thread. Buffer.concat may use a shared pool. */

@@ -76,7 +76,7 @@ async function runTrials(
       askKills(program, name).then((kills) => ({ ...trial, node: name, after, live: { first, kills } })),
     );
   };
-  for (const round of planRounds(seed, testNode)) {
+  for (const round of await planRounds(seed, testNode)) {
     await node.replacePods(round.containers);
     for (const trial of round.trials) {
       const { kind, grower } = trial;

@@ -78,7 +78,7 @@ const namespaces = 80;
 export const suite: Suite = {
   async run({ root }) {
     const api = await startControlPlane(root, { hasScheduler: false, hasControllers: false });
-    const scenarios = fc.sample(generated, { seed: 79, numRuns: namespaces });
+    const scenarios = await fc.sample(generated, { seed: 79, numRuns: namespaces });
     for (const [i, scenario] of scenarios.entries())
       await Promise.all(
         ['before', 'plan', 'blind'].map((stage) => createPolicies(`${stage}-${i}`, scenario, api)),

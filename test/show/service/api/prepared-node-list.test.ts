@@ -16,7 +16,7 @@ async function listNodes(snapshot: Snapshot) {
 }
 
 it('the prepared list of nodes equals a fresh one while nodes and pods come and go', async () => {
-  const refreshes = fc.sample(fc.array(fc.array(fc.nat(500))), { seed: 1, numRuns: 20 });
+  const refreshes = await fc.sample(fc.array(fc.array(fc.nat(500))), { seed: 1, numRuns: 20 });
   for (const [evaluatedAtMs, usages] of refreshes.entries()) {
     const nodes = usages.map((own, n) =>
       nodeOf({

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Counter, Gauge, Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../../../src/rank/ranking/snapshot.ts';
@@ -114,7 +114,7 @@ describe('the packed page', () => {
 
   it('unpacks to the text and its tail, for any content', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.string({ unit: 'binary' })), fc.string(), async (pieces, tail) => {
+      fc.property(fc.array(fc.string({ unit: 'binary' })), fc.string(), async (pieces, tail) => {
         const packed = await packText(pieces.map((piece) => Buffer.from(piece)));
         const once = gunzipSync(Buffer.concat(gzipWithTail(packed, tail))).toString();
         const again = gunzipSync(Buffer.concat(gzipWithTail(packed, `${tail}!`))).toString();

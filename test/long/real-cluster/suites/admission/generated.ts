@@ -117,7 +117,7 @@ const namespace = fc.record({
   }),
 });
 
-export const scenarios = fc.sample(namespace, { seed: 53, numRuns: 100, unbiased: true }).map((one, n) => {
+export const scenarios = (await fc.sample(fc.noBias(namespace), { seed: 53, numRuns: 100 })).map((one, n) => {
   const name = `team-${n}`;
   const object = <Spec>(kind: string, i: number, spec: Spec) => ({
     kind,

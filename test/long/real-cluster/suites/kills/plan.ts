@@ -46,9 +46,12 @@ export interface Round {
 
 type Draw = (least: number, most: number) => number;
 
-export function planRounds(seed: number, node: TestNode): readonly Round[] {
+export async function planRounds(seed: number, node: TestNode): Promise<readonly Round[]> {
   const index = testNodes.indexOf(node);
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed: seed * testNodes.length + index, numRuns: 200_000 });
+  const numbers = await fc.sample(fc.noBias(fc.nat()), {
+    seed: seed * testNodes.length + index,
+    numRuns: 200_000,
+  });
   const draw: Draw = (least, most) => {
     const next = numbers.pop();
     if (next === undefined) throw new Error(`Seed ${seed} yields no trial of some kind. Choose another one`);

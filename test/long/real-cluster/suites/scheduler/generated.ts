@@ -138,9 +138,8 @@ function resourcesOf(shape: string, requests: object): object {
   };
 }
 
-export const workloads = fc
-  .sample(fc.noBias(choices), { seed: 1, numRuns: 200 })
-  .map(({ replicas, app, cpu, memory, shape, nodeSelectorTerms, podAntiAffinity, ...rules }, i) => {
+export const workloads = (await fc.sample(fc.noBias(choices), { seed: 1, numRuns: 200 })).map(
+  ({ replicas, app, cpu, memory, shape, nodeSelectorTerms, podAntiAffinity, ...rules }, i) => {
     const nodeAffinity = nodeSelectorTerms && { [required]: { nodeSelectorTerms } };
     const spec = {
       ...resourcesOf(shape, { cpu, memory }),
@@ -152,6 +151,7 @@ export const workloads = fc
       metadata: { name: `workload-${i}` },
       spec: { replicas, template: { metadata: { labels: { app } }, spec } },
     };
-  });
+  },
+);
 
 export type Workload = (typeof workloads)[number];

@@ -2,8 +2,9 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import { type EvictionEvidence, isMemorySignal } from '../../base/kubelet/eviction-evidence.ts';
 import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import { workloadLookup } from '../../rank/cluster/workloads/workload.ts';
+import { lacksMetric, type Unchecked, withoutSeries } from '../../rank/inputs/facts/catalogue.ts';
 import type { EvictionInputs } from '../../rank/inputs/incidents/eviction-inputs.ts';
-import type { HistoryGap } from '../../rank/inputs/incidents/eviction-series.ts';
+import { counterMetric } from '../../rank/inputs/incidents/eviction-series.ts';
 import type { Counter } from '../../rank/inputs/incidents/kubelet-restarts.ts';
 import { matchEvictions, type Rise } from './eviction-matching.ts';
 import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
@@ -25,7 +26,7 @@ export interface UnattributedEvictions {
 export interface EvictionHistory {
   readonly evictions: readonly ScrapedEviction[];
   readonly unattributed: readonly UnattributedEvictions[];
-  readonly gaps: readonly HistoryGap[];
+  readonly unchecked: readonly Unchecked[];
 }
 
 /** Whether a kubelet's eviction counter identifies the signal, or narrows it down to a few. */
@@ -52,7 +53,6 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
   const counters = groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
   const evictions: ScrapedEviction[] = [];
   const unattributed: UnattributedEvictions[] = [];
-  const gaps = new Set(inputs.gaps);
   for (const node of new Set([...suspects.keys(), ...counters.keys()])) {
     const pods = suspects.get(node) ?? [];
     const rises = (counters.get(node) ?? []).flatMap((counter) => risesOf(counter, inputs));
@@ -64,7 +64,6 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
       const signals = matches.get(suspect)?.signals ?? [];
       const evidence = signals.length > 0 ? suspect.sign : uncountedEvidence(suspect, counters.has(node));
       if (evidence === undefined || beforeMs <= sinceMs) continue;
-      if (counters.size === 0) gaps.add('counter');
       evictions.push({
         cluster: clusterOf(pod, keys),
         namespace: pod.labels[keys.namespace] ?? '',
@@ -87,10 +86,12 @@ export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
         unattributed.push({ ...counted, count, afterMs: isFirst ? undefined : rise.afterMs });
     }
   }
+  const isUncounted =
+    evictions.length > 0 && counters.size === 0 && !lacksMetric(inputs.unchecked, counterMetric);
   return {
     evictions: evictions.toReversed().sort(newestFirst),
     unattributed: unattributed.toSorted((a, b) => b.beforeMs - a.beforeMs),
-    gaps: [...gaps],
+    unchecked: [...inputs.unchecked, ...withoutSeries('evictions', isUncounted ? [counterMetric] : [])],
   };
 }
 

@@ -1,38 +1,5 @@
 import { count, periodText } from '../../base/foundation/words.ts';
 import { isMemorySignal, isOwnLimitSignal } from '../../base/kubelet/eviction-evidence.ts';
-import type { HistoryGap } from '../../rank/inputs/incidents/eviction-series.ts';
-
-interface GapText {
-  readonly message: string;
-  readonly remedy: string;
-}
-
-export const gapTexts: Readonly<Record<HistoryGap, GapText>> = {
-  reason: {
-    message:
-      'no series of kube_pod_status_reason. Most past evictions are not found. With kube-state-metrics 2.20 or later, this is normal while no pod has a reason.',
-    remedy: 'keep kube_pod_status_reason from kube-state-metrics',
-  },
-  counter: {
-    message:
-      'no series of kubelet_evictions. This is normal until a kubelet evicts a pod. If the metric is dropped, signals are unknown, EvictrankPodsEvicted cannot fire, and evicted pods can be missed if they exit with 0 or belong to a DaemonSet or StatefulSet.',
-    remedy: "scrape the kubelet's /metrics and keep kubelet_evictions",
-  },
-  counter_node: {
-    message:
-      'series of kubelet_evictions whose node is unknown. Their evictions are unattributed, even if the pods are also listed.',
-    remedy: 'add the label node in the scrape job of the kubelet',
-  },
-  uid: {
-    message:
-      'no label uid on kube_pod_info, and no series of kube_pod_created. An evicted pod of a StatefulSet is missed if it returns to its node.',
-    remedy: 'keep the label uid or the metric kube_pod_created',
-  },
-};
-
-export function gapCaveat(gap: HistoryGap): string {
-  return `Prometheus has ${gapTexts[gap].message} To fix this, ${gapTexts[gap].remedy}.`;
-}
 
 export const probableCaveat =
   '"Probable" is an inference: the pod ended when its node counted an eviction or was under pressure, but its own series do not say that it was evicted.';

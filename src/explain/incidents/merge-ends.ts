@@ -37,7 +37,7 @@ export function mergeEnds(history: EvictionHistory, others: readonly PodEnd[]): 
     ends,
     evictions: ends.filter(isScrapedEviction),
     unattributed: [...history.unattributed, ...refuted].sort((a, b) => b.beforeMs - a.beforeMs),
-    gaps: history.gaps,
+    unchecked: history.unchecked,
   };
 }
 

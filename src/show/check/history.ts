@@ -1,6 +1,4 @@
 import { usualClusterLabels } from '../../base/config/cluster-selector.ts';
-import { gapTexts } from '../../explain/incidents/history-wording.ts';
-import { counterMetric, findHistoryGaps, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
 import { endReasonMetric } from '../../rank/inputs/incidents/failed-runs.ts';
 import { oomEventsMetric } from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -55,33 +53,16 @@ const droppedMetrics = [
   },
 ].map((row) => ({ ...row, expectedWith: workingSetMetric }));
 
-/** Reports missing series and unused cluster labels that leave gaps in the eviction history, the review or the alerts. */
+/** Reports missing series and unused cluster labels that leave gaps in the review or the alerts. */
 export async function findHistoryLimits(
   probing: Probing,
   collector: Collector | undefined,
 ): Promise<Finding[]> {
   const found = await Promise.all([
-    evictionGaps(probing).catch(notChecked('evictions', 'the series for evictions')),
     reviewGaps(probing, collector).catch(notChecked('oom_kills', 'the series for OOM kills')),
     unknownClusterLabel(probing).catch(notChecked('cluster', 'cluster labels')),
   ]);
   return found.flat();
-}
-
-async function evictionGaps(probing: Probing): Promise<Finding[]> {
-  const metrics = {
-    reason: [reasonMetric],
-    counter: [counterMetric],
-    counter_node: [],
-    uid: ['kube_pod_created'],
-  };
-  const gaps = await findHistoryGaps({ ...probing, timeMs: probing.evaluatedAtMs });
-  return gaps.map((gap) => ({
-    severity: 'note',
-    subject: 'evictions',
-    ...gapTexts[gap],
-    missingMetrics: metrics[gap],
-  }));
 }
 
 async function reviewGaps(

@@ -2,12 +2,12 @@
 
 import { compareText } from '../../base/foundation/text.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import { gapCaveat } from '../../explain/incidents/history-wording.ts';
 import { percent } from '../../plan/review/findings.ts';
 import { boundsExceededByReview } from '../../plan/review/raises.ts';
 import { type ClusterReview, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { aboveLimitText, type Totals } from '../../plan/review/totals.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
+import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { earlierWeeksRemark } from './earlier-weeks.ts';
 import { fleetTotalText, isFleetReport } from './fleet-total.ts';
 import { limitFlagTexts } from './limit-flags.ts';
@@ -99,7 +99,7 @@ export function reviewNotes(report: Report): readonly string[] {
     ...exceptionNotes(matching, report),
     ...report.findingGaps,
     ...(report.failures ?? []),
-    ...(report.evictions?.gaps ?? []).map(gapCaveat),
+    ...uncheckedTexts(report.evictions?.unchecked ?? []),
   );
 }
 

@@ -99,7 +99,7 @@ export function tallyOf(found: number, isLowerBound: boolean): Tally {
 }
 
 export function mayMissEvictions({ evictions }: Report): boolean {
-  return evictions === undefined || evictions.gaps.some((gap) => gap !== 'counter_node');
+  return evictions === undefined || evictions.unchecked.some(({ metrics }) => metrics);
 }
 
 /** @param workloads if the kills of one of these are unknown, the tally is a lower bound. */

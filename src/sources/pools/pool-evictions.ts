@@ -2,6 +2,8 @@
 import { type EvictionHistory, isForMemory } from '../../explain/incidents/evictions.ts';
 import { momentOf } from '../../explain/incidents/pod-end.ts';
 import type { NodeEvictions } from '../../plan/placement/capacity.ts';
+import { lacksMetric } from '../../rank/inputs/facts/catalogue.ts';
+import { counterMetric, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { findEndHistory } from '../incidents/series-ends.ts';
 import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
@@ -10,9 +12,10 @@ import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts
 export function nodeEvictions({
   evictions,
   unattributed,
-  gaps,
+  unchecked,
 }: EvictionHistory): readonly NodeEvictions[] | undefined {
-  if (evictions.length === 0 && gaps.includes('reason') && gaps.includes('counter')) return undefined;
+  const isBlind = [reasonMetric, counterMetric].every((metric) => lacksMetric(unchecked, metric));
+  if (evictions.length === 0 && isBlind) return undefined;
   return [
     ...evictions
       .filter(isForMemory)

@@ -212,7 +212,7 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
     it.each(Object.keys(shapes).filter((name) => !withoutCounter.includes(name)))(
       'agrees with the counters for %s',
       async (shape) => {
-        const { lines, unattributed, gaps } = await historyOf(shape);
+        const { lines, unattributed, unchecked } = await historyOf(shape);
         expect(lines).toEqual([
           'deleted/web status memory.available',
           'exit0/web condition memory.available',
@@ -229,19 +229,19 @@ describe.each(Object.entries(backends))('in %s', (_name, start) => {
           'rivals 1',
           'rollout 1',
         ]);
-        expect(gaps).toEqual([]);
+        expect(unchecked).toEqual([]);
       },
     );
 
     it.each(withoutCounter)('reports the missing counter for %s', async (shape) => {
-      const { lines, gaps } = await historyOf(shape);
+      const { lines, unchecked } = await historyOf(shape);
       const others = ['signals/disk', 'signals/limit', 'signals/memory', 'together/a', 'together/b'];
       expect(lines).toEqual([
         'deleted/web status ?',
         'exit0/web probable ?',
         ...others.map((name) => `${name} status ?`),
       ]);
-      expect(gaps).toEqual(['counter']);
+      expect(unchecked.flatMap(({ metrics }) => metrics)).toEqual(['kubelet_evictions']);
     });
 
     it('does not match a counter with a pod on the same node of another cluster', async () => {

@@ -41,7 +41,7 @@ function reported(minute: number | undefined, differences = {}): PodEnd {
 }
 
 const merge = (evictions: ScrapedEviction[], others: PodEnd[]) =>
-  mergeEnds({ evictions, unattributed: [], gaps: [] }, others);
+  mergeEnds({ evictions, unattributed: [], unchecked: [] }, others);
 
 describe('merging', () => {
   it.each([
@@ -130,7 +130,7 @@ it('counts the evictions after a restart of the kubelet', () => {
     counters: [{ labels, timesMs: [1, 2, 3].map((minute) => minute * minuteMs), values: [5, 5, 2] }],
     periods: [],
     owners: { rows: { pods: none, replicaset_owner: none, job_owner: none } },
-    gaps: [],
+    unchecked: [],
   });
   expect(unattributed).toMatchObject([{ count: 2, afterMs: 2 * minuteMs, beforeMs: 3 * minuteMs }]);
 });

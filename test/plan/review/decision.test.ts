@@ -7,6 +7,7 @@ import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
 import type { PoolCapacity } from '../../../src/rank/cluster/pools/pool-figures.ts';
+import { withoutSeries } from '../../../src/rank/inputs/facts/catalogue.ts';
 import { choiceOf } from '../../../src/show/cli/review/choice.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { reviewMarkdown, reviewText } from '../../../src/show/cli/review/text.ts';
@@ -67,7 +68,7 @@ const evicted = (namespace: string, name: string, signal = 'memory.available') =
     ...{ workload: { kind: 'Deployment', name }, afterMs: 0, beforeMs: 1 },
     ...({ cause: 'evicted', isScraped: true, evidence: 'status' } as const),
   }) as const;
-const none = { evictions: [], unattributed: [], gaps: [] };
+const none = { evictions: [], unattributed: [], unchecked: [] };
 const evictions = {
   ...none,
   evictions: [
@@ -105,8 +106,14 @@ describe('what went wrong', () => {
 
   test.each<{ history: Report['evictions']; wantText: string }>([
     { history: undefined, wantText: 'Evictions: unknown.' },
-    { history: { ...none, gaps: ['reason'] }, wantText: 'Evictions: none found, but some can be missed.' },
-    { history: { ...evictions, gaps: ['counter'] }, wantText: 'Evictions: at least 3,' },
+    {
+      history: { ...none, unchecked: withoutSeries('evictions', ['kube_pod_status_reason']) },
+      wantText: 'Evictions: none found, but some can be missed.',
+    },
+    {
+      history: { ...evictions, unchecked: withoutSeries('evictions', ['kubelet_evictions']) },
+      wantText: 'Evictions: at least 3,',
+    },
     {
       history: { ...none, unattributed: [counted] },
       wantText: 'missed. Kubelets also counted 4 that no pod matches.',

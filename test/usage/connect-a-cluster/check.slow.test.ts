@@ -46,9 +46,9 @@ const faults: Readonly<
     status: 0,
   },
   evictions: {
-    name: 'that most past evictions are not found',
+    name: 'that evictions are not checked',
     change: without(/^kube_pod_status_reason$/),
-    says: [/no series of kube_pod_status_reason\. Most past evictions are not found\./],
+    says: [/- evictions: keep kube_pod_status_reason/],
     status: 0,
   },
   crashing: {

@@ -5,6 +5,8 @@ import type { Sample, Series } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
 import { rangeUntil } from '../../../base/prometheus/range-until.ts';
 import { joiningSameQueries } from '../../../base/prometheus/together.ts';
+import { lacksMetric, type Unchecked, withoutSeries } from '../facts/catalogue.ts';
+import { askFacts } from '../facts/signs.ts';
 import { askByName, askInParts, askSamples, historySplits, type Question } from '../queries/ask-in-parts.ts';
 import { lengthOf, type Period as Piece, piecesOf } from '../queries/periods.ts';
 import { type LabelKeys, labelNames, narrow, series } from '../queries/scope.ts';
@@ -13,10 +15,9 @@ import { collectOwners, valuesOf } from '../workloads/owner-inputs.ts';
 import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
 import {
   allCountedQuery,
+  counterMetric,
   counterQuery,
   endedByKubelet,
-  findHistoryGaps,
-  type HistoryGap,
   reasonMetric,
 } from './eviction-series.ts';
 import { type Counter, collectStarts, restartsOf, withRestarts } from './kubelet-restarts.ts';
@@ -32,7 +33,7 @@ export interface EvictionInputs {
   readonly counters: readonly Counter[];
   readonly periods: readonly PeriodInputs[];
   readonly owners: Awaited<ReturnType<typeof collectOwners>>;
-  readonly gaps: readonly HistoryGap[];
+  readonly unchecked: readonly Unchecked[];
 }
 
 export interface EvictionQuestion extends Question {
@@ -43,6 +44,13 @@ export interface EvictionQuestion extends Question {
    */
   readonly ofPods?: readonly string[] | undefined;
 }
+
+const counterWithoutNode: Unchecked = {
+  fact: 'evictions',
+  reason: `Prometheus has series of ${counterMetric} whose node is unknown`,
+  effect: 'Their evictions are unattributed, even if the pods are also listed.',
+  step: 'add the label node in the scrape job of the kubelet',
+};
 
 /** Resolution of the first search. */
 export const counterStepMs = 300_000;
@@ -72,14 +80,15 @@ export async function collectEvictions(question: EvictionQuestion): Promise<Evic
   // Take the last sample within each step, because a node may be deleted before the step ends.
   const lastInStep = (selector: string): string => `last_over_time(${selector}[${step}])`;
 
-  const [counted, gapsNow, countedHours] = await Promise.all([
+  const [counted, facts, countedHours] = await Promise.all([
     look(counterQuery(scope, lastInStep)),
-    findHistoryGaps(question),
+    askFacts({ ...question, windowMs: timeMs - sinceMs }, ['evictions']),
     question.ofPods ? new Set<number>() : askCountedHours({ ...question, sinceMs }),
   ]);
   // Without counters, search all pods. An evicted pod that was deleted at once can then only be found through the end of another
   // pod on its node.
-  const ofPods = counted.length === 0 && gapsNow.includes('counter') ? undefined : question.ofPods;
+  const ofPods =
+    counted.length === 0 && lacksMetric(facts.unchecked, counterMetric) ? undefined : question.ofPods;
   const ofWanted = { ...question, scope: narrow(scope, ofPods ?? []) };
   const [listed, wantedNodes] = await Promise.all([
     askEndedPods(ofWanted, ofPods ? [{ sinceMs, timeMs }] : piecesOf({ sinceMs, timeMs }), countedHours),
@@ -114,8 +123,13 @@ export async function collectEvictions(question: EvictionQuestion): Promise<Evic
     periods.flatMap(({ pods }) => pods.lastSeen),
     keys.pod,
   );
-  const gaps = gapsNow.filter(
-    (gap) => !(gap === 'reason' && listed.length > 0) && !(gap === 'counter' && counted.length > 0),
+  // A metric that has no series now is collected if the period has some.
+  const seen = [listed.length > 0 && reasonMetric, counted.length > 0 && counterMetric];
+  const unchecked = facts.unchecked.flatMap(({ cluster, metrics = [] }) =>
+    withoutSeries(
+      'evictions',
+      metrics.filter((one) => !seen.includes(one)),
+    ).map((one) => ({ ...one, cluster })),
   );
   const scrapedStarts = withScrapes(starts, periods, 'starts');
   return {
@@ -127,7 +141,7 @@ export async function collectEvictions(question: EvictionQuestion): Promise<Evic
       labels: { ...one.labels, [keys.node]: nameOf(one) },
     })),
     owners: await collectOwners({ ...question, podNames, range }),
-    gaps: counted.every(nodeOf) ? gaps : [...gaps, 'counter_node'],
+    unchecked: counted.every(nodeOf) ? unchecked : [...unchecked, counterWithoutNode],
   };
 }
 

@@ -1,7 +1,6 @@
 import { evictedReason, terminatedByKubelet } from '../../../base/kubelet/eviction-evidence.ts';
 import { groupBy, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
-import { allOfKubelets, allOfPods } from '../facts/catalogue.ts';
-import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { allOfKubelets } from '../facts/catalogue.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
 
 export const reasonMetric = 'kube_pod_status_reason';
@@ -26,31 +25,4 @@ export function allCountedQuery(scope: QueryScope): string {
   const kubelets = `${series(scope, allOfKubelets)} or ${series(scope, counterMetric)}`;
   const nodes = groupBy([ksm.cluster, ksm.node], overRange(series(scope, 'kube_node_info'), '71m:5m'));
   return `count(${groupBy([cadvisor.cluster, 'instance'], kubelets)}) >= count(${nodes})`;
-}
-
-/** What the store lacks, so that evictions can be missed. */
-export type HistoryGap = 'reason' | 'counter' | 'counter_node' | 'uid';
-
-/**
- * Finds the gaps that the store has now. The eviction counter has no series before the first eviction. Since kube-state-metrics
- * 2.20, the same holds for the reason. So each counts as stored if a rarely used metric of the same exporter exists, which shows
- * that no allow-list drops metrics.
- * @throws PrometheusError
- */
-export async function findHistoryGaps(question: Question): Promise<readonly HistoryGap[]> {
-  const { scope } = question;
-  const any = (metric: string, ...matchers: readonly string[]): string =>
-    `group(${series(scope, metric, ...matchers)})`;
-  const withoutUid = `${scope.labels.ksm.uid}=""`;
-  const tests: readonly (readonly [HistoryGap, string])[] = [
-    ['reason', `vector(1) unless ${any(reasonMetric)} unless ${any(allOfPods)}`],
-    ['counter', `vector(1) unless ${any(counterMetric)} unless ${any(allOfKubelets)}`],
-    ['uid', `${any('kube_pod_info', withoutUid)} unless ${any('kube_pod_created', withoutUid)}`],
-  ];
-  const found = await Promise.all(
-    tests.map(async ([gap, query]) =>
-      (await askSamples('evictions', query, question)).length > 0 ? [gap] : [],
-    ),
-  );
-  return found.flat();
 }

@@ -4,11 +4,12 @@ import { parseDurationMs } from '../../../base/foundation/time.ts';
 import { evictionEvidences } from '../../../base/kubelet/eviction-evidence.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { EvictionHistory } from '../../../explain/incidents/evictions.ts';
-import { gapCaveat, probableCaveat } from '../../../explain/incidents/history-wording.ts';
+import { probableCaveat } from '../../../explain/incidents/history-wording.ts';
 import { noEvictionError } from '../../../explain/incidents/last-end.ts';
 import type { PastShortage } from '../../../explain/incidents/past-shortage.ts';
 import type { ScrapedEviction } from '../../../explain/incidents/pod-end.ts';
 import { podOrWorkloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
+import { uncheckedTexts } from '../../../rank/inputs/facts/rows.ts';
 import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PodInOrder } from '../../../rank/ranking/signal-row.ts';
@@ -146,7 +147,7 @@ export function evictionListOf(
       before: new Date(beforeMs).toISOString(),
     })),
     caveats: [
-      ...history.gaps.map(gapCaveat),
+      ...uncheckedTexts(history.unchecked),
       ...(evictions.some(({ evidence }) => evidence === 'probable') ? [probableCaveat] : []),
     ],
   };

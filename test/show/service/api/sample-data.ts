@@ -96,7 +96,7 @@ export const samplePast: PastReader = {
       usualOutsideBytes: undefined,
     };
     const answers: Readonly<Record<string, unknown>> = {
-      evictions: { evictions: [sampleEviction], unattributed: [], gaps: [] },
+      evictions: { evictions: [sampleEviction], unattributed: [], unchecked: [] },
       eviction: pastEvictionOf({
         ...explainEviction(sampleEviction, [sampleEviction], { snapshot, node, hour, incident }),
         pressure: undefined,

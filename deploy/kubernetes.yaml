@@ -34,6 +34,10 @@ data:
     web.listen-address: ":9896"
     kubernetes.priority-classes: true
     kubernetes.kubelet-thresholds: false
+    web.external-url:
+      - http://evictrank
+      - http://evictrank.evictrank.svc
+      - http://evictrank.evictrank.svc.cluster.local
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

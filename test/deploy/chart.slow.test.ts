@@ -179,7 +179,32 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     const own: string[] = schema.properties.config.propertyNames.not.enum;
     const names = Object.values(options).flatMap(({ flag }) => (own.includes(flag) ? [] : [flag]));
     const config = Object.fromEntries(names.map((name) => [name, []]));
-    expect(parse(settingsOf(helm.objects({ ...requiredValues, config })))).toMatchObject(config);
+    expect(parse(settingsOf(helm.objects({ ...requiredValues, config })))).toMatchObject({
+      ...config,
+      'web.external-url': ownUrls,
+    });
+  });
+
+  const ownUrls = ['', '.monitoring.svc', '.monitoring.svc.cluster.local'].map(
+    (end) => `http://evictrank${end}`,
+  );
+
+  it.each<[Values, string[]]>([
+    [{}, []],
+    [{ ingress: { enabled: true, host: 'page.example.org' } }, ['http://page.example.org']],
+    [
+      {
+        ingress: { enabled: true, host: 'page.example.org' },
+        externalUrl: 'https://sso.example.org:8443/ev',
+      },
+      ['http://page.example.org', 'http://sso.example.org'],
+    ],
+    [{ config: { 'web.external-url': 'https://own.example.org' } }, ['https://own.example.org']],
+    [{ config: { 'web.external-url': ['https://own.example.org'] } }, ['https://own.example.org']],
+  ])('passes the host names that it knows to the service, with %j', (values, urls) => {
+    const fileText = settingsOf(helm.objects({ ...requiredValues, ...values }));
+    const { webExternalUrls } = loadConfig({ flags: {}, environment: {}, fileText });
+    expect(webExternalUrls.map((url) => new URL(url).origin)).toEqual([...ownUrls, ...urls]);
   });
 
   it('passes exceptions to the service', () => {

@@ -97,9 +97,34 @@ window.file: /var/lib/evictrank/window
 {{- if and .Values.teamLabel (not (hasKey (default dict .Values.config) "team-label")) }}
 team-label: {{ quote .Values.teamLabel }}
 {{- end }}
-{{- with .Values.config }}
+web.external-url:
+  {{- include "evictrank.knownUrls" . | nindent 2 }}
+{{- with omit (default dict .Values.config) "web.external-url" }}
 {{ toYaml . }}
 {{- end }}
+{{- end -}}
+
+{{/*
+A proxy or a mesh in the pod connects on loopback, where the service refuses host names that it doesn't know.
+SERVICE.NAMESPACE is left out, because a website can have that name.
+*/}}
+{{- define "evictrank.knownUrls" -}}
+{{- $hosts := list -}}
+{{- $own := include "evictrank.fullname" . -}}
+{{- range $service := list (trimSuffix (printf "-shard-%s" (toString .Shard)) $own) $own | uniq -}}
+{{- $name := printf "%s.%s.svc" $service $.Release.Namespace -}}
+{{- $hosts = concat $hosts (list $service $name (printf "%s.cluster.local" $name)) -}}
+{{- end -}}
+{{- range list .Values.ingress .Values.httpRoute -}}
+{{- if and . .enabled }}{{ $hosts = append $hosts .host }}{{ end -}}
+{{- end -}}
+{{- $hosts = append $hosts (urlParse (include "evictrank.externalUrl" .)).hostname -}}
+{{- $urls := list -}}
+{{- range without (compact $hosts | uniq) "127.0.0.1" -}}
+{{- if regexMatch "^[A-Za-z0-9.-]+$" . }}{{ $urls = append $urls (printf "http://%s" .) }}{{ end -}}
+{{- end -}}
+{{- $given := get (default dict .Values.config) "web.external-url" | default list -}}
+{{- concat $urls (ternary $given (list $given) (kindIs "slice" $given)) | toYaml -}}
 {{- end -}}
 
 {{- define "evictrank.teamLabel" -}}

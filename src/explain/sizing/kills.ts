@@ -25,6 +25,12 @@ interface Today {
   peakOf(container: string): number;
 }
 
+/** What was read about one kill. */
+interface Examined {
+  readonly evidence: KillEvidence | undefined;
+  readonly node: string | undefined;
+}
+
 /** The order in which proofs represent a workload whose containers have different ones. Proofs that blame the node come last. */
 const proofOrder: readonly KillProof[] = [
   'near_limit',
@@ -47,12 +53,10 @@ const byProof = (a: KilledContainer, b: KilledContainer): number =>
 export function judgeKills(
   killed: readonly KilledTemplate[],
   today: Today,
-  evidenceOf: (kill: KillStep) => KillEvidence | undefined,
+  examine: (kill: KillStep) => Examined,
 ): KillFacts {
   const judged = killed.flatMap((template) =>
-    lastKills(template.kills).flatMap(
-      (kill) => judgeKill(kill, template, evidenceOf(kill) ?? {}, today) ?? [],
-    ),
+    lastKills(template.kills).flatMap((kill) => judgeKill(kill, template, examine(kill), today) ?? []),
   );
   const containers = [...groupBy(judged, ({ name }) => name).values()]
     .map(highestKill)
@@ -105,7 +109,8 @@ export function killsByHour(
 /** Merges the kills of one container: the kill at the highest limit, with the proof that comes first in `proofOrder`. */
 function highestKill(kills: readonly KilledContainer[]): KilledContainer {
   const highest = kills.reduce((a, b) => ((b.limitBytes ?? 0) >= (a.limitBytes ?? 0) ? b : a));
-  return { ...highest, proof: (kills.toSorted(byProof)[0] ?? highest).proof };
+  const fullNodes = kills.flatMap((kill) => kill.fullNodes ?? []);
+  return { ...highest, proof: (kills.toSorted(byProof)[0] ?? highest).proof, fullNodes };
 }
 
 /**
@@ -127,7 +132,7 @@ function sparedBytes(killed: readonly KilledContainer[], { current, peakOf }: To
 function judgeKill(
   last: KillStep,
   { template, changes, kills }: KilledTemplate,
-  evidence: KillEvidence,
+  { evidence = {}, node }: Examined,
   { current }: Today,
 ): KilledContainer | undefined {
   const spec = template.spec.containers.find((container) => container.name === last.container);
@@ -155,7 +160,8 @@ function judgeKill(
     todaysContainers.every((container) => (container.limitBytes ?? Infinity) > (limitBytes ?? Infinity));
   const atPodLimit = isPodLimit && isNeed ? 'pod_limit' : undefined;
   const byHand = atPodLimit ?? (isInit ? 'init' : undefined);
-  return { name, proof: killProof(known), limitBytes, isLimitRaised, wantedLimitBytes, byHand };
+  const fullNodes = node !== undefined && killCause(evidence) === 'node' ? [node] : undefined;
+  return { name, proof: killProof(known), limitBytes, isLimitRaised, wantedLimitBytes, byHand, fullNodes };
 }
 
 /** A full node kills containers over their request first, however far they are from their limit. */

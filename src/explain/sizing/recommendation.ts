@@ -68,6 +68,8 @@ export type Recommendation =
       readonly neededBytes: number;
       /** The margin as a share of the peak, 0.15 = 15%. */
       readonly margin: number;
+      /** Set if OOM kills made that margin wider than its usage alone would. */
+      readonly isMarginForKills?: true;
       /** What determined the request; undefined if it is peak + margin. */
       readonly setBy: keyof typeof requestSetters | undefined;
       readonly confidence: Confidence;
@@ -139,7 +141,8 @@ function proposeForOrdinaryDays(facts: SizingFacts, measured: HourlyPeaks): Prop
 }
 
 function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Proposal {
-  const margin = marginOf(facts, hourly);
+  const usualMargin = marginShare(measuredNeedBytes(facts, hourly), facts.margin, hourly);
+  const margin = marginOf(facts, hourly, usualMargin);
   const ofWindow = neededRequest(facts, hourly, margin);
   const earlierBytes = earlierFloorBytes(facts.lookBack?.peakBytes, facts.requestBytes, facts.margin);
   const isEarlierHigher =
@@ -155,16 +158,16 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Proposal {
     requestBytes: highest.bytes,
     neededBytes: Math.max(needed.bytes, MINIMUM_REQUEST_BYTES),
     margin,
+    ...(margin > usualMargin && { isMarginForKills: true }),
     setBy: highest.setBy,
     confidence: confidenceOf(facts, hourly),
     abstention: undefined,
   };
 }
 
-function marginOf(facts: SizingFacts, hourly: HourlyPeaks): number {
+function marginOf(facts: SizingFacts, hourly: HourlyPeaks, margin: number): number {
   const peakBytes = measuredNeedBytes(facts, hourly);
   const { limitBytes, requestBytes = 0 } = facts;
-  const margin = marginShare(peakBytes, facts.margin, hourly);
   // The larger margin is only needed while a limit that the patch raises still cuts off the peak.
   if (!wasKilled(facts) || facts.isLimitRaised || facts.areKillsFixed || facts.killedByHand) return margin;
   // The hourly peaks are not used for this margin, because the kills also cut off their variation.

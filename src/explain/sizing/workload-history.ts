@@ -16,7 +16,7 @@ import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { changedRequests } from '../../rank/ledger/changed-requests.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../../rank/ledger/hour-states.ts';
-import { killKey, killsByTemplate } from '../../rank/ledger/kills.ts';
+import { killKey, killsByTemplate, nodeOfKill } from '../../rank/ledger/kills.ts';
 import { firstHourOf, type Ledger, type Template } from '../../rank/ledger/ledger.ts';
 import { podCountsOf } from '../../rank/ledger/pod-counts.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
@@ -222,7 +222,10 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     judgeKills(
       some,
       { current, peakOf: (name) => highest(withoutEpisodes(containerHours().get(name) ?? [], episodes)) },
-      (kill) => ledger.examinedKills.get(killKey(kill))?.evidence,
+      (kill) => ({
+        evidence: ledger.examinedKills.get(killKey(kill))?.evidence,
+        node: nodeOfKill(ledger, kill),
+      }),
     );
   return {
     facts: {

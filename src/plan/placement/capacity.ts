@@ -164,7 +164,7 @@ function* clusterCapacity(
     tightestPool: rows.find(
       ({ spareNodes }) => spareNodes !== undefined && spareNodes === spares?.always.count,
     )?.pool,
-    fullNodes: fullNodes(all),
+    fullNodes: fullNodes(all, snapshot.workloads),
     nodesWithUnknownPods: pools.flatMap(({ nodes }) => nodesWithUnknownPods(nodes)).length || undefined,
     waitingPods: waiting,
     pools: sortBy(rows, ({ allocatableBytes = 0, verdict }) =>

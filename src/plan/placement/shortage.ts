@@ -10,6 +10,7 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
 import { findSystemUse } from '../../explain/advice/causes/system-use.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { largestLike } from '../../rank/cluster/pools/node-supply.ts';
 import type { FullNode, UnscheduledPod } from '../../rank/cluster/pools/pool-figures.ts';
 import { ownerTextLookup } from '../../rank/cluster/workloads/workload.ts';
@@ -58,14 +59,28 @@ export function unscheduledPods(
 
 export const lacksMemory = ({ lacks }: UnscheduledPod): boolean => lacks === 'memory';
 
-/** Returns the nodes that were tight at some time of the window, the fullest first. */
-export function fullNodes(nodes: readonly RankedNode[]): readonly FullNode[] {
+/**
+ * Returns the nodes that were tight at some time of the window, the fullest first.
+ * @param workloads show the nodes that ran out between two scrapes, because the kernel killed a pod there.
+ */
+export function fullNodes(
+  nodes: readonly RankedNode[],
+  workloads: Snapshot['workloads'] = [],
+): readonly FullNode[] {
+  const withKills = new Set(
+    workloads.flatMap(({ workload, killedContainers = [] }) =>
+      killedContainers.flatMap(({ fullNodes: names = [] }) =>
+        names.map((name) => joinKey(workload.cluster, name)),
+      ),
+    ),
+  );
   const systemUseOf = findSystemUse(nodes);
   const full = nodes.flatMap((ranked): FullNode | [] => {
     const { node, days, headroom } = ranked;
     const nowBytes = nearestThreshold(headroom)?.bytes ?? Infinity;
     const lowestBytes = days?.lowestHeadroomBytes ?? nowBytes;
-    const headroomBytes = days?.daysAtThreshold ? Math.min(0, lowestBytes) : lowestBytes;
+    const hasRunOut = days?.daysAtThreshold || withKills.has(joinKey(node.cluster, node.name));
+    const headroomBytes = hasRunOut ? Math.min(0, lowestBytes) : lowestBytes;
     if (headroomBytes >= tightAmount(node.capacityBytes ?? 0)) return [];
     return {
       name: node.name,

@@ -16,6 +16,7 @@ const nodes = [
   { name: 'eks', version: 'v1.33.5-eks-113cf36', image: 'Amazon Linux 2023', thresholds: [10, 0, 5, 0] },
   { name: 'aks-main-12345678-vmss000000', version: 'v1.33.5', image: 'Ubuntu', thresholds: [10, 0, 5, 0] },
   { name: 'k3s', version: 'v1.33.5+k3s1', image: 'Debian', thresholds: [5, 5, 0, 0] },
+  { name: 'rke2', version: 'v1.34.1+rke2r1', image: 'SLES', thresholds: [5, 5, 0, 0] },
   { name: 'rocket', version: 'v1.33.4-eks-e386d34', image: 'Bottlerocket OS', thresholds: [10, 15, 5, 5] },
   { name: 'peaks-main-1', version: 'v1.33.5', image: 'Ubuntu', thresholds: [10, 15, 5, 5] },
 ];

@@ -77,6 +77,8 @@ describe('a kubelet without a memory threshold', () => {
 
   it('is only suspected if memory is reserved', async () => {
     expect((await run({ ...k3s, allocatable: '3Gi' }, 'node')).stderr).toContain('k3s sets none by default');
+    const rke2 = { allocatable: '3Gi', nodeInfo: { kubeletVersion: 'v1.34.1+rke2r1' } };
+    expect((await run(rke2, 'node')).stderr).toContain('RKE2 sets none by default');
     expect((await run({ ...linux, allocatable: '4046Mi' }, 'node')).stderr).toContain('is lower, or off');
     expect((await run(linux, 'node')).stderr).toBe('');
   });

@@ -181,6 +181,8 @@ export interface KilledContainer {
   readonly wantedLimitBytes?: number | undefined;
   /** Set if no patch can raise the container's limit, so its owner must do that by hand. */
   readonly byHand?: ByHand | undefined;
+  /** The nodes that killed it because they ran out of memory. Only its last kill in each template is examined. */
+  readonly fullNodes?: readonly string[] | undefined;
 }
 
 export interface SizingFacts extends GateFacts {

@@ -321,6 +321,7 @@ function recommendationReason(
   if (bytes < peakBytes) return undefined;
   const covered = bytes < (summary.requestBytes ?? 0) ? `, and covers ${coveredDaysText(summary)}` : '';
   const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}${covered}`;
+  if (byDefaultRules.isMarginForKills) return `${sum}. OOM kills widen the margin`;
   if (requestMargin !== 'auto') return sum;
   if (hourly.runDays !== undefined) return `${sum}. A job gets the widest margin`;
   if (!coversDay(hourly)) return `${sum}. Less than a day of samples does not show how much its usage swings`;

@@ -46,7 +46,7 @@ function urgencyColumns(rows: string): Columns {
 }
 
 const urgencyMeaning =
-  'Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. To see further pods, use the pickers at the top.';
+  'Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. If some priorities are unknown, a rank is the earliest possible. To see further pods, use the pickers at the top.';
 
 const size = { width: 24, height: 9 } as const;
 const pod = { label: 'pod', links: links.pod } as const;

@@ -106,7 +106,7 @@ export const workloadTableTitle = `Workloads by 7-day memory peak / request (the
 
 export const workloadTable = table({
   title: workloadTableTitle,
-  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Those without a request follow the ratios above 100%, the highest peak first, but at most ${maxIdleJobs} jobs without a pod come before those that run. Those that are never evicted come last, unless no node evicts for memory. The group is Over request if any pod is over it now, and the rank is the earliest of its pods, or ? if their priority is unknown. Click a name for the step to take. ${source}`,
+  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Those without a request follow the ratios above 100%, the highest peak first, but at most ${maxIdleJobs} jobs without a pod come before those that run. Those that are never evicted come last, unless no node evicts for memory. The group is Over request if any pod is over it now, and the rank is the earliest of its pods, or ? if their priority is unknown. Pods of unknown priority may be evicted earlier. Click a name for the step to take. ${source}`,
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 12,

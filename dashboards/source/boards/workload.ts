@@ -212,7 +212,8 @@ const facts = [
   }),
   stat({
     title: 'Worst rank',
-    description: 'Of the pod that is nearest the front on its node now. 1 is evicted first.',
+    description:
+      'Of the pod that is nearest the front on its node now. 1 is evicted first. If some priorities are unknown, a rank is the earliest possible.',
     noValue: 'None',
     width: 5,
     expr: `min(${rankNow})`,
@@ -262,7 +263,7 @@ const ranks = timeSeries({
   ...half,
   title: 'Rank of its pods on their nodes',
   description:
-    'The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first.',
+    'The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first. If some priorities are unknown, a rank is the earliest possible.',
   noValue: 'Not ranked: its pods are never evicted, their priority is unknown, or their nodes lack data',
   // A line for each pod is unreadable with more than a few.
   lines: { first: `min(${inStep('min', rank)})`, last: `max(${inStep('max', rank)})` },

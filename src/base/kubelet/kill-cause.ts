@@ -26,6 +26,8 @@ export interface KillEvidence {
   readonly wantedLimitBytes?: number | undefined;
   /** The container's highest sample just before the kill, minus its page cache if that is known. */
   readonly usedBytes?: number | undefined;
+  /** A time just before the kill at which a query returns the container's highest working set. */
+  readonly usedAtMs?: number | undefined;
   /** The level at which its usage stopped rising, if it did so near its limit. */
   readonly steadyBytes?: number | undefined;
   /** True if the kernel recorded that its pod ran into this limit at that time, without page cache to free. */

@@ -25,7 +25,7 @@ const podOrEvent = z.object({
 
 /** The head of `kubectl describe`, a row of `kubectl get events`, or a row of an evicted or killed pod. */
 const SUBJECT =
-  /^Name: +(?<described>[a-z\d.-]{1,253}) *$(?:\nNamespace: +(?<namespace>[a-z\d-]{1,63}))?|\b(?:Normal|Warning) +\w{1,64} +(?<kind>[A-Za-z]{1,64})\/(?<involved>[a-z\d.-]{1,253})(?= )|(?<![\w./-])(?<listed>[a-z\d.-]{1,253}) +\d{1,3}\/\d{1,3} +(?=Evicted|OOMKilled|OutOf)/gm;
+  /^Name: +(?<described>[a-z\d.-]{1,253}) *$(?:\nNamespace: +(?<namespace>[a-z\d-]{1,63}))?|\b(?:Normal|Warning)(?<=(?:^(?<eventNamespace>[a-z][a-z\d-]{0,62}) {1,80}\d[\dsmhdy]{1,9} {1,80})?(?:Normal|Warning)) +\w{1,64} +(?<kind>[A-Za-z]{1,64})\/(?<involved>[a-z\d.-]{1,253})(?= )|(?<![\w./-])(?<listed>[a-z\d.-]{1,253}) +\d{1,3}\/\d{1,3} +(?=Evicted|OOMKilled|OutOf)/gm;
 
 /** The kubelet's log entry with a pod and its message, as text or JSON. */
 const EVICTING =
@@ -82,7 +82,7 @@ function objectPassage(object: unknown): Passage {
 function textPassages(text: string): Passage[] {
   const heads = [...text.matchAll(SUBJECT)];
   const headed = heads.flatMap(({ index, groups = {} }, i): Passage[] => {
-    const { described, namespace, kind, involved, listed } = groups;
+    const { described, eventNamespace, namespace = eventNamespace, kind, involved, listed } = groups;
     const part = text.slice(index, heads[i + 1]?.index);
     const isPod = described === undefined ? /^pod$/i.test(kind ?? 'pod') : !/^Roles:/m.test(part);
     const pod = isPod ? fullName(namespace, described ?? involved ?? listed) : undefined;

@@ -1,5 +1,6 @@
 /** Reads the state of a container and its node at the time of an OOM kill. */
 
+import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { type KillEvidence, nearRatio } from '../../../base/kubelet/kill-cause.ts';
 import { limitInForce } from '../../../base/kubelet/limit-in-force.ts';
 import { maxBy, minBy, oneOf, overRange, withLabel } from '../../../base/prometheus/promql.ts';
@@ -34,6 +35,8 @@ const factLabel = 'evictrank_fact';
 const laterMs = 30_000;
 /** The range to search. It covers `laterMs`, the step and the scrape in which the kill was found, and the sample before it. */
 const around = '3m';
+/** More than the seconds of that range. */
+const ageBase = 1000;
 
 /**
  * A node had room if this share was free even with the container at its limit. If another pod took that much between two scrapes,
@@ -81,6 +84,8 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
   const ofContainer = (metric: string): string =>
     `last_over_time(${series(scope, metric, ...containerMatchers(cadvisor))}[5m])`;
   const peakOf = (usage: string): string => maxBy([], `max_over_time((${usage})[${around}:5s])`);
+  const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
+  const seconds = Math.ceil(timeMs / 1000);
   const facts = {
     // Tells "no limit" from "limits are not stored". They are stored if another container on the node has one, or if a rarely
     // used metric exists, which shows that no allow-list drops metrics.
@@ -91,13 +96,14 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     enforced: lowest(series(scope, cgroupLimitMetric, ...containerMatchers(cadvisor))),
     podLimit: lowest(podCgroupSeries(narrow(scope, ofPod(cadvisor)), cgroupLimitMetric)),
     used: `${peakOf(withoutCacheQuery(ofContainer))} or ${peakOf(ofContainer(workingSetMetric))}`,
+    // PromQL can't return the time of a maximum, so the age of each step is added to whole MiB, as its lowest digits.
+    usedAge: `${peakOf(`floor(${ofContainer(workingSetMetric)} / ${mebibyte}) * ${ageBase} + (${seconds} - time())`)} % ${ageBase}`,
     capacity: highest('kube_node_status_capacity', 'resource="memory"', onNode(ksm)),
     allocatable: highest('kube_node_status_allocatable', 'resource="memory"', onNode(ksm)),
     nodeUsed: `${highest('node_memory_working_set_bytes', onNode(cadvisor))} or ${maxBy([], overRange(root(workingSetMetric), around))}`,
     // cAdvisor counts a kill for the root cgroup only if the whole machine ran out of memory.
     nodeKills: maxBy([], `increase(${root(oomEventsMetric)}[2m])`),
   };
-  const timeMs = Math.min(question.timeMs, kill.beforeMs + laterMs);
   const found = fieldsIn(await askSamples('oom_kill_evidence', fieldsQuery(facts), { ...question, timeMs }));
   const factOf = (fact: keyof typeof facts): number | undefined => found[fact];
   // In Kubernetes and cAdvisor, a limit of 0 means no limit.
@@ -115,6 +121,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
     (kill.node === undefined
       ? undefined
       : await askHostPeak(kill.node, around, { ...question, scope, timeMs }));
+  const usedAge = factOf('usedAge');
   const allocatableBytes = factOf('allocatable');
   const nodeRatio = (nodeUsedBytes ?? Number.NaN) / (allocatableBytes ?? Number.NaN);
   const limitRatio = (limitBytes ?? Number.NaN) / (allocatableBytes ?? Number.NaN);
@@ -128,6 +135,7 @@ export async function collectKillEvidence(kill: KilledAt, question: Question): P
         (limitBytes === Infinity && (factOf('podLimit') ?? factOf('isBestEffort')) === undefined) ||
         undefined,
       usedBytes: factOf('used'),
+      ...(usedAge !== undefined && { usedAtMs: 1000 * (seconds - usedAge) }),
       nodeCapacityBytes: factOf('capacity'),
       isNodeOomReported: (factOf('nodeKills') ?? 0) > 0,
       isNodeUnseen: nodeUsedBytes === undefined,

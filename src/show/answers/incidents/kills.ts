@@ -32,6 +32,7 @@ const killRow = z.object({
   reason: z.string().describe('The cause and its evidence, as a sentence.'),
   limitBytes: bytesOrNull.describe('Its memory limit; null if it had none, or if that is unknown.'),
   usedBytes: bytesOrNull.describe('Its highest sample just before, without page cache that is known.'),
+  usedAt: time.optional().describe('The time of that sample, at which its node still shows the usage.'),
 });
 export type KillRow = z.infer<typeof killRow>;
 
@@ -66,6 +67,7 @@ export function killRowOf(end: Kill): Unwritten<KillRow> {
     reason: killSentence(kill),
     limitBytes: Number.isFinite(kill.limitBytes) ? kill.limitBytes : undefined,
     usedBytes: kill.usedBytes,
+    ...(kill.usedAtMs && { usedAt: new Date(kill.usedAtMs).toISOString() }),
   };
 }
 

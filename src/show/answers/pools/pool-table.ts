@@ -17,6 +17,8 @@ export interface PoolRow extends Unwritten<CapacityFields> {
 
 interface PoolColumn {
   readonly title: string;
+  /** Replaces the title on a page, where a heading can wrap. */
+  readonly longTitle?: string;
   readonly text: (row: PoolRow) => string;
   readonly align?: 'right';
   readonly isName?: boolean;
@@ -142,7 +144,12 @@ function columnsOf(subject: string): readonly PoolColumn[] {
     peakRequested,
     peakUsed,
     { title: 'Can remove', align: 'right', text: (row) => removableText(row, 'removableNodes') },
-    { title: 'After changes', align: 'right', text: (row) => removableText(row, 'removableNodesAfterPlan') },
+    {
+      title: 'After changes',
+      longTitle: 'Can remove after changes',
+      align: 'right',
+      text: (row) => removableText(row, 'removableNodesAfterPlan'),
+    },
   ];
 }
 

@@ -148,6 +148,10 @@ export const poolList = z
       .describe(
         'For each cluster, its pools and their sums without the reserved pools. Null until it is computed.',
       ),
+    summary: z
+      .string()
+      .optional()
+      .describe('For several clusters: how many of all their nodes can be removed.'),
     plan: planTotals
       .extend({ workloads: z.int().describe('All workloads with pods.') })
       .nullable()

@@ -4,6 +4,7 @@ import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-tex
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
+import { isEnoughForCut } from '../../../explain/sizing/hourly-peaks.ts';
 import { statusName } from '../../../explain/sizing/plan-entry.ts';
 import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import { isNamedAfter } from '../../../rank/cluster/names/generated-name.ts';
@@ -28,6 +29,15 @@ export function noStepText({
   const reason = earlierPeak ? `, because it used ${earlierPeak}` : '';
   if (requestBytes === 0) return 'It has no request, and none is planned';
   return `No change is planned for its request of ${formatMebibytes(requestBytes)}${reason}`;
+}
+
+/** Says why the plan has no change for a workload whose recommended request differs. */
+export function smallChangeText(row: LeadFigures): string | undefined {
+  const { isPlanPending, status, requestBytes, recommendedRequestBytes: bytes, observedHours, runDays } = row;
+  if (isPlanPending || status || !requestBytes || !bytes || bytes === requestBytes) return undefined;
+  if (bytes < requestBytes && !isEnoughForCut({ observedHours: observedHours ?? 0, runDays }))
+    return undefined;
+  return `A change to the recommended ${formatMebibytes(bytes)} is not worth a restart.`;
 }
 
 export function usageText({

@@ -1,6 +1,7 @@
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { isRunOfFamily } from '../../../rank/ranking/workload-size.ts';
+import { fleetSummary } from '../../answers/pools/fleet-summary.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { poolList } from '../../answers/pools/pools.ts';
 import { clusterParameter } from '../../answers/schema.ts';
@@ -26,6 +27,7 @@ export const listPools = operation({
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,
       capacity: chosen && capacityRows(chosen, windowSeconds),
+      ...(chosen && chosen.length > 1 && { summary: fleetSummary(chosen) }),
       plan: plan && { ...planTotalsOf(entries), workloads: inCluster.length },
     };
   },

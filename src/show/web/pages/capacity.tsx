@@ -27,9 +27,12 @@ export function CapacityPage({ address }: { readonly address: Address }): JSX.El
         />
       </PageHead>
       <Answer to={apiPath(['pools'], { cluster })} what="pools">
-        {({ capacity }: PoolList) =>
+        {({ capacity, summary }: PoolList) =>
           capacity?.length ? (
-            <Pools clusters={capacity} nodesAddress={nodesAddress} />
+            <>
+              {summary && <p class="lead">{summary}</p>}
+              <Pools clusters={capacity} nodesAddress={nodesAddress} />
+            </>
           ) : (
             <Notice title="No pools">
               {capacity

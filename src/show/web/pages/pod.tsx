@@ -184,13 +184,14 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
   const ownBytes =
     leadingStep(pod)?.kind === 'set_memory' &&
     explanation.counterfactuals.find((one) => one.kind === 'request')?.change.requestBytes;
-  const requestBytes = advice?.requestBytes ?? ownBytes;
+  const requestBytes = explanation.whyNoRequest === null && (advice?.requestBytes ?? ownBytes);
   return (
     <>
+      {explanation.whyNoRequest !== null && <RequestWithPriority pod={pod} />}
       {advice && (
         <p>
-          The review of its workload says:{' '}
-          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+          {explanation.whyNoRequest === null ? 'The review' : 'For ordinary days, the review'} of its workload
+          says: <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (
@@ -201,6 +202,22 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
         </p>
       )}
     </>
+  );
+}
+
+/** If a request alone is not enough, this is the change that moves the pod back in the order. */
+function RequestWithPriority({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
+  const { change, priorityClass } =
+    pod.explanation.counterfactuals.find(({ kind }) => kind === 'request') ?? {};
+  if (change?.priority === undefined || change.requestBytes === undefined || pod.isEvictionOff) return null;
+  const [request, priority] = [requestText(change.requestBytes), String(change.priority)];
+  return (
+    <p>
+      <a href={shortageAddress(pod, { cluster: pod.cluster }, { request, priority })}>
+        Simulate a shortage with a request of {request} and{' '}
+        {priorityClass ? `the priority class ${priorityClass}` : `a priority of ${priority}`}
+      </a>
+    </p>
   );
 }
 

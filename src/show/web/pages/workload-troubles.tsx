@@ -9,7 +9,9 @@ import { Absent, capitalized, Fold, Notice, sentence } from '../parts/layout.tsx
 
 /** The evictions of a workload, and the findings that its row in the table has. */
 export function WorkloadTroubles({ row }: { readonly row: WorkloadRow }): ComponentChildren {
-  const { cluster, namespace, findings } = row;
+  const { cluster, namespace } = row;
+  // The verdict already has the kills.
+  const findings = row.findings.filter(({ id }) => !id.includes('oom'));
   const { data, error } = useEvictions({ cluster, namespace });
   const evictions = data?.evictions.filter((one) => isEndOfWorkload(one, row)) ?? [];
   const [last] = evictions;

@@ -14,6 +14,7 @@ import {
   clustersLead,
   killFixFlagText,
   noStepText,
+  smallChangeText,
   smallerPodText,
   usageText,
 } from '../../answers/workloads/workload-lead.ts';
@@ -186,7 +187,7 @@ function Workload({
   const details = (
     <>
       {step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />}
-      {row.confidence === 'low' && advice?.requestBytes && (
+      {row.confidence === 'low' && !step && advice?.requestBytes && (
         <p>{sentence(lowConfidenceText(row.observedHours ?? 0))}</p>
       )}
       {flagText && <p class="minor">{flagText}</p>}
@@ -194,7 +195,12 @@ function Workload({
   );
   // A question for the owner already names the peak and the step, so neither is repeated.
   const isQuestion = !step && !!advice?.answers;
-  const usage = sentences(!isQuestion && usageText(row), smallerPodText(row), nearLimit).join(' ');
+  const usage = sentences(
+    !isQuestion && usageText(row),
+    !advice && smallChangeText(row),
+    smallerPodText(row),
+    nearLimit,
+  ).join(' ');
   const change = advice && !isQuestion && (!step || row.status === 'ready') && `${advice.step}.`;
   // A container is killed at its own limit, which the sum over several containers would contradict.
   const isLimitDrawn = !killed?.lead || explained.data?.containers?.length === 1;

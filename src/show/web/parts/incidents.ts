@@ -58,11 +58,12 @@ export function isEndOfWorkload(
   return (workload.kind === row.workloadKind && workload.name === name) || familyNameOf(workload) === name;
 }
 
-/** Kills are searched for in steps of a minute, and the scrape that shows one can be half a minute older than its step. */
+/** For a kill without a sample. Kills are searched for in steps of a minute, and the scrape that shows one can be half a minute older than its step. */
 const killDelayMs = 90_000;
 
 /** The time at which a node is shown for a kill. At the kill's own time, its memory has already been freed. */
-export function momentBefore({ time }: Pick<KillRow, 'time'>): string | undefined {
+export function momentBefore({ time, usedAt }: Pick<KillRow, 'time' | 'usedAt'>): string | undefined {
+  if (usedAt !== undefined) return usedAt;
   return time === null ? undefined : new Date(Date.parse(time) - killDelayMs).toISOString();
 }
 

@@ -92,8 +92,8 @@ function ClusterPools({
 
 function CapacityTable({ label, columns, rows }: PoolTable & { readonly label: string }): JSX.Element {
   const shown = columns.map(
-    ({ title, text, align }): Column<PoolRow> => ({
-      label: title,
+    ({ title, longTitle = title, text, align }): Column<PoolRow> => ({
+      label: longTitle,
       kind: align ? 'number' : 'name',
       cell: text,
     }),

@@ -144,10 +144,11 @@ test.each([
 
 test('a run of six hours gets no cut, and the reason', () => {
   const hourly = { observedHours: 6, spanHours: 6 };
-  expect(viewsOf({ limit: 32_768, qosClass: 'Guaranteed', hourly })).toMatchObject({
+  const facts = { recommendedRequestBytes: undefined, abstention: 'too_early' } as const;
+  expect(viewsOf({ limit: 32_768, qosClass: 'Guaranteed', hourly, facts })).toMatchObject({
     alert: undefined,
     advice: undefined,
-    noStep: 'No change is planned for its request of 32768Mi, because a lower one needs 24 hours of data',
+    noStep: expect.stringContaining('No recommendation: a lower request needs 24 hours of data'),
   });
 });
 

@@ -97,7 +97,8 @@ it('gets the same rows from a snapshot file, which holds each pod once', async (
   const text = serializeSnapshot(snapshot, '1.2.3');
   expect(text.match(/uid-writer/g)).toHaveLength(1);
   const read = await readSnapshotFile(session.file('rows.json', text));
-  expect(read).toEqual(snapshot);
+  // A file has the results of a look-back, and not its setting.
+  expect(read).toEqual({ ...snapshot, lookBackSeconds: undefined });
   expect(ordersOf(read.nodes)).toEqual(ordersOf(snapshot.nodes));
 });
 

@@ -24,7 +24,7 @@ test('the CSV of simulate ends with the outcome and the available memory', async
     (await session.run('simulate', '--extra-node-usage', amount, ...files, '-o', 'csv')).stdout.split('\n');
   const [header, first] = await csv('1400Mi');
   expect(header).toBe(
-    'node,limitedBy,rank,namespace,pod,group,decidedBy,tied,priority,qosClass,usageBytes,requestBytes,overRequestBytes,distanceBytes,distanceAtMostBytes,outcome,availableBeforeBytes,availableAfterBytes',
+    'node,limitedBy,rank,namespace,pod,group,decidedBy,tied,priority,qosClass,usageBytes,requestBytes,overRequestBytes,distanceBytes,distanceAtMostBytes,outcome,availableBeforeBytes,availableAfterBytes,rankIsLowerBound',
   );
   expect(first).toContain(`,evicted,${34 * 2 ** 20},${334 * 2 ** 20}`);
   expect(await csv('0')).toEqual([header, '']);

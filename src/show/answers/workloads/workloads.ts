@@ -96,14 +96,14 @@ const workloadRow = z.object({
     .describe("A current pod's peak divided by its own request, if that is above the workload's ratio."),
   higherPodRequestBytes: bytesOrNull.describe('The request of that pod.'),
   ...standingRow.shape,
+  runDays: z.int().optional().describe('Days with a run, only for a job.'),
+  dailyRequestedBytes: bytesOrNull.describe('By the most pods that it had at once in the last day.'),
   earlierPeak: z
     .string()
     .optional()
     .describe(
       'The peak before the window that decides the recommended request, such as "3400Mi on 2026-12-18".',
     ),
-  runDays: z.int().optional().describe('Days with a run, only for a job.'),
-  dailyRequestedBytes: bytesOrNull.describe('By the most pods that it had at once in the last day.'),
   ...rankCaveats.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;

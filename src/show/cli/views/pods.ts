@@ -206,7 +206,10 @@ export function podFormats(pods: readonly PodRow[], options: PodTableOptions = {
     ...dataFormats({ pods }),
     csv: () => {
       const rows = pods.map(csvRow);
-      return csvText(Object.keys(rows[0] ?? {}), rows);
+      // Only some pods have these fields, so the first row doesn't tell.
+      const bounds = ['rankIsLowerBound', ...(options.withHistory ? ['peakRankIsLowerBound'] : [])];
+      const fields = Object.keys(rows[0] ?? {}).filter((field) => !bounds.includes(field));
+      return csvText(rows.length === 0 ? [] : [...fields, ...bounds], rows);
     },
   };
 }

@@ -31,7 +31,18 @@ const columns: readonly Column<PlaceRow>[] = [
   { title: 'SIGNAL', text: ({ signal }) => signal, shortText: ({ signal }) => causeName(signal) },
 ];
 
-const csvFields = ['node', 'signal', 'rank', 'namespace', 'pod', 'priority', 'usage', 'request', 'distance'];
+const csvFields = [
+  'node',
+  'signal',
+  'rank',
+  'namespace',
+  'pod',
+  'priority',
+  'usage',
+  'request',
+  'distance',
+  'rankIsLowerBound',
+];
 
 function csvOf(rows: readonly PlaceRow[]): string {
   return csvText(rows[0]?.cluster === undefined ? csvFields : ['cluster', ...csvFields], rows);

@@ -26,10 +26,11 @@ import type { Selection } from './selection.ts';
 export const csvColumns: readonly string[] = [
   'node',
   'limitedBy',
-  ...Object.keys(orderedPodFields),
+  ...Object.keys(orderedPodFields).filter((field) => field !== 'rankIsLowerBound'),
   'outcome',
   'availableBeforeBytes',
   'availableAfterBytes',
+  'rankIsLowerBound',
 ];
 
 const placeOf = ({ node: { cluster, name } }: RankedNode): string => nodeColumn.text({ cluster, node: name });

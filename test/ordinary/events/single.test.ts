@@ -5,4 +5,4 @@ import { byDay } from './bases.ts';
 import { events } from './events.ts';
 import { expectSameVerdict } from './verdicts.ts';
 
-test.each(events)('the verdict stays after $name', (event) => expectSameVerdict(byDay, [event]), 60_000);
+test.each(events)('the verdict stays after $name', (event) => expectSameVerdict(byDay, [event]));

@@ -1,4 +1,5 @@
-import { aboutPods, inputTable, ksm } from '../queries/source.ts';
+import { ksm } from '../queries/source.ts';
+import { aboutPods, inputTable } from './input-table.ts';
 
 /** The ResourceQuotas and LimitRanges of namespaces. Queried only when a new request may be advised, not at every refresh. */
 export const boundInputs = inputTable(

@@ -2,8 +2,8 @@
 
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import { groupBy, labelList, maxBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
-import { poolLabelsOf } from '../pools/pool-labels.ts';
 import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { poolLabelsOf } from '../queries/pool-labels.ts';
 import { labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
 import {

@@ -1,5 +1,5 @@
 import { inputCatalogue } from '../../src/rank/inputs/catalogue/catalogue.ts';
-import type { InputSpec } from '../../src/rank/inputs/catalogue/input-table.ts';
+import type { InputSpec } from '../../src/rank/inputs/queries/source.ts';
 import { type Collector, collectors } from '../../src/show/check/collectors.ts';
 import { commands } from '../../src/show/cli/program.ts';
 import { operations } from '../../src/show/service/operations.ts';

@@ -9,7 +9,7 @@ import {
   largestNodeForPodBytes,
 } from '../../rank/cluster/pools/node-supply.ts';
 import { isMadeForPod } from '../../rank/cluster/pools/pools.ts';
-import { karpenterLabel } from '../../rank/inputs/queries/pool-labels.ts';
+import { karpenterLabel } from '../../rank/inputs/pools/pool-labels.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { isOfNode } from './node-pools.ts';
 import { canHost, type NewPod, placePods, requestedBytes, seemsReserved } from './place-pods.ts';

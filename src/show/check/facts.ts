@@ -1,7 +1,7 @@
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { Unchecked } from '../../rank/inputs/facts/catalogue.ts';
 import { dataSecondsOf, shortHistory } from '../../rank/inputs/facts/history.ts';
-import { askFacts } from '../../rank/inputs/facts/signs.ts';
+import { askFacts } from '../../rank/inputs/signs/ask-facts.ts';
 import { uncheckedPriorities } from '../../rank/ranking/unchecked.ts';
 import { withoutListed } from '../../sources/listed-facts.ts';
 import type { Probing } from './findings.ts';

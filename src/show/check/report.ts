@@ -12,10 +12,10 @@ import { evaluationTime, lagProblems, lagSeconds } from '../../rank/cluster/prob
 import { renamingProblems } from '../../rank/cluster/problems/store-problems.ts';
 import { withEvidence } from '../../rank/inputs/audit/evidence.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../rank/inputs/catalogue/catalogue.ts';
-import type { InputSpec } from '../../rank/inputs/catalogue/input-table.ts';
 import { allOfObjects, factCatalogue, type Unchecked } from '../../rank/inputs/facts/catalogue.ts';
 import { factRows } from '../../rank/inputs/facts/rows.ts';
 import { askNewestState } from '../../rank/inputs/ledger/store-time.ts';
+import type { InputSpec } from '../../rank/inputs/queries/source.ts';
 import {
   type CollectedInput,
   type CollectedInputs,

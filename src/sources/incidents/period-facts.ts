@@ -1,9 +1,9 @@
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import type { FactId, Unchecked } from '../../rank/inputs/facts/catalogue.ts';
 import { dataSecondsOf, shortHistory } from '../../rank/inputs/facts/history.ts';
-import { askFacts } from '../../rank/inputs/facts/signs.ts';
 import type { SearchRange } from '../../rank/inputs/incidents/last-samples.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askFacts } from '../../rank/inputs/signs/ask-facts.ts';
 
 export interface PeriodFacts {
   readonly unchecked: readonly Unchecked[];

@@ -3,8 +3,8 @@
 import { existenceLookup } from '../../rank/cluster/workloads/lasting-owners.ts';
 import { isFullyKnown, scalingLookup } from '../../rank/cluster/workloads/memory-autoscalers.ts';
 import { factIds, isUnchecked } from '../../rank/inputs/facts/catalogue.ts';
-import { askFacts } from '../../rank/inputs/facts/signs.ts';
 import { askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
+import { askFacts } from '../../rank/inputs/signs/ask-facts.ts';
 import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
 import { forget } from '../../rank/ledger/forget.ts';
 import { earlierHours, windowAt } from '../../rank/ledger/ledger.ts';

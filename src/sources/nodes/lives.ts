@@ -8,9 +8,9 @@ import {
   type PastNodesLookup,
   pastNodesLookup,
 } from '../../rank/cluster/pools/node-supply.ts';
+import { poolLabelsOf } from '../../rank/inputs/pools/pool-labels.ts';
 import { allocatableQuery, traitsQuery } from '../../rank/inputs/pools/pool-queries.ts';
 import { askHours, type HourlyQuery, type HourlySeries } from '../../rank/inputs/queries/hours.ts';
-import { poolLabelsOf } from '../../rank/inputs/queries/pool-labels.ts';
 import { livesOf, type NodeSeries, recordLife } from '../../rank/ledger/node-week.ts';
 import { traitsOf } from './node-traits.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';

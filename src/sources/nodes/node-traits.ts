@@ -3,8 +3,8 @@
 import { compareText } from '../../base/foundation/text.ts';
 import type { Labels, Sample } from '../../base/prometheus/client.ts';
 import { type NodeTraits, zoneLabel } from '../../rank/cluster/pools/pools.ts';
+import { karpenterLabel } from '../../rank/inputs/pools/pool-labels.ts';
 import type { TraitKind } from '../../rank/inputs/pools/pool-queries.ts';
-import { karpenterLabel } from '../../rank/inputs/queries/pool-labels.ts';
 import { exportedName } from '../../rank/inputs/workloads/pod-labels.ts';
 
 /** @param samples of one node. */

@@ -3,7 +3,7 @@
 import type { WorkloadLabels } from '../../base/config/workload-labels.ts';
 import { zoneLabel } from '../../rank/cluster/pools/pools.ts';
 import { optOutLabel } from '../../rank/cluster/workloads/teams.ts';
-import { usualPoolLabels } from '../../rank/inputs/queries/pool-labels.ts';
+import { usualPoolLabels } from '../../rank/inputs/pools/pool-labels.ts';
 
 export const labeledResources = ['nodes', 'pods', 'namespaces'] as const;
 export type LabeledResource = (typeof labeledResources)[number];

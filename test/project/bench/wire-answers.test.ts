@@ -3,7 +3,7 @@ import { makeCluster } from '../../../bench/cluster.ts';
 import { storedSeries } from '../../../bench/stored-series.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail } from '../../../bench/wire-answers.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../../src/rank/inputs/catalogue/catalogue.ts';
-import type { InputSpec } from '../../../src/rank/inputs/catalogue/input-table.ts';
+import type { InputSpec } from '../../../src/rank/inputs/queries/source.ts';
 import { podUsageSources } from '../../../src/rank/inputs/queries/usage-sources.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { plainScope as scope } from '../../support/plain-scope.ts';

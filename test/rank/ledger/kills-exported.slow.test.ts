@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { hourMs, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
-import { askFacts } from '../../../src/rank/inputs/facts/signs.ts';
 import { narrow } from '../../../src/rank/inputs/queries/scope.ts';
+import { askFacts } from '../../../src/rank/inputs/signs/ask-facts.ts';
 import { clientFor } from '../../base/prometheus/settings.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { plainScope } from '../../support/plain-scope.ts';

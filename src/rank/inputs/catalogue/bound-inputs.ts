@@ -1,5 +1,4 @@
-import { ksm } from '../queries/source.ts';
-import { aboutPods, inputTable } from './input-table.ts';
+import { aboutPods, inputTable, ksm } from '../queries/source.ts';
 
 /** The ResourceQuotas and LimitRanges of namespaces. Queried only when a new request may be advised, not at every refresh. */
 export const boundInputs = inputTable(

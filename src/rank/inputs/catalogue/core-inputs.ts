@@ -5,10 +5,9 @@
 
 import { countBy, maxBy, sumBy } from '../../../base/prometheus/promql.ts';
 import { labelNames, type QueryScope, series } from '../queries/scope.ts';
-import { highest, ksm, ofContainer, ofPod, only } from '../queries/source.ts';
+import { highest, type InputRow, ksm, ofContainer, ofPod, only } from '../queries/source.ts';
 import { podUsageSources } from '../queries/usage-sources.ts';
 import { derivedQosClass } from './derived-qos.ts';
-import type { InputRow } from './input-table.ts';
 
 export const cadvisorRemedy =
   "let Prometheus scrape the kubelet's /metrics/cadvisor (or /metrics/resource) on every node";

@@ -1,6 +1,14 @@
-import { highest, type InputSource, ksm, ofContainer, ofNode, ofPod } from '../queries/source.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofNode,
+  ofPod,
+} from '../queries/source.ts';
 import { containerRequests } from './core-inputs.ts';
-import { aboutPods, inputTable } from './input-table.ts';
 
 /**
  * VerticalPodAutoscalers that change pods; in mode Off they only recommend. Each listed mode has a series, which is 1 if it is

@@ -2,8 +2,16 @@ import { defaultDiskPaths, type Filesystem } from '../../../base/config/disk-set
 import { SIGNALS, type Signal } from '../../../base/kubelet/threshold.ts';
 import { maxBy, minBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
 import { type QueryScope, series } from '../queries/scope.ts';
-import { highest, type InputSource, ksm, ofContainer, ofNode, only } from '../queries/source.ts';
-import { aboutPods, inputTable } from './input-table.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofNode,
+  only,
+} from '../queries/source.ts';
 
 /** Suffixes of node-exporter's filesystem metrics. They are also the values of the label `field` in query results. */
 const filesystemFields = ['avail_bytes', 'size_bytes', 'files_free', 'files'] as const;

@@ -1,7 +1,6 @@
 import { groupBy, maxBy, sumBy } from '../../../base/prometheus/promql.ts';
 import { labelNames, type QueryScope, series } from '../queries/scope.ts';
-import { highest, type InputSource, ksm, ofNode, only } from '../queries/source.ts';
-import { aboutPods, inputTable } from './input-table.ts';
+import { aboutPods, highest, type InputSource, inputTable, ksm, ofNode, only } from '../queries/source.ts';
 
 /** Builds a source whose series may name their node in the label `node`, in `instance` (by name or address), or in neither. */
 function onNode(metric: string, expression: (scope: QueryScope) => string): InputSource {

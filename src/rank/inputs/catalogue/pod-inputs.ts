@@ -4,7 +4,15 @@ import { limitDisagreement, schedulerDisagreement } from '../containers/request-
 import { creationQuery } from '../queries/lifetimes.ts';
 import { renamedLabelsQuery } from '../queries/renamed-labels.ts';
 import { labelNames, type QueryScope, series } from '../queries/scope.ts';
-import { highest, type InputSource, ksm, ofContainer, ofPod } from '../queries/source.ts';
+import {
+  aboutPods,
+  highest,
+  type InputSource,
+  inputTable,
+  ksm,
+  ofContainer,
+  ofPod,
+} from '../queries/source.ts';
 import { substitutes } from '../queries/substitutes.ts';
 import { podCgroupSeries, podRssSources, usageKeys } from '../queries/usage-sources.ts';
 import { ownerQuery, revisionOwnerQuery } from '../workloads/owner-inputs.ts';
@@ -19,7 +27,6 @@ import {
   schedulerSeries,
   usageInput,
 } from './core-inputs.ts';
-import { aboutPods, inputTable } from './input-table.ts';
 
 function creationSource(metric: string): InputSource {
   return { metric, exporter: 'ksm', query: (scope) => creationQuery(scope, metric) };

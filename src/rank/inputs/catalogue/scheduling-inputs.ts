@@ -3,8 +3,7 @@ import type { Sample } from '../../../base/prometheus/client.ts';
 import { sumBy } from '../../../base/prometheus/promql.ts';
 import { askInParts, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { type LabelKeys, labelNames, narrow } from '../queries/scope.ts';
-import { highest, ksm, ofContainer, ofNode, ofPod } from '../queries/source.ts';
-import { aboutPods, inputTable } from './input-table.ts';
+import { aboutPods, highest, inputTable, ksm, ofContainer, ofNode, ofPod } from '../queries/source.ts';
 
 export const schedulingInputs = inputTable(
   { ...aboutPods, identity: ['node'], whenEmpty: 'good' },

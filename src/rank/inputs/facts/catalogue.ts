@@ -5,7 +5,7 @@
 
 import { enumerate } from '../../../base/foundation/words.ts';
 
-/** What the store is asked for, in addition to whole metrics. `signs.ts` has the queries. */
+/** What the store is asked for, in addition to whole metrics. `signs/ask-facts.ts` has the queries. */
 export type Sign =
   | 'restarts'
   | 'sidecars'

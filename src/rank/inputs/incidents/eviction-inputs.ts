@@ -6,11 +6,11 @@ import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prome
 import { rangeUntil } from '../../../base/prometheus/range-until.ts';
 import { joiningSameQueries } from '../../../base/prometheus/together.ts';
 import { lacksMetric, type Unchecked, withoutSeries } from '../facts/catalogue.ts';
-import { askFacts } from '../facts/signs.ts';
 import { askByName, askInParts, askSamples, historySplits, type Question } from '../queries/ask-in-parts.ts';
 import { lengthOf, type Period as Piece, piecesOf } from '../queries/periods.ts';
 import { type LabelKeys, labelNames, narrow, series } from '../queries/scope.ts';
 import { ofPod } from '../queries/source.ts';
+import { askFacts } from '../signs/ask-facts.ts';
 import { collectOwners, valuesOf } from '../workloads/owner-inputs.ts';
 import { collectPeriod, type Period, type PeriodInputs } from './eviction-period.ts';
 import {

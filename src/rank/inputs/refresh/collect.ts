@@ -12,10 +12,9 @@ import {
   type ReviewInputId,
   reviewInputIds,
 } from '../catalogue/catalogue.ts';
-import type { InputSpec } from '../catalogue/input-table.ts';
 import { askByName, askInParts, namesBytesFor, type Question } from '../queries/ask-in-parts.ts';
 import { type LabelKeys, narrow, series } from '../queries/scope.ts';
-import type { InputSource } from '../queries/source.ts';
+import type { InputSource, InputSpec } from '../queries/source.ts';
 import { isStored, type Stored } from '../queries/substitutes.ts';
 import { valuesOf } from '../workloads/owner-inputs.ts';
 import type { Evidence } from './audit-answers.ts';

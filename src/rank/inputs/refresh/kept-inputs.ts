@@ -3,7 +3,7 @@
 import type { PrometheusClient, Sample } from '../../../base/prometheus/client.ts';
 import { joiningSameQueries } from '../../../base/prometheus/together.ts';
 import { type InputId, inputCatalogue } from '../catalogue/catalogue.ts';
-import type { Reread } from '../catalogue/input-table.ts';
+import type { Reread } from '../queries/source.ts';
 import {
   type CollectedInput,
   type CollectedInputs,

@@ -2,10 +2,6 @@
 
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import { groupBy, labelList, maxBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
-import { askSamples, type Question } from '../queries/ask-in-parts.ts';
-import { poolLabelsOf } from '../queries/pool-labels.ts';
-import { labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
-import { ofContainer } from '../queries/source.ts';
 import {
   type FactId,
   factCatalogue,
@@ -17,7 +13,11 @@ import {
   type Unchecked,
   verticalMetrics,
   withoutSeries,
-} from './catalogue.ts';
+} from '../facts/catalogue.ts';
+import { poolLabelsOf } from '../pools/pool-labels.ts';
+import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
+import { ofContainer } from '../queries/source.ts';
 
 /** Every cluster has this cheap metric, so it shows which clusters there are, and since when. */
 const nodesMetric = 'kube_node_info';

@@ -1,5 +1,5 @@
+import type { QueryScope } from '../queries/scope.ts';
 import { exportedName } from '../workloads/pod-labels.ts';
-import type { QueryScope } from './scope.ts';
 
 // cspell:ignore nodepool nodegroup eksctl agentpool kops instancegroup
 export const karpenterLabel = 'karpenter.sh/nodepool';

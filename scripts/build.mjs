@@ -24,6 +24,15 @@ const sourceStamp = stampOfSources();
 const license = { fileName: 'licenses.json' };
 const { minify } = (await runnerImport(join(root, 'scripts/minify.ts'), { configFile: false })).module;
 
+/** Importing `node:process`, as commander does, opens standard input. That takes time, and makes a shared pipe non-blocking. */
+const globalProcess = {
+  name: 'global-process',
+  enforce: 'pre',
+  resolveId: (id, importer) =>
+    id === 'node:process' && importer.includes('/commander/') ? '\0process' : undefined,
+  load: (id) => (id === '\0process' ? 'export default globalThis.process' : undefined),
+};
+
 // Built in a temporary folder and moved into place when complete, so that programs running from dist/ find their
 // modules.
 mkdirSync(join(root, '.cache'), { recursive: true });
@@ -35,6 +44,7 @@ try {
     configFile: false,
     logLevel: 'warn',
     ssr: { noExternal: true },
+    plugins: [globalProcess],
     build: {
       ssr: true,
       license,

@@ -42,14 +42,16 @@ interface DoubtedNode {
   readonly orderDoubts?: readonly OrderDoubt[] | undefined;
 }
 
-/** The clusters in which a doubt concerns all series, and so also the workloads that have no pod now. */
-export function doubtedClusters(
+/** Whether a doubt concerns all series of a cluster, and so also its workloads that have no pod now. */
+export function clusterDoubtLookup(
   nodes: readonly { readonly node: DoubtedNode }[],
-): ReadonlySet<string | undefined> {
-  const doubted = nodes.filter(({ node }) =>
-    node.orderDoubts?.some((doubt) => doubt === 'clusters_mixed' || doubt === 'backend_warning'),
-  );
-  return new Set(doubted.map(({ node }) => node.cluster));
+): (cluster: string | undefined) => boolean {
+  const nodesWith = (doubt: OrderDoubt): DoubtedNode[] =>
+    nodes.flatMap(({ node }) => (node.orderDoubts?.includes(doubt) ? node : []));
+  // A partial answer may be the reason why a cluster has no nodes.
+  if (nodesWith('backend_warning').length > 0) return () => true;
+  const mixed = new Set(nodesWith('clusters_mixed').map(({ cluster }) => cluster));
+  return (cluster) => mixed.has(cluster);
 }
 
 export type OrderDoubt = keyof typeof orderDoubts;

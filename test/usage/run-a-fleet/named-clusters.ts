@@ -15,6 +15,8 @@ export interface NamedCluster {
   /** What `shop/db-0` uses, in MiB. It requests 2048Mi. */
   readonly usageAt: (timeMs: number) => number;
   readonly node?: string;
+  /** At most six, which is the default. */
+  readonly podCount?: number;
   /** By default, each pod has a uid of its own. */
   readonly uidOf?: (pod: string) => string;
 }
@@ -37,7 +39,7 @@ export function seriesOfNamed(cluster: NamedCluster, period: Span): WrittenSerie
       timesMs,
       values: timesMs.map(valueAt),
     });
-    const ofPods = pods.flatMap((pod) => {
+    const ofPods = pods.slice(0, cluster.podCount).flatMap((pod) => {
       const [name, kind] = [{ namespace: 'shop', pod }, pod === 'db-0' ? 'StatefulSet' : 'ReplicaSet'];
       const [own, container] = [{ ...name, uid: uidOf(pod) }, 'app'];
       const usage = (ms: number): number => mi(pod === 'db-0' ? cluster.usageAt(ms) : 100);

@@ -106,6 +106,6 @@ function mixedClusterProblem({ cluster, label, values }: MixedClusters): InputPr
     remedy:
       cluster === undefined
         ? `set --labels.cluster=${label}, or ${selector} for one of them`
-        : `give each of these clusters its own name, or set ${selector} for one of them`,
+        : `give each of these clusters a new name, or set ${selector} for one of them`,
   });
 }

@@ -13,7 +13,8 @@ import {
   withLabel,
 } from '../../../base/prometheus/promql.ts';
 import { askDownsampled, type Question } from '../queries/ask-in-parts.ts';
-import { type QueryScope, series } from '../queries/scope.ts';
+import { narrow, type QueryScope, series } from '../queries/scope.ts';
+import { findUnusualClusters } from './unusual-clusters.ts';
 
 /** The newest name for each earlier name of a cluster. The name '' stands for series without the label. */
 export type Renames = ReadonlyMap<string, string>;
@@ -42,7 +43,7 @@ interface FoundRenames {
   readonly withSharedNodes: readonly string[];
 }
 
-/** Each suspect costs up to two queries, and each rename makes all later queries longer. */
+/** Each suspect costs a few queries, and each rename makes all later queries longer. */
 const maxSuspects = 30;
 const maxRenames = 10;
 
@@ -142,7 +143,13 @@ async function askContinuation(name: string, question: NamesQuestion): Promise<C
       (isHandedOver || shared >= fewPods)
     );
   });
-  return { name, neighbors, successors };
+  if (successors.length === 0) return { name, neighbors, successors };
+  // Most pods also continue if the name stood for two clusters, and the larger one got a name of its own.
+  const atItsEnd = { ...question, timeMs: timeMs - agoMs };
+  const mixed = await findUnusualClusters(narrow(scope, [isOwn]), (text) =>
+    askDownsampled('other_clusters', text, atItsEnd),
+  );
+  return { name, neighbors, successors: mixed.length > 0 ? [] : successors };
 }
 
 interface PodCounts {

@@ -88,6 +88,20 @@ export function openSelector(
   return { label, matchers, isNarrowed: kept.length < all.length };
 }
 
+/** Whether the selector's matchers on `label` let this name pass. A pattern that only RE2 can read lets every name pass. */
+export function selectsName(selector: string | undefined, label: string, name: string): boolean {
+  return matchersOf(selector).every((one) => {
+    if (one.label !== label) return true;
+    const value = one.literal.slice(1, -1).replaceAll(/\\(.)/g, '$1');
+    try {
+      const isMatch = one.operator.endsWith('~') ? new RegExp(`^(?:${value})$`).test(name) : value === name;
+      return isMatch !== one.operator.startsWith('!');
+    } catch {
+      return true;
+    }
+  });
+}
+
 /** Returns undefined if no matcher is left. */
 export function withoutMatchersOn(
   selector: string | undefined,

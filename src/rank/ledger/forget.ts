@@ -4,6 +4,7 @@ import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import { workloadKeyText } from '../cluster/workloads/workload.ts';
 import { mayNameReturn } from '../inputs/queries/lifetimes.ts';
 import { discardFrom, type HourRow } from './hour-rows.ts';
+import { understateTotals } from './hour-states.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';
 import {
   earlierHours,
@@ -14,7 +15,8 @@ import {
   type Template,
   windowAt,
 } from './ledger.ts';
-import { discardNodesFrom } from './node-week.ts';
+import { discardNodesFrom, forgetNodes } from './node-week.ts';
+import { clusterInKey } from './rename-clusters.ts';
 import type { RunningKeys } from './running-keys.ts';
 
 /**
@@ -119,6 +121,21 @@ function forgetTemplates(ledger: Ledger, { first, maxSpareEntries }: Retention):
     [...ledger.templates.values()].map(({ spec }) => workloadKeyText({ ...spec, ...spec.creator })),
   );
   for (const key of ledger.owners.keys()) if (!creators.has(key)) ledger.owners.delete(key);
+}
+
+/** Drops all facts of these clusters. The totals included them, so the next check reads what the store still has. */
+export function forgetClusters(ledger: Ledger, names: readonly string[]): void {
+  const isForgotten = (key: string): boolean => names.includes(clusterInKey(key));
+  for (const [key, template] of ledger.templates) {
+    if (!names.includes(template.spec.cluster ?? '')) continue;
+    ledger.templates.delete(key);
+    for (const row of rowsOf(template)) ledger.rows.release(row);
+  }
+  for (const [key, { peaks }] of ledger.pods) if (peaks && isForgotten(key)) ledger.rows.release(peaks);
+  for (const facts of [ledger.pods, ledger.owners, ledger.killed, ledger.examinedKills, ledger.unlistedPods])
+    for (const key of facts.keys()) if (isForgotten(key)) facts.delete(key);
+  forgetNodes(ledger.nodeWeek, isForgotten);
+  understateTotals(ledger);
 }
 
 /** Discards what was read after a time, when the clock was set back. Those hours were read before they were complete. */

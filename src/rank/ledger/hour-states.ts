@@ -32,6 +32,17 @@ export function recordTotal({ totals }: Ledger, name: TotalName, hours: HourRang
 }
 
 /**
+ * Makes the next check read again each hour that the store still has. The totals aren't deleted, because those of 0 show the gaps
+ * and the time before the store began.
+ */
+export function understateTotals({ totals }: Ledger): void {
+  for (const [hour, known] of totals) {
+    const lowest = Object.entries(known).map(([name, total]) => [name, Math.min(total, Number.MIN_VALUE)]);
+    totals.set(hour, Object.fromEntries(lowest));
+  }
+}
+
+/**
  * The tolerance for comparing totals. Sums of the same values differ in their last digits, and VictoriaMetrics keeps only twelve.
  */
 const roundingRatio = 1e-10;

@@ -144,6 +144,20 @@ export function forgetNodesBefore({ nodes, hours, rereads }: NodeWeek, first: nu
   }
 }
 
+/** Their values go too, because a later node may get the same id. */
+export function forgetNodes({ nodes, hours }: NodeWeek, isForgotten: (key: string) => boolean): void {
+  for (const key of nodes.keys()) if (isForgotten(key)) nodes.delete(key);
+  const known = new Set(nodes.values().map(({ id }) => id));
+  for (const ofPart of Object.values(hours)) {
+    for (const [hour, { ids, columns, ...state }] of ofPart) {
+      const kept = (slots: Float32Array): Float32Array =>
+        slots.filter((_, i) => known.has(ids[Math.floor((i * ids.length) / slots.length)] as number));
+      const keptColumns = new Map(columns.entries().map(([name, slots]) => [name, kept(slots)]));
+      ofPart.set(hour, { ...state, ids: kept(ids), columns: keptColumns });
+    }
+  }
+}
+
 /** Forgets this hour and all later ones, when the clock was set back. */
 export function discardNodesFrom({ nodes, hours }: NodeWeek, from: number): void {
   for (const kept of Object.values(hours))

@@ -4,6 +4,7 @@ import { finishInBackground } from '../../base/foundation/background.ts';
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { isContinued, type Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
+import { understateTotals } from '../../rank/ledger/hour-states.ts';
 import type { Ledger, NamedPods } from '../../rank/ledger/ledger.ts';
 import { keyOfPod } from '../../rank/ledger/pod-peaks.ts';
 import { clusterInKey, clusterNamesOf, renameClusters } from '../../rank/ledger/rename-clusters.ts';
@@ -45,9 +46,9 @@ export async function adoptLedger(saved: NamedLedger, present: Present): Promise
   if (saved.clusterLabel === undefined || names.some((name) => newName(name) !== name))
     await finishInBackground(renameClusters(ledger, newName));
   const running = new Set(present.pods.map(({ cluster }) => cluster));
-  // The hours of an unknown cluster may be those of one that runs. Without their totals, the next check reads what the store still has.
+  // The hours of an unknown cluster may be those of one that runs.
   if (saved.clusterLabel !== present.clusterLabel && names.some((name) => !running.has(newName(name))))
-    ledger.totals.clear();
+    understateTotals(ledger);
   return ledger;
 }
 

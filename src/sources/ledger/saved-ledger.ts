@@ -1,5 +1,11 @@
 import { createHash } from 'node:crypto';
-import { openSelector, usualClusterLabels } from '../../base/config/cluster-selector.ts';
+import { copyFile } from 'node:fs/promises';
+import {
+  type OpenSelector,
+  openSelector,
+  selectsName,
+  usualClusterLabels,
+} from '../../base/config/cluster-selector.ts';
 import type { Config } from '../../base/config/options.ts';
 import { tenantOf } from '../../base/config/tenant.ts';
 import { describeError } from '../../base/foundation/errors.ts';
@@ -9,6 +15,7 @@ import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { type InputProblem, problem } from '../../rank/cluster/problems/problem.ts';
 import type { Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import { queryScope } from '../../rank/inputs/queries/scope.ts';
+import { forgetClusters } from '../../rank/ledger/forget.ts';
 import type { Ledger } from '../../rank/ledger/ledger.ts';
 import { clusterNamesOf } from '../../rank/ledger/rename-clusters.ts';
 import { adoptLedger, followPods, type LedgerNames, type NamedLedger } from './adopt-ledger.ts';
@@ -53,22 +60,55 @@ const progressOf = ({ cursors, totals, uncountedHours }: Ledger): number =>
     ...[...totals.values()].flatMap(Object.values),
   ].reduce((sum, value) => sum + value, 0);
 
-/** The fingerprint without the matchers that choose clusters, which users must edit if their cluster is renamed. */
+const choosingClusters = (config: Config): OpenSelector | undefined =>
+  openSelector(config, ['=', '=~', '!=', '!~']);
+
+/** The fingerprint without the matchers that choose clusters, which users edit if a cluster is renamed, added or left out. */
 function storeFingerprint(config: Config): string {
-  const open = openSelector(config);
+  const open = choosingClusters(config);
   return windowOrigin(open === undefined ? config : { ...config, prometheusSelector: open.matchers })
     .fingerprint;
 }
 
+interface SavedNames extends LedgerNames {
+  /** The file's fingerprint, if the selector now chooses other clusters. `clusters` then has only those that it still selects. */
+  readonly earlierFingerprint?: string;
+}
+
 /** Undefined if there is no readable file of this store. `load` reports the reason. */
-export async function readSavedNames(config: Config): Promise<LedgerNames | undefined> {
+export async function readSavedNames(config: Config): Promise<SavedNames | undefined> {
   if (config.windowFile === undefined) return undefined;
   const header = await readWindowHeader(config.windowFile).catch(() => undefined);
   if (header === undefined) return undefined;
+  const { clusterLabel, clusters, fingerprint, store } = header;
   // An older file has its label only in the fingerprint.
-  return [header.clusterLabel, config.clusterLabel, ...usualClusterLabels]
-    .map((clusterLabel) => ({ clusterLabel, clusters: header.clusters }))
-    .find(({ clusterLabel }) => windowOrigin({ ...config, clusterLabel }).fingerprint === header.fingerprint);
+  const same = [clusterLabel, config.clusterLabel, ...usualClusterLabels]
+    .map((label) => ({ clusterLabel: label, clusters }))
+    .find(
+      (names) => windowOrigin({ ...config, clusterLabel: names.clusterLabel }).fingerprint === fingerprint,
+    );
+  const asSaved = { ...config, clusterLabel };
+  if (same !== undefined || clusters === undefined || store !== storeFingerprint(asSaved)) return same;
+  const { label = '' } = choosingClusters(asSaved) ?? {};
+  const selected = clusters.filter((name) => selectsName(config.prometheusSelector, label, name));
+  return { clusterLabel, clusters: selected, earlierFingerprint: fingerprint };
+}
+
+/** The clusters of a file that are no longer selected, and whose pods don't run under a selected name. @throws WindowFileError */
+function unselectedIn(
+  { ledger, clusterLabel: savedLabel, clusters = [] }: NamedLedger,
+  clusterLabel: string | undefined,
+  pods: readonly Pod[],
+): string[] {
+  const followed = followPods(ledger, pods);
+  // Without a label, the ledger has room for one cluster, and its pods count more than a name.
+  const selected = clusterLabel === undefined && followed.size > 0 ? [] : clusters;
+  const isKept = (name: string): boolean =>
+    followed.has(name) || (savedLabel === undefined ? selected.length > 0 : selected.includes(name));
+  const all = clusterNamesOf(ledger);
+  if (!all.some(isKept))
+    throw new WindowFileError('it was saved with another selector, and its pods are not running');
+  return all.filter((name) => !isKept(name));
 }
 
 /** The header has room for about a thousand names. A file without the list counts as one with several clusters. */
@@ -92,32 +132,42 @@ export function ledgerFileOf(
   let savedProgress = 0;
   let triedAtMs = 0;
 
-  /** After a change of the selected cluster, only its pods show whether it is the same one. @throws WindowFileError */
-  async function readOfSameCluster(path: string, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
-    const header = await readWindowHeader(path).catch(() => undefined);
-    if (header?.clusters?.length !== 1) return undefined;
-    if (header.store !== storeFingerprint({ ...config, clusterLabel: header.clusterLabel })) return undefined;
-    const origin = { ...windowOrigin(config), fingerprint: header.fingerprint };
-    const ledger = await readWindowFile(path, { origin, windowMs });
-    if (ledger !== undefined && followPods(ledger, pods).size === 0)
-      throw new WindowFileError('it was saved with another selector, and its pods are not running');
-    return ledger && { clusterLabel: header.clusterLabel, clusters: header.clusters, ledger };
+  /** A selector may leave a cluster out by mistake, so a copy of the file keeps its hours. */
+  async function leaveOut(
+    path: string,
+    ledger: Ledger,
+    clusters: readonly string[],
+    nowMs: number,
+  ): Promise<void> {
+    const remedy = await setWindowFileAside(path, nowMs, copyFile).then(
+      (copy) => `to get them back, stop the service, restore the selector, and rename ${copy} to ${path}`,
+      (error: unknown) => `none: the file could not be copied: ${describeError(error)}`,
+    );
+    logger.warn({ file, clusters, remedy }, 'the hours of clusters that are no longer selected are dropped');
+    forgetClusters(ledger, clusters);
   }
 
   /** @throws WindowFileError, and errors of the file system */
-  async function readNamed(path: string, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
-    const names = await readSavedNames(config);
-    const reselected = names === undefined ? await readOfSameCluster(path, pods) : undefined;
-    if (reselected !== undefined) return reselected;
-    const origin = windowOrigin({ ...config, clusterLabel: names?.clusterLabel });
+  async function readNamed(
+    path: string,
+    nowMs: number,
+    pods: readonly Pod[],
+  ): Promise<NamedLedger | undefined> {
+    const { earlierFingerprint, ...names } = (await readSavedNames(config)) ?? {};
+    const { fingerprint, tenant } = windowOrigin({ ...config, clusterLabel: names.clusterLabel });
+    const origin = { fingerprint: earlierFingerprint ?? fingerprint, tenant };
     const ledger = await readWindowFile(path, { origin, windowMs });
-    return ledger && { ...names, ledger };
+    if (ledger === undefined) return undefined;
+    const unselected =
+      earlierFingerprint === undefined ? [] : unselectedIn({ ...names, ledger }, clusterLabel, pods);
+    if (unselected.length > 0) await leaveOut(path, ledger, unselected, nowMs);
+    return { ...names, ledger };
   }
 
   async function read(nowMs: number, pods: readonly Pod[]): Promise<NamedLedger | undefined> {
     if (file === undefined) return undefined;
     try {
-      const saved = await readNamed(file, pods);
+      const saved = await readNamed(file, nowMs, pods);
       if (saved === undefined) return undefined;
       const { ledger } = saved;
       savedProgress = progressOf(ledger);

@@ -51,8 +51,16 @@ export async function writeWindowFile(file: string, ledger: Ledger, origin: Wind
   await replaceFile(path, encodeWindow(ledger, origin), { mode: 0o600, isOnlyWriter: !origin.cache });
 }
 
-/** Renames a file that can't be used, so that the next save doesn't replace it. @returns its new path */
-export async function setWindowFileAside(file: string, nowMs: number): Promise<string> {
+/**
+ * Renames a file that can't be used, so that the next save doesn't replace it.
+ * @param move copies it instead, if a part of it is still used.
+ * @returns its new path
+ */
+export async function setWindowFileAside(
+  file: string,
+  nowMs: number,
+  move: (from: string, to: string) => Promise<void> = rename,
+): Promise<string> {
   const path = await regularPath(file);
   const folder = dirname(path);
   const prefix = `${basename(path)}.damaged-`;
@@ -61,7 +69,7 @@ export async function setWindowFileAside(file: string, nowMs: number): Promise<s
     .sort()
     .reverse();
   const movedTo = join(folder, prefix + new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-'));
-  await rename(path, movedTo);
+  await move(path, movedTo);
   for (const name of earlier.slice(setAsideFilesKept - 1)) await rm(join(folder, name), { force: true });
   return movedTo;
 }

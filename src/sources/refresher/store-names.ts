@@ -55,11 +55,11 @@ export function createNameFinder(
 
   async function fromFile(): Promise<StoreNames> {
     const { clusterLabel, clusters } = (await readSavedNames(config)) ?? {};
-    const isOne = clusters?.length === 1;
+    const hasSeveral = clusters === undefined || clusters.length > 1;
     return {
-      clusterLabel: config.clusterLabel ?? (isOne ? undefined : clusterLabel),
+      clusterLabel: config.clusterLabel ?? (hasSeveral ? clusterLabel : undefined),
       renames: store.renames,
-      onlyName: isOne ? clusters[0] : undefined,
+      onlyName: hasSeveral ? undefined : clusters[0],
     };
   }
 

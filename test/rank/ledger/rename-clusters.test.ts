@@ -3,7 +3,9 @@ import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
 import { hourMs } from '../../../src/base/foundation/time.ts';
 import { joinKey } from '../../../src/rank/cluster/names/keys.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
+import { forgetClusters } from '../../../src/rank/ledger/forget.ts';
 import { listHours, raise } from '../../../src/rank/ledger/hour-rows.ts';
+import { gapHours, hoursWithMore, recordTotal } from '../../../src/rank/ledger/hour-states.ts';
 import { killsOf, recordKills } from '../../../src/rank/ledger/kills.ts';
 import {
   createLedger,
@@ -86,6 +88,26 @@ it('joins two names with the higher peak of each hour, and counts each pod, kill
   expect([...(nodeWeek.hours.peaks.get(102)?.columns.get('peak') ?? [])]).toEqual([7, 1]);
 });
 
+it('forgets a cluster with the values of its nodes, and keeps those of the others', () => {
+  const ledger = createLedger(24 * hourMs);
+  const usage = ['a', 'b', 'c'].map((cluster, i) => {
+    addPod(ledger, cluster, 'db-0', { 102: i });
+    const timesMs = [101.5 * hourMs, 102 * hourMs];
+    return { key: joinKey(cluster, 'n1'), column: 'used', stepMs: hourMs / 2, timesMs, values: [i, 10 + i] };
+  });
+  const { nodeWeek } = ledger;
+  nodeWeek.hours.moments.set(102, { ...packHour(nodeWeek, 102, usage), readAtMs: 0, lackingReads: 0 });
+
+  forgetClusters(ledger, ['b']);
+
+  expect(clusterNamesOf(ledger)).toEqual(['a', 'c']);
+  expect([...nodeWeek.nodes.keys()]).toEqual([joinKey('a', 'n1'), joinKey('c', 'n1')]);
+  expect(nodeWeek.hours.moments.get(102)).toMatchObject({
+    ids: Float32Array.of(0, 2),
+    columns: new Map([['used', Float32Array.of(0, 10, 2, 12)]]),
+  });
+});
+
 it.each([
   ['follows most of its pods', ['prod'], { a: 8 }, 'a'],
   ['follows its name if its pods were replaced', ['prod'], { a: 2 }, 'prod'],
@@ -103,4 +125,24 @@ it.each([
     { clusterLabel: 'cluster', renames: new Map([['old', 'new']]), pods },
   );
   expect(clusterNamesOf(ledger)).toEqual([want]);
+});
+
+it.each([
+  ['is left out', (ledger: Ledger) => forgetClusters(ledger, ['a'])],
+  [
+    'is not found under a new label',
+    (ledger: Ledger) =>
+      adoptLedger({ ledger, clusterLabel: 'cluster' }, { clusterLabel: 'env', renames: new Map(), pods: [] }),
+  ],
+])('if a cluster %s, the hours are read again, and a gap stays a gap', async (_what, change) => {
+  const ledger = createLedger(24 * hourMs);
+  addPod(ledger, 'a', 'db-0', { 101: 5, 103: 5 });
+  const hours = { first: 100, last: 103 };
+  recordTotal(ledger, 'podPeaks', hours, new Map([101, 103].map((hour) => [hour, 5])));
+
+  await change(ledger);
+
+  expect(hoursWithMore(ledger, 'podPeaks', new Map([[103, 1]]))).toEqual([103]);
+  expect(gapHours(ledger, hours)).toEqual([102]);
+  expect(ledger.totals.get(100)).toEqual({ podPeaks: 0 });
 });

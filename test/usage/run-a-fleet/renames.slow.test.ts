@@ -66,6 +66,16 @@ const stories: Record<string, readonly [readonly NamedCluster[], Record<string, 
     ],
     { prod: 400, dev: 300 },
   ],
+  'the larger of two clusters that shared a name': [
+    [
+      quiet(
+        during({ cluster: 'prod', location: 'eu' }, 99, 10),
+        during({ cluster: 'prod-eu', location: 'eu' }, 10),
+      ),
+      { ...busy(during({ cluster: 'prod', location: 'us' }, 99, 10)), node: 'n2', podCount: 3 },
+    ],
+    { 'prod-eu': 300 },
+  ],
 };
 const inGoogle = (location: string, cluster: string, id: string): NamedCluster => ({
   ...quiet(during({ project_id: 'example', location, cluster })),
@@ -144,25 +154,40 @@ describe.each(stores)('on a real $name', ({ url, dialect }) => {
     expect(snapshot.problems.map(({ kind }) => kind)).not.toContain('clusters_mixed');
   });
 
+  const [renamed, replaced] = ['a renamed cluster', 'a replaced cluster with the same node names'];
   it.each([
-    ['a renamed cluster', 1800, 1],
-    ['a replaced cluster with the same node names', 300, 2],
-  ])('after the selector is changed to %s, has a peak of %iMi', async (story, wantPeak, wantFiles) => {
+    { story: renamed, from: '="old"', to: '="new"', want: { undefined: 1800 } },
+    { story: replaced, from: '="old"', to: '="new"', want: { undefined: 300 }, isSetAside: true },
+    { story: renamed, from: '=~"old|staging"', to: '=~"new|staging"', want: { new: 1800, staging: 300 } },
+    { story: renamed, from: '=~".+"', to: '="new"', want: { undefined: 1800 }, isSetAside: true },
+    { story: renamed, from: '=~".+"', to: '!~"old|new"', want: { undefined: 300 }, isSetAside: true },
+    { story: renamed, from: '="staging"', to: '=~".+"', want: { new: 1800, staging: 300 } },
+  ])('keeps the hours that it may, if cluster$from becomes cluster$to: $story', async (given) => {
+    const { story, from, to, want, isSetAside } = given;
     const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const serviceOf = (name: string) =>
+    const serviceOf = (matcher: string) =>
       loopAt(url, {
         ...flagsOf(story),
-        'prometheus.selector': `story="${story}",cluster="${name}"`,
+        'prometheus.selector': `story="${story}",cluster${matcher}`,
         'window.file': join(folder, 'window'),
       });
-    const [first, second] = [serviceOf('old'), serviceOf('new')];
-    await first.at(660);
-    await first.save();
-    const { snapshot } = await second.at(0);
-    await second.save();
-    expect(inMi(snapshot.workloads.find(({ workload }) => workload.name === 'db')?.peakBytes)).toBe(wantPeak);
-    expect(readdirSync(folder)).toHaveLength(wantFiles);
+    // The third start reads what the second one saved.
+    for (const [matcher, minutes] of [
+      [from, 660],
+      [to, 1],
+      [to, 0],
+    ] as const) {
+      const service = serviceOf(matcher);
+      const { snapshot } = await service.at(minutes);
+      await service.save();
+      if (matcher === from) continue;
+      const peaks = snapshot.workloads
+        .filter(({ workload }) => workload.name === 'db')
+        .map(({ workload, peakBytes }) => [String(workload.cluster), inMi(peakBytes)]);
+      expect(peaks.toSorted()).toEqual(Object.entries(want));
+    }
+    expect(readdirSync(folder)).toHaveLength(isSetAside ? 2 : 1);
   });
 
   it.each(['store_lag', 'other_clusters'])('keeps its window file while %s fails at a start', async (id) => {

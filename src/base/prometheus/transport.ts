@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP, type Socket } from 'node:net';
-import type { Readable } from 'node:stream';
+import { Duplex, type Readable } from 'node:stream';
 import axios, { type AxiosResponse } from 'axios';
 import { QueryFailure, requestFailure } from './failures.ts';
 import { portOf } from './no-proxy.ts';
@@ -100,7 +100,7 @@ const tlsOptions = ({ agent }: Route): HttpsAgent['options'] =>
   agent instanceof HttpsAgent ? agent.options : {};
 
 /** Opens a CONNECT tunnel. The one of axios sends an IP address as the TLS server name, which Node.js 26 refuses. */
-async function openTunnel(url: URL, proxy: HttpProxy, route: Route): Promise<Socket> {
+async function openTunnel(url: URL, proxy: HttpProxy, route: Route): Promise<Duplex> {
   const { protocol, host, port, auth } = proxy.config;
   const { ca, cert, key, rejectUnauthorized = true } = tlsOptions(route);
   const trust = { ca, cert, key, rejectUnauthorized };
@@ -119,7 +119,8 @@ async function openTunnel(url: URL, proxy: HttpProxy, route: Route): Promise<Soc
     ...trust,
   });
   const [{ statusCode = 0 }, socket] = (await once(request.end(), 'connect')) as [IncomingMessage, Socket];
-  if (statusCode === 200) return socket;
+  // On a bare socket, Node.js drops the request if the server answers the TLS handshake before the next tick.
+  if (statusCode === 200) return Duplex.from({ readable: socket, writable: socket });
   socket.destroy();
   throw refusal(proxy, statusCode);
 }

@@ -233,11 +233,9 @@ test.skipIf(missingBuild()).each<PlatformName>(['AWS with the role of a service 
       ['serve', ...Object.entries(all).map(([flag, value]) => `--${flag}=${value}`)],
       environment,
     );
-    // A retry may come first: Node.js 22 and 24 drop a tunnel whose server answers the handshake before the request has
-    // its socket (`hasPendingRead` in lib/_http_agent.js).
     const output = await child.outputWhen(/refresh failed.*\n/);
     expect(output).toContain('logged in');
-    expect(output).not.toMatch(/S3cret|NodeVersionSupport/);
+    expect(output).not.toMatch(/S3cret|NodeVersionSupport|socket hang up/);
     expect(state).toMatchObject({ issued: 1, denied: 0 });
     expect(proxy.seen[0]).toBe(`CONNECT 127.0.0.1:${service.port}`);
   },

@@ -171,9 +171,11 @@ test('the source of an impersonated Google account also uses the proxy', async (
     source_credentials: JSON.parse(readFileSync(process.env.GOOGLE_APPLICATION_CREDENTIALS ?? '', 'utf8')),
   };
   writeFileSync(file, JSON.stringify(impersonated));
+  const warn = vi.spyOn(console, 'warn');
   expect((await failureOf(ask())).kind).toBe('login_failed');
   await until(() => expect(proxy.seen[0]).toBe(`CONNECT 127.0.0.1:${service.port}`));
   expect(service.requests).toEqual([]);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test('names what a pod without Azure workload identity lacks', async () => {

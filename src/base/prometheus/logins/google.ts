@@ -11,17 +11,18 @@ interface Sender extends Pick<AuthClient, 'transporter'> {
 
 /** Application Default Credentials: a file, the login of gcloud, or the metadata server of GKE. */
 export async function logIn({ settings, exchange }: LoginContext): Promise<Credential> {
-  const file = await readOptional(
-    settings.prometheusGoogleCredentialsFile,
-    '--prometheus.google-iam.credentials-file',
-  );
-  const client = await new GoogleAuth({
+  const file = settings.prometheusGoogleCredentialsFile;
+  // If the file can't be read, this names the flag.
+  await readOptional(file, '--prometheus.google-iam.credentials-file');
+  const auth = new GoogleAuth({
     scopes: ['https://www.googleapis.com/auth/monitoring.read'],
     // The project is in the URL. Without one here, the library would run gcloud and call an API to find it.
     projectId: '-',
-    // An empty object is rejected, whereas `null` would select the default credentials.
-    ...(file !== undefined && { credentials: { ...JSON.parse(file) } }),
-  }).getClient();
+  });
+  // The file is as trusted as that of GOOGLE_APPLICATION_CREDENTIALS. The library's other readers print a warning at each login.
+  const client = await (file === undefined
+    ? auth.getClient()
+    : auth._getApplicationCredentialsFromFilePath(file));
   sendThrough(fetchWith(exchange), client);
   const { token } = await client.getAccessToken();
   const { quotaProjectId: project, credentials } = client;

@@ -1,12 +1,13 @@
 /** Which workloads a report shows, and in which order. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
-import { sentences } from '../../base/foundation/words.ts';
 import { kindMatcher, ownerMatcher, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
+import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
+import { uncheckedPriorities } from '../../rank/ranking/unchecked.ts';
 import { clusterFindings, type Finding, findAll } from './findings.ts';
-import { dangerOf, nameOf, type Review, unmappedClassesGap, type WorkloadReview } from './review.ts';
+import { dangerOf, nameOf, type Review, type WorkloadReview } from './review.ts';
 
 /** An empty list allows everything. */
 interface ReviewFilters {
@@ -111,10 +112,8 @@ export function chooseWorkloads(
   };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
   const findings = isOfNamespaces(choice) ? pendingFindings(review, ownPods) : [];
-  const classes = new Set(chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod.priorityClass)));
-  const findingGaps = sentences(
-    unmappedClassesGap(review.unmappedClasses.filter((name) => classes.has(name))),
-  );
+  const chosenPods = chosen.flatMap(({ pods }) => pods.map(({ pod }) => pod));
+  const findingGaps = uncheckedTexts(uncheckedPriorities(chosenPods));
   return { ...selection, filters, findingGaps, nodes, cluster: { ...review.cluster, findings } };
 }
 

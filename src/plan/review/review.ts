@@ -18,7 +18,7 @@ import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { isEvictionOff } from '../../rank/ranking/memory-eviction.ts';
 import { clustersIn, type RankedNode, type RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { uncheckedIn } from '../../rank/ranking/unchecked.ts';
+import { uncheckedIn, uncheckedPriorities } from '../../rank/ranking/unchecked.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import type { NodesEstimate } from '../placement/nodes-needed.ts';
@@ -97,7 +97,6 @@ export interface Review {
   readonly gaps: readonly string[];
   /** Missing data that affects findings, but no recommended request. */
   readonly findingGaps: readonly string[];
-  readonly unmappedClasses: readonly (string | undefined)[];
   /** The names in exceptions that apply to no workload. */
   readonly unusedExceptions: readonly string[];
 }
@@ -150,9 +149,6 @@ export function* reviewInSteps(
   settings: SizingSettings,
 ): Steps<Review> {
   const { nodes, workloads, priorities, problems, exceptions } = snapshot;
-  const unmapped = new Set(
-    problems.filter(({ kind }) => kind === 'priority_class_unmapped').map(({ subject }) => subject),
-  );
   const listed = withFamilies(workloads, groupPods(nodes));
   const outliversOf = outlivers(nodes);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
@@ -245,18 +241,12 @@ export function* reviewInSteps(
       estimate !== undefined &&
         'unknown' in estimate &&
         `The review can't say whether memory or CPU fills the nodes: ${estimate.unknown} is unknown.`,
-      unmappedClassesGap([...unmapped]),
+      ...uncheckedTexts(uncheckedPriorities(priorities)),
     ),
-    unmappedClasses: [...unmapped],
     unusedExceptions: (exceptions ?? [])
       .filter((one) => !used.has(one))
       .map(({ cluster, workload }) => fullName({ cluster, name: workload })),
   };
-}
-
-export function unmappedClassesGap(classes: readonly (string | undefined)[]): string | undefined {
-  if (classes.length === 0) return undefined;
-  return `Unknown PriorityClass values: ${classes.join(', ')}. Their pods are excluded from priority findings. Set --priority-classes.`;
 }
 
 /** This is more memory than any node has, yet small enough that three times the amount is still an exact integer. */

@@ -22,6 +22,7 @@ const pods = [
     namespace: 'shop',
     name: 'cart',
     priorityClass: 'gold',
+    priority: undefined,
     requestBytes: mi(900),
     usageBytes: mi(90),
   }),
@@ -93,10 +94,9 @@ describe("a team's report", () => {
   });
 
   test('names only the unknown priority classes of its own pods', () => {
-    const gapsIn = (name: string) =>
-      chooseWorkloads({ ...review, unmappedClasses: ['gold'] }, choiceOf({ namespace: [name] })).findingGaps;
+    const gapsIn = (name: string) => chooseWorkloads(review, choiceOf({ namespace: [name] })).findingGaps;
     expect(gapsIn('payments')).toEqual([]);
-    expect(gapsIn('shop')).toEqual([expect.stringContaining('values: gold.')]);
+    expect(gapsIn('shop')).toEqual([expect.stringContaining('PriorityClass gold is unknown.')]);
   });
 
   test('says so if nothing matches', () => {

@@ -189,7 +189,7 @@ export const stagedInputs = {
     metric: 'container_memory_rss',
     cost: 'Leaks are not judged on anonymous memory.',
   },
-  resting_workloads: {
+  idle_workloads: {
     metric: 'kube_replicaset_owner, kube_statefulset_replicas, kube_cronjob_info',
     cost: 'Deployments that are scaled to zero are not reviewed, and a deleted StatefulSet or CronJob counts until it leaves the window.',
   },

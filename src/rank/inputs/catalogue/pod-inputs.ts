@@ -265,7 +265,7 @@ export const podInputs = inputTable(aboutPods, {
   job_owner: {
     reread: 'pod',
     identity: ['namespace'],
-    cost: 'CronJobs are shown as Jobs, and get no patch.',
+    fact: 'job_owners',
     sources: [{ metric: 'kube_job_owner', exporter: 'ksm', query: (scope) => ownerQuery(scope, 'job_name') }],
   },
 });

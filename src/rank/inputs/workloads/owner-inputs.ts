@@ -159,7 +159,7 @@ export async function collectLastingOwners(question: Question): Promise<LastingO
     ),
   );
   const owners = await askSamples(
-    'resting_workloads',
+    'idle_workloads',
     groupBy(by, [revisions, ...listed].join(' or ')),
     question,
   );
@@ -174,7 +174,7 @@ export async function collectLastingOwners(question: Question): Promise<LastingO
     );
   if (earlier.length === 0) return { keys, owners };
   const query = groupBy([keys.cluster, 'owner_kind'], earlier.join(' or '));
-  return { keys, owners: owners.concat(await askSamples('resting_workloads', query, question)) };
+  return { keys, owners: owners.concat(await askSamples('idle_workloads', query, question)) };
 }
 
 /**

@@ -4,7 +4,7 @@ import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import { workloadLookup } from '../../rank/cluster/workloads/workload.ts';
 import { lacksMetric, type Unchecked, withoutSeries } from '../../rank/inputs/facts/catalogue.ts';
 import type { EvictionInputs } from '../../rank/inputs/incidents/eviction-inputs.ts';
-import { counterMetric } from '../../rank/inputs/incidents/eviction-series.ts';
+import { counterMetric, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
 import type { Counter } from '../../rank/inputs/incidents/kubelet-restarts.ts';
 import { matchEvictions, type Rise } from './eviction-matching.ts';
 import { findSuspects, nodeKeyOf, type SuspectPod } from './eviction-suspects.ts';
@@ -27,6 +27,11 @@ export interface EvictionHistory {
   readonly evictions: readonly ScrapedEviction[];
   readonly unattributed: readonly UnattributedEvictions[];
   readonly unchecked: readonly Unchecked[];
+}
+
+/** Returns false if the store has no series that names an eviction. Finding none then proves nothing. */
+export function areEvictionsCollected({ unchecked }: EvictionHistory): boolean {
+  return ![reasonMetric, counterMetric].every((metric) => lacksMetric(unchecked, metric));
 }
 
 /** Whether a kubelet's eviction counter identifies the signal, or narrows it down to a few. */

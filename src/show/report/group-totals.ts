@@ -104,6 +104,7 @@ export function groupTotals(
     return {
       name: name || null,
       ...totals,
+      allWorkloads: reviews.length,
       evictions: tallyOf(evictions, mayMissEvictions(report)).count,
       oomKills: killTally(
         groups.flatMap((group) => killed.get(group) ?? []),

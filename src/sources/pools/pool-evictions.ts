@@ -1,21 +1,19 @@
 /** The evictions for memory on each node in the window. */
-import { type EvictionHistory, isForMemory } from '../../explain/incidents/evictions.ts';
+import {
+  areEvictionsCollected,
+  type EvictionHistory,
+  isForMemory,
+} from '../../explain/incidents/evictions.ts';
 import { momentOf } from '../../explain/incidents/pod-end.ts';
 import type { NodeEvictions } from '../../plan/placement/capacity.ts';
-import { lacksMetric } from '../../rank/inputs/facts/catalogue.ts';
-import { counterMetric, reasonMetric } from '../../rank/inputs/incidents/eviction-series.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { findEndHistory } from '../incidents/series-ends.ts';
 import { type Extent, overlapMs, unreadSlices, windowStartMs } from './slices.ts';
 
 /** Returns undefined if no eviction was found and the store lacks the series that would show one. */
-export function nodeEvictions({
-  evictions,
-  unattributed,
-  unchecked,
-}: EvictionHistory): readonly NodeEvictions[] | undefined {
-  const isBlind = [reasonMetric, counterMetric].every((metric) => lacksMetric(unchecked, metric));
-  if (evictions.length === 0 && isBlind) return undefined;
+export function nodeEvictions(history: EvictionHistory): readonly NodeEvictions[] | undefined {
+  const { evictions, unattributed } = history;
+  if (evictions.length === 0 && !areEvictionsCollected(history)) return undefined;
   return [
     ...evictions
       .filter(isForMemory)

@@ -4,6 +4,7 @@ import { parseDurationMs } from '../../../base/foundation/time.ts';
 import { evictionEvidences } from '../../../base/kubelet/eviction-evidence.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { EvictionHistory } from '../../../explain/incidents/evictions.ts';
+import { areEvictionsCollected } from '../../../explain/incidents/evictions.ts';
 import { probableCaveat } from '../../../explain/incidents/history-wording.ts';
 import { noEvictionError } from '../../../explain/incidents/last-end.ts';
 import type { PastShortage } from '../../../explain/incidents/past-shortage.ts';
@@ -104,6 +105,9 @@ export const evictionList = z
       .array(unattributedRow)
       .describe('Evictions that a kubelet counted and no pod matches. They may be in any namespace.'),
     caveats: sentences.describe('What can be missed or wrong.'),
+    isCollected: z
+      .boolean()
+      .describe('False if the series that show evictions are missing. An empty list then proves nothing.'),
   })
   .register(answerSchemas, { id: 'EvictionList' });
 export type EvictionList = z.infer<typeof evictionList>;
@@ -150,6 +154,7 @@ export function evictionListOf(
       ...uncheckedTexts(history.unchecked),
       ...(evictions.some(({ evidence }) => evidence === 'probable') ? [probableCaveat] : []),
     ],
+    isCollected: areEvictionsCollected(history),
   };
 }
 

@@ -6,6 +6,8 @@ import type { Totals } from '../../../plan/review/totals.ts';
 export interface TeamRow extends Totals {
   /** Null for the workloads without the team label. */
   readonly name: string | null;
+  /** Includes those without a pod now, whose changes the amounts include too. */
+  readonly allWorkloads: number;
 }
 
 export interface TeamColumn<Row = TeamRow> {
@@ -40,7 +42,7 @@ function amountText(bytes: number | null): string {
 export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
   return [
     { title: hasTeams ? 'Team' : 'Namespace', isName: true, text: ({ name }) => name ?? '(no label)' },
-    { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ workloads }) => String(workloads) },
+    { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ allWorkloads }) => String(allWorkloads) },
     { title: 'Requested', align: 'right', text: (row) => boundSign(row) + amountText(row.requestedBytes) },
     {
       title: 'Freed by patches',

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { compareText } from '../../../base/foundation/text.ts';
 import { parseDurationMs } from '../../../base/foundation/time.ts';
-import { count } from '../../../base/foundation/words.ts';
+import { capitalized, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
 import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
@@ -38,17 +38,18 @@ export function HistoryPage({ address }: { readonly address: Address }) {
   const namespaces = new Set(
     [...evictions, ...kills, { namespace }].map((row) => row.namespace).filter(Boolean),
   );
-  const killTotal = totalText(ends.kills.length, killed.data?.isCollected === false);
-  const areKillsUnknown = killTotal === null;
   const dataSeconds = killed.data?.dataSeconds;
-  const totals = [
-    evicted.data &&
-      count(
-        ends.unattributed.filter(isDated).reduce((sum, row) => sum + row.count, ends.evictions.length),
-        'eviction',
-      ),
-    killed.data && !areKillsUnknown && `${killTotal} OOM kill${ends.kills.length === 1 ? '' : 's'}`,
-  ].filter(Boolean);
+  const evictionTotal = ends.unattributed
+    .filter(isDated)
+    .reduce((sum, row) => sum + row.count, ends.evictions.length);
+  const tallies = [
+    { noun: 'eviction', total: evictionTotal, list: evicted.data },
+    { noun: 'OOM kill', total: ends.kills.length, list: killed.data },
+  ].flatMap(({ noun, total, list }) =>
+    list ? { noun: total === 1 ? noun : `${noun}s`, text: totalText(total, !list.isCollected) } : [],
+  );
+  const found = tallies.flatMap(({ noun, text }) => (text === null ? [] : `${text} ${noun}`));
+  const unknown = tallies.flatMap(({ noun, text }) => (text === null ? noun : []));
   const caveats = new Set([evicted, killed].flatMap(({ data }) => data?.caveats ?? []));
   return (
     <>
@@ -84,9 +85,11 @@ export function HistoryPage({ address }: { readonly address: Address }) {
           onChange={(next) => replaceParameters(address, { namespace: next })}
         />
         <p role="status">
-          {totals.length > 0 &&
-            `${totals.join(' and ')} found${dataSeconds ? ` in the ${spanText(1000 * dataSeconds)} with data` : ''}`}
-          {areKillsUnknown && `${totals.length > 0 ? '. ' : ''}OOM kills are unknown.`}
+          {sentences(
+            found.length > 0 &&
+              `${enumerate(found)} found${dataSeconds ? ` in the ${spanText(1000 * dataSeconds)} with data` : ''}`,
+            unknown.length > 0 && `${capitalized(enumerate(unknown))} are unknown.`,
+          ).join('. ')}
         </p>
       </div>
       <Incidents incidents={incidentsOf(ends)} since={since} />

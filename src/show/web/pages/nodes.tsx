@@ -49,7 +49,7 @@ export function NodesPage({ address }: { readonly address: Address }) {
                 )}
                 <p role="status">
                   {rows.length < nodes.length && `${wholeText(rows.length)} of `}
-                  {wholeText(nodes.length)} nodes
+                  {wholeText(nodes.length)} {nodes.length === 1 ? 'node' : 'nodes'}
                 </p>
                 <MemoryLegend
                   parts={memoryParts(rows.filter(({ complete }) => complete))}

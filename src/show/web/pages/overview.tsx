@@ -43,7 +43,7 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
         label={value === null ? `${noun}s are unknown` : `${noun}${total === 1 ? '' : 's'}${period}`}
         href={history}
       >
-        {ends && value !== null && <DayBars ends={ends} nowMs={week.nowMs} tone={tone} />}
+        {ends && value !== null && <DayBars ends={ends} week={week} tone={tone} />}
       </Figure>
     );
   };

@@ -101,6 +101,8 @@ export function listLayout(
   };
 }
 
+const isEvictionOff = ({ memoryException }: ListedPod): boolean => memoryException === 'threshold_off';
+
 /** The widths are for a dense table. */
 const allListColumns: readonly Column<ListedPod>[] = [
   columns.pod,
@@ -131,13 +133,18 @@ const allListColumns: readonly Column<ListedPod>[] = [
   { ...columns.qosClass, width: '100px' },
   { ...columns.group, width: '122px' },
   { ...columns.priority, width: '104px' },
-  { ...columns.rank, label: 'Memory rank', width: '66px' },
+  {
+    ...columns.rank,
+    label: 'Memory rank',
+    width: '66px',
+    cell: (row) => <Rank {...row} isEvictionOff={isEvictionOff(row)} />,
+  },
   {
     ...columns.rank,
     label: 'Rank at peak',
     width: '64px',
     order: 'peak_rank',
-    cell: (row) => <Rank {...peakPlaceOf(row)} />,
+    cell: (row) => <Rank {...peakPlaceOf(row)} isEvictionOff={isEvictionOff(row)} />,
   },
   {
     label: 'Node',
@@ -197,8 +204,7 @@ function percentCell(ratio: number | null, overAbove: number): ComponentChildren
 /** Only dangers other than the eviction for memory get a chip that names their cause. */
 function NearestDanger(row: ListedPod) {
   const danger = otherDanger(row);
-  if (danger === undefined)
-    return row.memoryException === 'threshold_off' ? <KernelPlace {...row} /> : <EvictedAfter {...row} />;
+  if (danger === undefined) return isEvictionOff(row) ? <KernelPlace {...row} /> : <EvictedAfter {...row} />;
   return (
     <>
       <CauseChip danger={danger} /> <Distance danger={danger} />

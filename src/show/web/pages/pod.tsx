@@ -181,17 +181,17 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
   );
   if (data === undefined) return null;
   const { advice } = data;
-  const ownBytes =
-    leadingStep(pod)?.kind === 'set_memory' &&
-    explanation.counterfactuals.find((one) => one.kind === 'request')?.change.requestBytes;
-  const requestBytes = explanation.whyNoRequest === null && (advice?.requestBytes ?? ownBytes);
+  const { change } = explanation.counterfactuals.find((one) => one.kind === 'request') ?? {};
+  const ownBytes = leadingStep(pod)?.kind === 'set_memory' && change?.requestBytes;
+  const needsPriority = explanation.whyNoRequest !== null && change?.priority !== undefined;
+  const requestBytes = !needsPriority && (advice?.requestBytes ?? ownBytes);
   return (
     <>
-      {explanation.whyNoRequest !== null && <RequestWithPriority pod={pod} />}
+      {needsPriority && <RequestWithPriority pod={pod} />}
       {advice && (
         <p>
-          {explanation.whyNoRequest === null ? 'The review' : 'For ordinary days, the review'} of its workload
-          says: <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+          {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload says:{' '}
+          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

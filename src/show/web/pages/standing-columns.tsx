@@ -10,21 +10,6 @@ type Standing = Pick<
   'replicas' | 'qosClass' | 'group' | 'rank' | 'rankIsLowerBound' | 'isEvictionOff'
 >;
 
-function EarliestRank(row: Standing) {
-  if (row.replicas === 0) return <Unknown text="no pod now" />;
-  return (
-    <>
-      <Rank {...row} />
-      {row.isEvictionOff && (
-        <span class="small" title="Its nodes have no memory threshold, so only the kernel kills">
-          {' '}
-          no effect
-        </span>
-      )}
-    </>
-  );
-}
-
 export const standingColumns: readonly Column<Standing>[] = [
   {
     label: 'QoS class',
@@ -44,6 +29,6 @@ export const standingColumns: readonly Column<Standing>[] = [
     width: '72px',
     isSmallestFirst: true,
     value: (row) => (row.replicas > 0 ? rankKey(row) : null),
-    cell: (row) => <EarliestRank {...row} />,
+    cell: (row) => (row.replicas > 0 ? <Rank {...row} /> : <Unknown text="no pod now" />),
   },
 ];

@@ -20,8 +20,21 @@ function rankMeaning(place: ShownPlace): string | undefined {
   return place.group === 'protected' ? 'The kubelet never evicts it' : 'Unknown, because data is missing';
 }
 
-export function Rank(place: ShownPlace) {
-  return <span title={rankMeaning(place)}>{rankText(place)}</span>;
+export function Rank({
+  isEvictionOff,
+  ...place
+}: ShownPlace & { readonly isEvictionOff?: boolean | undefined }) {
+  return (
+    <>
+      <span title={rankMeaning(place)}>{rankText(place)}</span>
+      {isEvictionOff && (
+        <span class="small" title="Its node has no memory threshold, so only the kernel kills">
+          {' '}
+          no effect
+        </span>
+      )}
+    </>
+  );
 }
 
 export function StateChip({ state, at }: Pick<Scope, 'at'> & { readonly state: NodeState }) {

@@ -3,7 +3,7 @@
 import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { dayMs } from '../../../base/foundation/time.ts';
-import { count, sentences } from '../../../base/foundation/words.ts';
+import { capitalized, count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { viewAddress } from '../address.ts';
 import { AbsentEnds } from './absent-ends.tsx';
 import { Fold, Sentences } from './layout.tsx';
@@ -31,6 +31,7 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
     ...(evictions.data ?? []).map((end): Mark => ({ ...end, kind: 'evicted' })),
     ...(kills.data ?? []).map((end): Mark => ({ ...end, kind: 'killed' })),
   ]);
+  const partial = sentences(evictions.isPartial && 'evictions', kills.isPartial && 'OOM kills');
   return (
     <section class="card" aria-label="Evictions and OOM kills">
       <h2>
@@ -48,12 +49,15 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
           </p>
         </div>
       )}
-      {evictions.data?.length === 0 && kills.data?.length === 0 && (
+      {evictions.data?.length === 0 && kills.data?.length === 0 && partial.length < 2 && (
         <p>
-          {kills.isPartial ? 'No evictions' : 'None'} found in the last {period}.
+          {kills.isPartial ? 'No evictions' : evictions.isPartial ? 'No OOM kills' : 'None'} found in the last{' '}
+          {period}.
         </p>
       )}
-      {kills.isPartial && <p>OOM kills can be missed, because their series are not collected.</p>}
+      {partial.length > 0 && (
+        <p>{capitalized(enumerate(partial))} can be missed, because their series are not collected.</p>
+      )}
       <AbsentEnds evictions={evictions} kills={kills} />
       {caveats.length > 0 && (
         <Fold title="Caveats" isFolded>
@@ -112,14 +116,14 @@ function Lane({ name, marks, nowMs }: LaneProps) {
 
 interface DayBarsProps {
   readonly ends: readonly End[];
-  readonly nowMs: number;
+  readonly week: Week;
   readonly tone: string;
 }
 
-export function DayBars({ ends, nowMs, tone }: DayBarsProps) {
+export function DayBars({ ends, week, tone }: DayBarsProps) {
   const days = Array.from({ length: weekDays }, (_, day) =>
-    sumOf(ends.filter((end) => partOf(end, nowMs, weekDays) === day)),
-  );
+    sumOf(ends.filter((end) => partOf(end, week.nowMs, weekDays) === day)),
+  ).slice(-week.days);
   const most = Math.max(1, ...days);
   return (
     <div class={`day-bars tone-${tone}`} role="img" aria-label={`By day, oldest first: ${days.join(', ')}`}>

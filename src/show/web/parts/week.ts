@@ -43,6 +43,8 @@ export interface Week {
   readonly nowMs: number;
   /** The part of the week that has data, such as `2 days`. Undefined until that is known. */
   readonly period: string | undefined;
+  /** How many of its last days have data. */
+  readonly days: number;
   readonly evictions: WeekOfEnds;
   readonly kills: WeekOfEnds;
   readonly caveats: readonly string[];
@@ -64,7 +66,12 @@ export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | 
   return {
     nowMs,
     period: killed.data && periodOfKills(killed.data),
-    evictions: { data: evicted.data && evictionEnds(evicted.data), error: evicted.error },
+    days: Math.ceil((1000 * (killed.data?.dataSeconds ?? 0)) / dayMs) || weekDays,
+    evictions: {
+      data: evicted.data && evictionEnds(evicted.data),
+      error: evicted.error,
+      isPartial: evicted.data?.isCollected === false,
+    },
     kills: {
       data: killed.data?.kills.map((kill) => endOf(kill, kill.time)),
       error: killed.error,

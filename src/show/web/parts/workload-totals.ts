@@ -26,6 +26,11 @@ export function workloadGroups(rows: readonly WorkloadRow[], hasTeams: boolean):
     hasTeams ? (team ?? '') : fullName({ cluster, name: namespace }),
   );
   return mostFreedFirst(
-    [...groups].map(([name, members]) => ({ name: name || null, members, ...plannedTotalsOf(members) })),
+    [...groups].map(([name, members]) => ({
+      name: name || null,
+      members,
+      allWorkloads: members.length,
+      ...plannedTotalsOf(members),
+    })),
   );
 }

@@ -1,4 +1,5 @@
 /** No view claims what its data can't support, and each link from an old kill leads to the killed pod. */
+// cspell:ignore kcfx bhvg requestfinished requestfailed
 import { readFileSync } from 'node:fs';
 import type { Browser, Page, Request } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';

@@ -325,9 +325,15 @@ export const invariants: Invariants = {
         // The hours of a release that was rolled back don't count, so too few may be left.
         const hasRollback = new Set(revisions).size < revisions.length;
         const row = service.workloads.find(({ workload }) => workload === name);
+        // Half a day proves no lower request, but it is enough for a higher one.
+        const awaitsDay =
+          plan.windowMs < 24 * hourMs &&
+          (row?.peakBytes ?? Infinity) < (row?.requestBytes ?? 0) &&
+          /lower request needs 24 hours/.test(row?.noRecommendation ?? '');
         return [
           unless(
             Boolean(row?.recommendedRequestBytes) ||
+              awaitsDay ||
               (hasRollback && /hours of data|too briefly/.test(row?.noRecommendation ?? '')),
             `${name} gets no recommendation: ${row?.noRecommendation}`,
           ),

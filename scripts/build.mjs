@@ -50,7 +50,8 @@ try {
       license,
       outDir: next,
       copyPublicDir: false,
-      target: 'node26',
+      // The single executable contains this version: see release.mjs.
+      target: 'node24',
       minify: false,
       rolldownOptions: {
         input: entries,

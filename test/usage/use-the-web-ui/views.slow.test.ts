@@ -119,13 +119,15 @@ describe('the overview', () => {
     const { dangerCounts } = await service.json<DangerList>('/api/v1/dangers');
     const { evictions, unattributed } = await service.json<EvictionList>('/api/v1/evictions');
     const { kills } = await service.json<KillList>('/api/v1/kills');
-    const evicted = unattributed.reduce((sum, one) => sum + one.count, evictions.length);
+    // The first value of a counter has no time, and may be from before the period.
+    const dated = unattributed.filter(({ after }) => after !== null);
+    const evicted = dated.reduce((sum, one) => sum + one.count, evictions.length);
     const page = await openOverview();
     expect(await page.locator('.figure').allTextContents()).toEqual([
       `${dangerCounts.now} critical now`,
       `${dangerCounts.soon + dangerCounts.any_time} at risk`,
-      `${count(evicted, 'eviction')} this week`,
-      `${count(kills.length, 'OOM kill')} this week`,
+      `${count(evicted, 'eviction')} in 4 h`,
+      `${count(kills.length, 'OOM kill')} in 4 h`,
     ]);
     expect(await page.locator('.dangers__more').textContent()).toBe(`${dangerCounts.steady} steady`);
     expect(await page.locator('.dangers .legend').textContent()).toContain('within request');

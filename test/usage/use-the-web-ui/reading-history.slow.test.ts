@@ -37,7 +37,10 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   expect([...reasons]).toContainEqual(expect.stringMatching(/^reading history, \d+%$/));
   expect(reasons).not.toContain('less than six hours of data');
 
-  expect((await service.get('/api/v1/pools')).body).toContain('evictrank has no history of the nodes');
+  // The core is published before the pools are judged.
+  await expect
+    .poll(async () => (await service.get('/api/v1/pools')).body)
+    .toContain('evictrank has no history of the nodes');
 
   const browser = await startBrowser();
   onTestFinished(() => browser.close());

@@ -5,6 +5,7 @@ import { type History, noHistory } from '../explain/sizing/history.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { createCommandWindow, type WindowQuestion } from './command-window.ts';
 import { lookBack } from './extras/look-back.ts';
+import { namesakes } from './extras/namesakes.ts';
 import { nodeDays } from './extras/node-outlook.ts';
 import { pageCache } from './extras/page-cache.ts';
 import { timeOver } from './extras/time-over.ts';
@@ -56,6 +57,7 @@ export async function readPrometheus(
     newest: source.newest,
     extras: extras ?? [
       ...(question.needsCuts ? [lookBack] : []),
+      ...(question.needsNamesakes ? [namesakes] : []),
       ...(needsNodeDays ? [nodeDays] : []),
       ...(node === undefined ? [timeOver, pageCache] : []),
     ],

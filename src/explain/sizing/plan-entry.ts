@@ -2,7 +2,7 @@
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { capitalized } from '../../base/foundation/words.ts';
-import type { PlanEntry, PlanStatus } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { Namesake, PlanEntry, PlanStatus } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { PlanEntry, PlanStatus };
 
@@ -61,6 +61,28 @@ export function keepsRequest({
 /** Returns what a table shows in place of a recommended request that the plan holds back. An unsafe raise is shown as "needs room". */
 export function heldRequestText(status: PlanStatus | null, fromBytes: number, toBytes: number): string {
   return status === 'unsafe' && toBytes > fromBytes ? 'needs room' : `keep ${formatMebibytes(fromBytes)}`;
+}
+
+/** Returns the rest of a sentence about a cluster, such as "needs 3136Mi, with a peak of 2639Mi". */
+export function needText({ neededBytes, peakBytes, isKept }: Namesake): string {
+  if (neededBytes === undefined) return `uses up to ${formatMebibytes(peakBytes ?? 0)}`;
+  const peak = peakBytes === undefined ? '' : `, with a peak of ${formatMebibytes(peakBytes)}`;
+  return `${isKept ? 'keeps' : 'needs'} ${formatMebibytes(neededBytes)}${peak}`;
+}
+
+type Cut = { readonly busierCluster?: Namesake | undefined };
+
+/** Every view from which a cut can be copied has this note. */
+export function busierNote({ busierCluster: busier }: Cut = {}): string | undefined {
+  return (
+    busier && `not for a manifest shared with ${busier.cluster || '(unnamed)'}, which ${needText(busier)}`
+  );
+}
+
+/** The same note, to follow the sentence with the amount. */
+export function busierSentence(cut: Cut | undefined): string | undefined {
+  const note = busierNote(cut);
+  return note && `The new amount is ${note}.`;
 }
 
 /** Gives a note its subject, so that it can follow a word such as "because". */

@@ -10,14 +10,14 @@ import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
-import { noteClause } from '../../explain/sizing/plan-entry.ts';
+import { needText, noteClause } from '../../explain/sizing/plan-entry.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import { likelyOwnerOf } from '../../rank/cluster/workloads/workload.ts';
+import type { Namesake } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ScopedReview } from './choice.ts';
 import type { Decision } from './decision.ts';
-import { isSmall, patchWith, type ReviewPatch, sizedParts } from './patch-plan.ts';
+import { busierNamesake, namesakeKey, namesakeOf, needOf, ownParts, runSameAmounts } from './namesakes.ts';
+import { isSmall, patchWith, type ReviewPatch } from './patch-plan.ts';
 import { planOf, type SettledChange } from './plan.ts';
-import { isRaise } from './plan-room.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 export interface Fleet {
@@ -77,10 +77,15 @@ export function decisionIn({ chosen, compared }: Fleet, workload: WorkloadReview
   return planOf(chosen).get(workload) ?? (compared && planOf(compared).get(workload));
 }
 
-/** The change that a workload needs. A raise counts even if it is held back, but a cut only if it is safe. */
-export function needOf(decision: Decision | undefined): ReviewPatch | undefined {
-  const { change, obstacle } = decision ?? {};
-  return change && (isRaise(change) || (obstacle?.kind ?? 'small') === 'small') ? change : undefined;
+/** Returns the cluster that a cut would starve, if a person made it in a manifest that they share. */
+export function busierClusterIn(
+  fleet: Fleet,
+  { review, requestBytes, newRequestBytes }: ReviewPatch,
+): Namesake | undefined {
+  if (newRequestBytes >= requestBytes) return undefined;
+  const key = namesakeKey(review);
+  const namesakes = allWorkloads(fleet).filter((one) => namesakeKey(one) === key);
+  return busierNamesake(review, newRequestBytes, namesakes, (one) => decisionIn(fleet, one));
 }
 
 /** Returns the request and limit that each container needs. A container that can't be judged needs what it has. */
@@ -92,18 +97,6 @@ export function neededParts(workload: WorkloadReview, need: ReviewPatch | undefi
       recommendedRequestBytes: changed?.recommendedRequestBytes ?? part.requestBytes,
       recommendedLimitBytes: changed?.recommendedLimitBytes ?? part.limitBytes,
     };
-  });
-}
-
-function ownParts(workload: WorkloadReview): readonly ContainerSizing[] {
-  return sizedParts(workload).filter(({ name }) => !workload.reach.injected.includes(name));
-}
-
-/** A container that only one of them has may come from an overlay, and unknown containers may have any amounts. */
-export function runSameAmounts(a: WorkloadReview, b: WorkloadReview): boolean {
-  return ownParts(a).every(({ name, requestBytes, limitBytes }) => {
-    const other = ownParts(b).find((part) => part.name === name);
-    return other === undefined || (other.requestBytes === requestBytes && other.limitBytes === limitBytes);
   });
 }
 
@@ -192,7 +185,7 @@ function bystanderText({ members, bystanders = [] }: Sharers, fleet: Fleet): str
     bystanderNeed(one, fleet)?.newRequestBytes ?? one.requestBytes ?? Number.MAX_VALUE;
   const [highest] = bystanders.toSorted((a, b) => bytesOf(b) - bytesOf(a));
   if (highest === undefined || members.some((one) => bytesOf(one) >= bytesOf(highest))) return undefined;
-  const need = needText(highest, bystanderNeed(highest, fleet));
+  const need = needText(namesakeOf(highest, bystanderNeed(highest, fleet)));
   return `${clusterNameOf(highest, fleet)} may deploy the same file, and ${need}`;
 }
 
@@ -206,11 +199,6 @@ function heldNote(wanted: readonly WorkloadReview[], reason: string, fleet: Flee
       `${formatMebibytes(neededBytes(one, (workload) => decisionIn(fleet, workload)))} in ${clusterNameOf(one, fleet)}`,
   );
   return `${wanted[0] && nameInFleet(wanted[0])} would get ${enumerate(amounts)}, but ${reason}.`;
-}
-
-/** Equal for the same workload in each cluster, even if one lacks the owners of ReplicaSets. */
-export function namesakeKey({ workload }: WorkloadReview): string {
-  return nameOf({ workload: { ...likelyOwnerOf(workload), cluster: undefined } });
 }
 
 /** The name without its cluster. */
@@ -253,7 +241,7 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
   if (highest === undefined) return changes;
   return (
     bystanderText(group, fleet) ??
-    `${clusterNameOf(highest, fleet)} ${needText(highest, needOf(decide(highest)))}`
+    `${clusterNameOf(highest, fleet)} ${needText(namesakeOf(highest, needOf(decide(highest))))}`
   );
 }
 
@@ -266,12 +254,6 @@ function lowersAnything({ own }: ReviewPatch): boolean {
       recommendedLimitBytes = limitBytes,
     }) => recommendedRequestBytes < requestBytes || recommendedLimitBytes < limitBytes,
   );
-}
-
-function needText(workload: WorkloadReview, need: ReviewPatch | undefined): string {
-  const amount = formatMebibytes(need?.newRequestBytes ?? workload.requestBytes ?? 0);
-  const peak = workload.hourly && `, with a peak of ${formatMebibytes(workload.hourly.peakBytes)}`;
-  return `${need ? 'needs' : 'keeps'} ${amount}${peak ?? ''}`;
 }
 
 /** The change that gives each container of a member the highest of these needs. */

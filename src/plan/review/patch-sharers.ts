@@ -10,12 +10,10 @@ import {
   clusterNames,
   decisionIn,
   type Fleet,
-  namesakeKey,
   neededParts,
-  needOf,
-  runSameAmounts,
   type Sharers,
 } from './fleet-plan.ts';
+import { namesakeKey, needOf, runSameAmounts } from './namesakes.ts';
 import type { WorkloadReview } from './review.ts';
 
 type Members = readonly WorkloadReview[];

@@ -19,6 +19,7 @@ import { type Decision, decisionOn } from './decision.ts';
 import { findDependentCuts } from './dependent-cuts.ts';
 import { jointStep } from './joint-changes.ts';
 import { planKillFix } from './kill-fix.ts';
+import { withBusierClusters } from './namesakes.ts';
 import { findAwaitedRaises, findCrowding, isFutile } from './new-requests.ts';
 import { findOffers, type Offer } from './offers.ts';
 import { highestBytes, planReviewPatch, type ReviewPatch } from './patch-plan.ts';
@@ -293,5 +294,5 @@ function* decideAll(draft: Draft, { offers, killFixes }: FlaggedChanges, room: P
     const killFix = fix && { change: fix, shortage: room.shortageOfKillFix(fix) };
     return [workload, decisionOn(workload, review, choice, killFix)] as const;
   });
-  return new Map(decisions);
+  return withBusierClusters(new Map(decisions), review);
 }

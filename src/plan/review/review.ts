@@ -79,6 +79,7 @@ export interface Review {
   readonly pools?: PoolSnapshot;
   /** True if too little data was read to judge the room in pools. */
   readonly skipsRehearsal?: boolean;
+  readonly namesakes?: Snapshot['namesakes'];
   /** Absent if quotas and LimitRanges are unknown. */
   readonly boundsOf?: BoundsLookup | undefined;
   /** All workloads, if `workloads` is filtered. The plan is made for all, so that a filter never makes a change ready. */
@@ -103,7 +104,7 @@ export interface Review {
 
 type ReviewedSnapshot = Pick<
   Snapshot,
-  'nodes' | 'workloads' | 'priorities' | 'problems' | 'exceptions' | 'dataSeconds'
+  'nodes' | 'workloads' | 'priorities' | 'problems' | 'exceptions' | 'dataSeconds' | 'namesakes'
 > &
   PoolSnapshot;
 
@@ -202,6 +203,7 @@ export function* reviewInSteps(
     ),
     rankedNodes: nodes,
     pools: snapshot,
+    namesakes: snapshot.namesakes,
     boundsOf: facts.boundsOf,
     nodes: nodes.map((node, i) => {
       const nodeMemory = memories[i] ?? memoryOfNode(node);

@@ -5,7 +5,7 @@ import type { NodeTraits } from '../cluster/pools/pools.ts';
 import type { InputProblem } from '../cluster/problems/problem.ts';
 import type { OwnerLabels } from '../cluster/workloads/teams.ts';
 import type { WaitingPod } from '../cluster/workloads/workload-facts.ts';
-import type { Margin, PlanEntry } from '../cluster/workloads/workload-figures.ts';
+import type { Margin, Namesake, PlanEntry } from '../cluster/workloads/workload-figures.ts';
 import type { ExtraState } from '../inputs/refresh/extras.ts';
 import type { PoolDay } from '../ledger/pool-days.ts';
 import type { PoolWeek } from '../ledger/pool-week.ts';
@@ -66,6 +66,8 @@ interface PoolFacts {
   readonly poolWeek?: PoolWeek | undefined;
   /** The usage of pools before the window. While it is `unread`, no node is offered. */
   readonly poolDays?: readonly PoolDay[] | 'unread' | undefined;
+  /** The namesakes in clusters that the snapshot lacks, by `workloadKeyText`. */
+  readonly namesakes?: ReadonlyMap<string, readonly Namesake[]> | undefined;
   readonly constraints?: ConstraintsByCluster | undefined;
   readonly waitingPods?: readonly WaitingPod[] | undefined;
 }

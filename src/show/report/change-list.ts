@@ -12,6 +12,7 @@ import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
   advisedTotalBytes,
+  busierNote,
   type PlanEntry,
   type PlanStatus,
   planStatuses,
@@ -182,6 +183,12 @@ export function inWindow({ windowSeconds, dataSeconds }: Report): string {
 
 /** Says why the change is made or held back, and what else it takes. */
 export function reasonText(change: Change, report: Report): string {
+  const [own, busier] = [ownReasonText(change, report), busierNote(change.entry)];
+  return busier ? `${own.replace(/\.$/, '')}; ${busier}` : own;
+}
+
+/** The same without other clusters. */
+export function ownReasonText(change: Change, report: Report): string {
   const { containers, requestBytes = change.cut?.requestBytes } = advisedChange(change.entry);
   const { review, entry } = change;
   const reason = sentences(

@@ -4,12 +4,12 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { count } from '../../base/foundation/words.ts';
 import { findingName } from '../../explain/sizing/growth-text.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
-import { ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
+import { busierSentence, ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { nameOf } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
 import { questionAbout } from '../../plan/review/workload-sizing.ts';
-import { changeGroups, inWindow, reasonText } from './change-list.ts';
+import { changeGroups, inWindow, ownReasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
@@ -80,7 +80,7 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
     evictions: change.evictions,
     reason:
       change.entry.status === 'ready'
-        ? { title: statusName(change.entry), text: `${reasonText(change, report)}.` }
+        ? { title: statusName(change.entry), text: `${ownReasonText(change, report)}.` }
         : undefined,
   }));
 }
@@ -98,6 +98,8 @@ function statementsOn({ findings, workload }: Subject, report: Report): readonly
   });
   const cache = workload && cacheNote(workload);
   if (cache) found.push({ title: 'Cache', text: cache });
+  const busier = busierSentence(entry);
+  if (busier) found.push({ title: 'Busier cluster', text: busier });
   if (entry?.note === undefined) return found;
   const { note, killFix } = entry;
   const said = (workload?.largeRaise && questionAbout(workload)?.step) || note;

@@ -9,9 +9,9 @@ import {
   type Fleet,
   type FleetPlan,
   nameInFleet,
-  namesakeKey,
   planFleet,
 } from '../../plan/review/fleet-plan.ts';
+import { namesakeKey } from '../../plan/review/namesakes.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
 import { planPatchSet } from '../../plan/review/patch-set.ts';
 import { namesakesIn, patchSharers } from '../../plan/review/patch-sharers.ts';

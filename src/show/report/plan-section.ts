@@ -4,7 +4,7 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import { planStatuses, planStatusIds } from '../../explain/sizing/plan-entry.ts';
+import { busierNote, planStatuses, planStatusIds } from '../../explain/sizing/plan-entry.ts';
 import { nameInFleet } from '../../plan/review/fleet-plan.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { planHeadline } from '../../plan/review/plan-totals.ts';
@@ -59,7 +59,10 @@ export function notReadyGroups(report: Report, workloads = report.workloads): re
 
 /** A workload that has the same note in several clusters gets one line. */
 function noteLines(workloads: readonly WorkloadReview[], report: Report): readonly string[] {
-  const noteOf = (one: WorkloadReview): string | undefined => entryOf(one, report)?.note;
+  const noteOf = (one: WorkloadReview): string => {
+    const entry = entryOf(one, report);
+    return sentences(entry?.note, busierNote(entry)).join('; ');
+  };
   const alike = groupBy(workloads, (one) => `${nameInFleet(one)}: ${noteOf(one)}`);
   return [...alike.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];

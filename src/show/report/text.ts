@@ -146,7 +146,9 @@ export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>
 function statusColumn(review: ScopedReview): Column<WorkloadReview> {
   const text = (workload: WorkloadReview): string => {
     const entry = entryOf(workload, review);
-    return entry === undefined ? '' : statusName(entry);
+    if (entry === undefined) return '';
+    const { busierCluster: busier } = entry;
+    return `${statusName(entry)}${busier ? `, but ${busier.cluster || '(unnamed)'} is busier` : ''}`;
   };
   // The short form of a recommendation has no room for the reason why there is none.
   const shortText = (workload: WorkloadReview): string =>

@@ -24,6 +24,7 @@ import { isHistoryKnown } from '../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { cpu } from './cpu.ts';
 import { lookBack } from './look-back.ts';
+import { namesakes } from './namesakes.ts';
 import { growth } from './node-outlook.ts';
 import { type Policies, policies } from './policies.ts';
 import { poolNames, poolWeek, volumes } from './pool-facts.ts';
@@ -45,7 +46,7 @@ export const plan: SnapshotExtra<MadePlan> = {
   what: 'the plan of changes',
   cost: 'Workloads have no status, and no cut is advised.',
   keptMinutes: 30,
-  needs: [sizing, lookBack, policies, cpu, growth, poolNames, poolWeek, todaysRequests, volumes],
+  needs: [sizing, lookBack, namesakes, policies, cpu, growth, poolNames, poolWeek, todaysRequests, volumes],
   // Headroom changes all the time, and decides whether a cut is safe.
   interval: every(5, 'The plan', 'a workload, a policy or the state of a node changes'),
   // On a large cluster something changes at every refresh. Up to 3,300 pods, the cooldown is less than a minute.

@@ -9,6 +9,7 @@ import { orphans } from '../../rank/inputs/refresh/pod-list.ts';
 import { cpu } from '../extras/cpu.ts';
 import { optOuts, teams } from '../extras/labels.ts';
 import { lookBack, poolLookBack } from '../extras/look-back.ts';
+import { namesakes } from '../extras/namesakes.ts';
 import { nodeDays, waits } from '../extras/node-outlook.ts';
 import { pageCacheWithLimits } from '../extras/page-cache.ts';
 import { plan, previewPlan, workloadPlan } from '../extras/plan.ts';
@@ -38,6 +39,7 @@ const alertFacts: readonly SnapshotExtra[] = [
 /** What the ratio alerts depend on, in addition to the basic extras. */
 export const ratioAlertExtras: readonly SnapshotExtra[] = [
   ...alertFacts,
+  namesakes,
   cpu,
   poolNames,
   poolWeek,
@@ -55,6 +57,7 @@ export const previewTableExtras: readonly SnapshotExtra[] = [...alertFacts, prev
 /** What the advice for one workload depends on. */
 export const adviceExtras: readonly SnapshotExtra[] = [
   lookBack,
+  namesakes,
   timeOver,
   pageCacheWithLimits,
   policies,

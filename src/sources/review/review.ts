@@ -37,6 +37,7 @@ export interface ReviewReading {
 
 export interface ReviewNeeds {
   readonly needsNodeDays?: boolean;
+  readonly needsNamesakes?: boolean;
   /** Whether to read the pools and their history, which the plan is rehearsed with. The default is true. */
   readonly needsPools?: boolean;
   /** Whether to read the week's evictions too, for a report. */
@@ -52,7 +53,13 @@ export interface ReviewNeeds {
 export async function readForReview(
   source: Exclude<Source, SourceWithoutHistory>,
   context: SourceContext,
-  { needsNodeDays = false, needsPools = true, needsWeek = false, needsMarks = false }: ReviewNeeds = {},
+  {
+    needsNodeDays = false,
+    needsNamesakes = false,
+    needsPools = true,
+    needsWeek = false,
+    needsMarks = false,
+  }: ReviewNeeds = {},
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot') return { snapshot: await loadSnapshot(source, context), facts: noFacts };
   const podSpecs = await readPodSpecs(source, context);
@@ -67,6 +74,7 @@ export async function readForReview(
       needsWindow: true,
       needsCuts: true,
       needsNodeDays,
+      needsNamesakes,
       podSpecs,
       sideWork: needsPools ? readWeek : undefined,
     };

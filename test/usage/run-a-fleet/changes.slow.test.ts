@@ -3,49 +3,14 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fleetRepository, type Layout } from '../../plan/repository/fleet-repository.ts';
 import { environmentWithPrograms, filesIn, missing } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
-import { nowMs, seriesOfPod } from '../../sources/revised-cluster.ts';
+import { nowMs } from '../../sources/revised-cluster.ts';
 import { missingBuild } from '../../support/build.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
+import { fleetOf, request } from './one-workload.ts';
 import { weeklyJob } from './weekly-job.ts';
-
-const request = 1024;
-
-/** The label `fleet` separates the stories, and must stay in every query. */
-function fleetOf(
-  fleet: string,
-  usages: Record<string, number>,
-  lastSeenHoursAgo: Record<string, number> = {},
-) {
-  return Object.entries(usages).flatMap(([cluster, use]) => {
-    const pod = seriesOfPod({
-      name: 'api-1-a',
-      owner: 'ReplicaSet/api-1',
-      to: lastSeenHoursAgo[cluster] ?? -1,
-      containers: { app: { request, use } },
-    });
-    const requests = pod.filter(({ labels }) => labels.__name__ === 'kube_pod_container_resource_requests');
-    const more = requests.flatMap(({ labels, timesMs, values }) => [
-      {
-        labels: { ...labels, __name__: 'kube_pod_container_resource_limits' },
-        timesMs,
-        values: values.map((bytes) => 2 * bytes),
-      },
-      {
-        labels: { ...labels, __name__: 'kube_pod_container_status_restarts_total' },
-        timesMs,
-        values: values.map(() => 0),
-      },
-      { labels: { __name__: 'kube_node_info', node: 'n1' }, timesMs, values: values.map(() => 1) },
-    ]);
-    return [...pod, ...more].map((series) => ({
-      ...series,
-      labels: { ...series.labels, fleet, ...(cluster && { cluster }) },
-    }));
-  });
-}
 
 const store = await remembering(
   await startPrometheusWith([
@@ -239,9 +204,11 @@ describe.skipIf(missing)(`review --patch${missing}`, () => {
       prometheus.forget();
       const { stdout } = await review(`fleet="single"${matcher}`, '--patch');
       expect(memoryIn(stdout)).toBeLessThan(300);
-      expect(
-        prometheus.queries.filter(({ query }) => /container_memory.*cluster(!~|=~)/.test(query)),
-      ).toHaveLength(times);
+      const searches = prometheus.queries.filter(({ query }) =>
+        /container_memory.*cluster(!~|=~)/.test(query),
+      );
+      // A search asks once for the slots that have ended, and once for the running one.
+      expect(searches.map(({ query }) => query.includes('[6h]')).sort()).toEqual(times ? [false, true] : []);
     },
   );
 

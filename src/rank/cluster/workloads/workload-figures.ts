@@ -250,6 +250,17 @@ export interface KillFix {
   readonly containers?: readonly ContainerRequest[] | undefined;
 }
 
+/** A workload of the same name in another cluster, which may take its amounts from the same manifest. */
+export interface Namesake {
+  /** It is '' for series without the label. */
+  readonly cluster: string;
+  readonly peakBytes: number | undefined;
+  /** The request that it needs; undefined if its cluster was not reviewed. */
+  readonly neededBytes?: number | undefined;
+  /** True if it needs the request that it has, because no change is planned. */
+  readonly isKept?: boolean;
+}
+
 export interface PlanEntry {
   readonly status: PlanStatus;
   /** What is left for a person to do or to know. Only a ready workload may have none. */
@@ -313,6 +324,8 @@ export interface PlanEntry {
   readonly canRaiseLimit?: true;
   /** The workload's cut is safe only together with the raise of another workload, so no alert asks its team for it. */
   readonly needsOtherRaise?: true;
+  /** Set if the advised cut would be too deep for another cluster with the same amounts. */
+  readonly busierCluster?: Namesake;
   /** The review recommends a request for this workload only if it is run with this flag. */
   readonly sizingFlag?: string;
   /** Views for people show this fix instead of the patch, which would keep the limit that kills the pods. */

@@ -1,4 +1,4 @@
-/** Asks for the peaks of pods by their names. It asks for a week at a time, because managed stores limit a query's range. */
+/** Asks about pods by their names. It asks for a week of peaks at a time, because managed stores limit a query's range. */
 
 import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
@@ -6,8 +6,14 @@ import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import { forHistory } from '../../../base/prometheus/history-client.ts';
 import { labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../../../base/prometheus/promql.ts';
-import { askHistoryInParts, chunksOf, namesBytesFor, type Question } from '../queries/ask-in-parts.ts';
-import { narrow, type QueryScope } from '../queries/scope.ts';
+import {
+  askHistoryInParts,
+  askSamples,
+  chunksOf,
+  namesBytesFor,
+  type Question,
+} from '../queries/ask-in-parts.ts';
+import { type LabelKeys, narrow, type QueryScope } from '../queries/scope.ts';
 import { type SlotRange, slotAt, slotMs, weeksIn } from '../queries/slots.ts';
 import { containerSeries, recordedPeaks, type UsageSource, usageKeys } from '../queries/usage-sources.ts';
 
@@ -60,8 +66,25 @@ export async function askNamedPeaks<Names extends NamesInNamespace>(
       for (const names of namesOf(labels[namespace], labels[pod])) onFound(names, found);
     }
   };
-  for (const matchers of matchersOf(wanted, question))
+  const queryOf = (matcher: string): string => peakQuery(question, narrow(question.scope, [matcher]), '6h');
+  for (const matchers of matchersOf(wanted, question.scope.labels.cadvisor, queryOf))
     await Promise.all(weeksIn(question.slots).map((slots) => ask(matchers, slots)));
+}
+
+/** Calls `onFound` with the value of a query to kube-state-metrics, for each current pod that has one of the names. @throws PrometheusError */
+export async function askNamedPods<Names extends NamesInNamespace>(
+  wanted: readonly Names[],
+  question: Question & Pick<PeaksQuestion, 'id'>,
+  queryOf: (...matchers: readonly string[]) => string,
+  onFound: (names: Names, cluster: string, value: number) => void,
+): Promise<void> {
+  const { id, scope } = question;
+  const { cluster = '', namespace, pod } = scope.labels.ksm;
+  const namesOf = namesLookup(wanted);
+  for (const matchers of matchersOf(wanted, scope.labels.ksm, queryOf))
+    for (const { labels, value } of await askSamples(id, queryOf(...matchers), question))
+      for (const names of namesOf(labels[namespace], labels[pod]))
+        onFound(names, labels[cluster] ?? '', value);
 }
 
 function peakQuery({ usage }: PeaksQuestion, scope: QueryScope, range: string): string {
@@ -92,12 +115,15 @@ async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
 }
 
 /** The pattern of an end is long, so a query has only that of most workloads, and takes any end for the others. */
-function matchersOf(wanted: readonly NamesInNamespace[], question: PeaksQuestion): string[][] {
-  const { namespace, pod } = question.scope.labels.cadvisor;
+function matchersOf(
+  wanted: readonly NamesInNamespace[],
+  { namespace, pod }: LabelKeys,
+  queryOf: (matcher: string) => string,
+): string[][] {
   const [commonEnd = '.*'] = [...groupBy(wanted, ({ end }) => end)]
     .sort((a, b) => b[1].length - a[1].length)
     .map(([end]) => end);
-  const mostBytes = namesBytesFor((matcher) => peakQuery(question, narrow(question.scope, [matcher]), '6h'));
+  const mostBytes = namesBytesFor(queryOf);
   const byText = groupBy(wanted, (one) => `${one.namespace}/${one.prefix}`);
   return chunksOf([...byText.keys()].sort(compareText), mostBytes).map((texts) => {
     const some = texts.flatMap((text) => byText.get(text) ?? []);

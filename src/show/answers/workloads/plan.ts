@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { totaledBytes } from '../../../explain/sizing/counted-pods.ts';
-import { type PlanEntry, planStatusIds } from '../../../explain/sizing/plan-entry.ts';
+import { busierSentence, type PlanEntry, planStatusIds } from '../../../explain/sizing/plan-entry.ts';
 import { bytesOrNull } from '../schema.ts';
 
 export const planRow = z.object({
@@ -21,6 +21,20 @@ export function planFields(entry: PlanEntry | undefined): z.infer<typeof planRow
     plannedRequestBytes: entry?.requestBytes ?? null,
     plannedChangeBytes: entry ? totaledBytes(entry) : null,
   };
+}
+
+export const busierRow = z.object({
+  busierCluster: z
+    .string()
+    .optional()
+    .describe('Another cluster with the same amounts, for which the advised lower request is too low.'),
+  busierClusterNote: z.string().optional().describe('What that cluster needs or uses, as a sentence.'),
+});
+
+export function busierFields(cut: Parameters<typeof busierSentence>[0]): z.infer<typeof busierRow> {
+  return cut?.busierCluster
+    ? { busierCluster: cut.busierCluster.cluster, busierClusterNote: busierSentence(cut) }
+    : {};
 }
 
 export const planTotals = z.object({

@@ -23,6 +23,7 @@ import {
 import {
   advisedChange,
   advisedTotalBytes,
+  busierSentence,
   noteSentence,
   ordinaryEntry,
   type PlanEntry,
@@ -247,7 +248,10 @@ function notesOf(entry: PlanEntry, stepBytes: number | undefined, snapshot: Snap
   const { raiseByHandBytes, placeNote, heldRaiseNote, reachNotes = [] } = entry;
   const note = (stepBytes !== undefined && stepBytes === raiseByHandBytes && placeNote) || entry.note;
   const notes = new Set(sentences(note, heldRaiseNote, ...reachNotes));
-  return [...notes].map((text) => noteFor(text, snapshot)).join(' ') || undefined;
+  return (
+    sentences(busierSentence(entry), ...[...notes].map((text) => noteFor(text, snapshot))).join(' ') ||
+    undefined
+  );
 }
 
 function stepWithoutAmount({ status, sizingFlag, limitFlag }: PlanEntry, summary: WorkloadSummary): string {

@@ -112,14 +112,22 @@ export function shortStepText(row: LeadFigures): string {
   return `${name}${status === 'ready' ? ' to' : ':'} ${formatMebibytes(advisedRequestBytes)}`;
 }
 
+/** A cluster without a planned change needs what it has. */
+function highestNeedText(rows: readonly LeadFigures[]): string {
+  const needs = rows.map(({ advisedRequestBytes, requestBytes, isPlanPending, status }) =>
+    isPlanPending || (status && !advisedRequestBytes) ? undefined : (advisedRequestBytes ?? requestBytes),
+  );
+  const known = needs.filter((bytes) => typeof bytes === 'number');
+  return known.length > 0 && known.length === rows.length ? `, ${formatMebibytes(Math.max(...known))}` : '';
+}
+
 /** Returns the verdict about a workload that several clusters have, and its consequence. */
 export function clustersLead(
   name: string,
   rows: readonly LeadFigures[],
 ): readonly [verdict: string, consequence: string] {
   const start = `${name} is in ${new Set(rows.map(({ cluster }) => cluster)).size} clusters`;
-  const consequence =
-    'Each step is for its own cluster. A manifest that they share must cover the highest need.';
+  const consequence = `Each step is for its own cluster. A manifest that they share must cover the highest need${highestNeedText(rows)}.`;
   if (rows.some(({ peakBytes }) => typeof peakBytes !== 'number')) return [start, consequence];
   const [highest] = sortBy(rows, ({ peakBytes }) => peakBytes ?? 0, { isDescending: true });
   return [`${start}, and peaked highest in ${highest?.cluster || 'the one without a name'}`, consequence];

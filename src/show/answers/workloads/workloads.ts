@@ -29,7 +29,7 @@ import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workl
 import { isNeverEvicted, isOnlyKilled, standingIn } from '../../../rank/ranking/workload-standings.ts';
 import { podPeaks } from '../pods/pods.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
-import { planFields, planRow, planTotals } from './plan.ts';
+import { busierFields, busierRow, planFields, planRow, planTotals } from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
 import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
 import { rankCaveats, standingRow } from './workload-ratios.ts';
@@ -105,6 +105,7 @@ const workloadRow = z.object({
       'The peak before the window that decides the recommended request, such as "3400Mi on 2026-12-18".',
     ),
   ...rankCaveats.shape,
+  ...busierRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -198,6 +199,7 @@ export function workloadListOf(
     exception: exceptionText(summary),
     alertCondition: conditionOf?.(summary),
     ...planFields(entryOf(summary)),
+    ...busierFields(entryOf(summary)),
   }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes

@@ -104,9 +104,12 @@ More options:
     const isWriting = writesFiles(given, source);
     const choice = choiceOf({ ...given, workload: names });
     const wishes = await reportWishes(given, context);
-    const isReport = !isWriting && given.patch !== true && given.output !== 'csv';
+    const makesChanges = isWriting || given.patch === true;
+    const isReport = !makesChanges && given.output !== 'csv';
     const loaded = await loadReview(source, context, {
       needsNodeDays: isReport,
+      // Before it makes changes, the command reviews the other clusters in full.
+      needsNamesakes: !makesChanges,
       needsWeek: isReport,
       needsMarks: true,
     });
@@ -146,10 +149,9 @@ More options:
         : others.snapshot;
       return { ...review(agreed), ...included };
     };
-    const fleet =
-      isWriting || given.patch
-        ? await loadFleet({ source, snapshot, chosen, reviewOthers }, context)
-        : { chosen };
+    const fleet = makesChanges
+      ? await loadFleet({ source, snapshot, chosen, reviewOthers }, context)
+      : { chosen };
     const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const pools = given.output === 'csv' ? await loadPools(reading) : [];
     const { evaluatedAtMs, hasClusterLabel } = snapshot;

@@ -15,7 +15,7 @@ import { factRows } from '../../../rank/inputs/facts/rows.ts';
 import { earliestPlace } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
-import { planFields } from '../../answers/workloads/plan.ts';
+import { busierFields, busierRow, planFields } from '../../answers/workloads/plan.ts';
 import { firstChanges } from '../../report/first-changes.ts';
 import { costsOf, groupTotals, plannedAmounts } from '../../report/group-totals.ts';
 import type { Report } from '../../report/report.ts';
@@ -107,6 +107,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       findings: findingsOf(one, review),
       killFixRequestBytes: entryOf(one, review)?.killFix?.requestBytes ?? null,
       lookBack: one.lookBack ? lookBackFields(one.lookBack) : null,
+      ...busierFields(entryOf(one, review)),
     })),
   };
 }
@@ -134,6 +135,7 @@ export function reviewCsv(
       'rank',
       'team',
       'pool',
+      ...Object.keys(busierRow.shape),
     ],
     workloads.map((one) => ({
       source,
@@ -147,6 +149,7 @@ export function reviewCsv(
       rank: earliestPlace(one.pods).rank ?? null,
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
+      ...busierFields(entryOf(one, review)),
     })),
   );
 }

@@ -2,6 +2,7 @@
 
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
+import { busierSentence } from '../../../explain/sizing/plan-entry.ts';
 import { memoryList } from '../../../explain/sizing/workload-patch.ts';
 import { percent } from '../../../plan/review/findings.ts';
 import type { FleetPlan } from '../../../plan/review/fleet-plan.ts';
@@ -125,7 +126,8 @@ function leftNote(proposal: Proposal, otherResources: Remainder['otherResources'
     blocks.length > 0
       ? `Set ${blocks.join('; ')}`
       : `Change ${enumerate(wanted.changes.map(changeText), Infinity)}`;
-  return `${namesIn(proposal)}: ${reason}. ${step}${lines && `, probably at ${lines}`}.`;
+  const note = `${namesIn(proposal)}: ${reason}. ${step}${lines && `, probably at ${lines}`}.`;
+  return sentences(note, busierSentence(proposal)).join(' ');
 }
 
 /** Returns only complete `resources` blocks, because some charts drop all their defaults as soon as `resources` is set. */

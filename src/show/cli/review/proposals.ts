@@ -12,23 +12,27 @@ import { findHeapsAboveHeldLimits } from '../../../plan/repository/held-limits.t
 import { listDownloadedCharts } from '../../../plan/repository/rendering/charts.ts';
 import {
   allWorkloads,
+  busierClusterIn,
   clusterNameOf,
   decisionIn,
   type Fleet,
   type FleetPlan,
-  needOf,
   planFleet,
 } from '../../../plan/review/fleet-plan.ts';
+import { needOf } from '../../../plan/review/namesakes.ts';
 import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
+import type { Namesake } from '../../../rank/cluster/workloads/workload-figures.ts';
 
 export interface Proposal extends Outcome {
   readonly change: ReviewPatch;
   /** The same change in each cluster that deploys the edited files, including `change`. The highest need is first. */
   readonly together: readonly ReviewPatch[];
+  /** Set if a cut is left to a person, who may make it in a file that this cluster deploys too. */
+  readonly busierCluster?: Namesake | undefined;
 }
 
 interface Proposed extends Omit<EditedRepository, 'outcomes'> {
@@ -101,7 +105,9 @@ export async function propose(request: ProposalRequest, programs: Programs): Pro
   const proposals = outcomes.flatMap((outcome): Proposal[] => {
     const review = reviewOf(outcome.wanted);
     const change = review && changes.get(review);
-    return change ? [{ ...outcome, change, together: plan.togetherWith(change) }] : [];
+    if (change === undefined) return [];
+    const busierCluster = outcome.status === 'left' ? busierClusterIn(plan, change) : undefined;
+    return [{ ...outcome, change, together: plan.togetherWith(change), busierCluster }];
   });
   return { ...rest, plan, proposals, heaps };
 }

@@ -25,6 +25,7 @@ import { matchersOf, withPrometheus } from '../../../sources/backend.ts';
 import { findEndHistory } from '../../../sources/incidents/series-ends.ts';
 import { readOtherResources } from '../../../sources/pods/other-resources.ts';
 import type { Source } from '../../../sources/source.ts';
+import { busierFields } from '../../answers/workloads/plan.ts';
 import { patchSections } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
 import { cautionNotes } from '../../report/patch-omissions.ts';
@@ -245,6 +246,7 @@ function rowsOf(proposal: Proposal, fleet: Fleet): readonly object[] {
     changes: wanted.changes,
     pointers,
     ...(leftChanges.length > 0 && { leftChanges }),
+    ...(proposal.busierCluster && busierFields(proposal)),
   }));
 }
 

@@ -6,7 +6,12 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { podTotalNote } from '../../../explain/sizing/container-text.ts';
 import { countedPods, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
-import { advisedTotalBytes, noteSentence, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
+import {
+  advisedTotalBytes,
+  busierSentence,
+  noteSentence,
+  type PlanEntry,
+} from '../../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../../explain/sizing/start-check.ts';
 import { advisedRequest } from '../../../plan/review/advised-request.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
@@ -57,6 +62,7 @@ function cutNote(planned: PlannedWorkload): string | undefined {
     usage,
     `Lower the request to ${advised}.`,
     total && noteSentence(total),
+    busierSentence(planned.entry),
     confidence && `Confidence: ${confidence}.`,
   ).join(' ');
 }

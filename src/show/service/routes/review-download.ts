@@ -1,6 +1,5 @@
 /** The report and the patches of `evictrank review`, from the history that the service already has. */
 
-import { openSelector, selectedCluster } from '../../../base/config/cluster-selector.ts';
 import { describeError, NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
 import { chooseWorkloads, type ScopedReview } from '../../../plan/review/choice.ts';
@@ -12,16 +11,15 @@ import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster } from '../../../rank/inputs/queries/scope.ts';
 import { partOf } from '../../../rank/ranking/one-cluster.ts';
-import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import {
   historyProgress,
   isHistoryKnown,
   knownWindowCoverage,
 } from '../../../rank/ranking/window-coverage.ts';
-import { findOtherClusters } from '../../../sources/review/other-clusters.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
+import { findOtherClusters, selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { reviewPatches } from '../../report/patch.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
@@ -82,7 +80,8 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     });
   }
   const part = cluster === undefined ? whole : partOf(whole, cluster);
-  const snapshot = reviewedCluster(wanted) === undefined ? whole : part;
+  const snapshot =
+    reviewedCluster(wanted) === undefined ? whole : { ...part, namesakes: busierClustersOf(whole) };
   const facts = await withMarks(await readReviewFacts({ ...history, snapshot }, backend), snapshot, backend);
   if (facts.failure !== undefined) throw incomplete(describeError(facts.failure));
   const review = reviewCapacity(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false });
@@ -121,13 +120,16 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   return reviewHtml(report, snapshot.evaluatedAtMs);
 }
 
+/** The report of one cluster reviews no other, so the service's plan says which are busier. */
+function busierClustersOf({ plan }: Snapshot): Snapshot['namesakes'] {
+  return new Map(
+    plan?.entries().map(([key, { busierCluster }]) => [key, busierCluster ? [busierCluster] : []]),
+  );
+}
+
 /** The service has no history of the clusters outside its selector, so it lowers no workload that also runs there. */
 async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Backend): Promise<string> {
-  const { labels, matchers } = backend.scope;
-  const settings = { clusterLabel: labels.ksm.cluster, prometheusSelector: matchers };
-  const selector = openSelector(settings, ['=', '=~', '!=', '!~']);
-  const cluster = selectedCluster(settings)?.name;
-  const measured = clustersIn(snapshot.nodes).flatMap((name) => name ?? cluster ?? []);
+  const { selector, cluster, measured } = selectionOf(backend, snapshot, true);
   const workloads = planPatchSet(chosen).accepted.map(({ review }) => review);
   const unreadOf =
     selector && measured.length > 0

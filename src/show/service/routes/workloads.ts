@@ -5,7 +5,7 @@ import { sentences } from '../../../base/foundation/words.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { nearLimitAdvice } from '../../../explain/sizing/limit-peak.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
-import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
+import { advisedChange, busierSentence } from '../../../explain/sizing/plan-entry.ts';
 import { fileNameIn } from '../../../rank/cluster/names/names.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
@@ -126,13 +126,14 @@ function adviceFor(summary: WorkloadSummary, snapshot: Snapshot): Unwritten<Requ
     sentences(text ?? undefined, cacheNote(summary)).join(' ') || undefined;
   const { cluster } = summary.workload;
   const isFleet = clustersIn(snapshot.nodes).length > 1;
-  const measuredIn = isFleet ? patchFile([`Measured only in the cluster ${cluster}.`], []) : '';
+  const comments = sentences(isFleet && `Measured only in the cluster ${cluster}.`, busierSentence(entry));
+  const head = comments.length > 0 ? patchFile(comments, []) : '';
   const answers = advice.answers && { ...advice.answers, others: withCache(advice.answers.others) };
   return {
     ...advice,
     note: withCache(advice.note),
     answers,
-    yaml: patchJson && `${measuredIn}${yamlText(JSON.parse(patchJson))}`,
+    yaml: patchJson && `${head}${yamlText(JSON.parse(patchJson))}`,
   };
 }
 

@@ -66,6 +66,7 @@ function Status({ row }: { readonly row: WorkloadRow }) {
   const notes = sentences(
     note !== null && sentence(noteWithCommand(note).replace(/\.$/, '')),
     beyondPatchText(row),
+    row.busierClusterNote,
   );
   const others = findings.filter((finding) => finding !== growth);
   return (

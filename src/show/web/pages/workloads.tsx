@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
@@ -6,6 +7,7 @@ import type { EvictionList } from '../../answers/incidents/past.ts';
 import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { bytesText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
@@ -16,7 +18,7 @@ import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
 import { inReviewOrder } from '../parts/workload-order.ts';
 import { plannedTotalsOf } from '../parts/workload-totals.ts';
-import { isLoading, useResource } from '../service.tsx';
+import { isLoading, useResource, useService } from '../service.tsx';
 import { workloadColumns } from './workload-columns.tsx';
 
 /** Each workload's ratio, class, group and rank, and what the plan changes. The most urgent come first. */
@@ -63,6 +65,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       {rows.length > 0 && (
         <TotalFigures totals={hasPlan ? plannedTotalsOf(rows) : totalsOf(rows)} isPlan={hasPlan} />
       )}
+      {hasPlan && <SharedManifests rows={rows} />}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
@@ -108,6 +111,22 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
       )}
     </>
+  );
+}
+
+/** The totals add up each cluster's own amounts, but the downloaded patches must suit every cluster that may deploy them. */
+function SharedManifests({ rows }: { readonly rows: readonly WorkloadRow[] }): ComponentChildren {
+  const isFleet = (useService().status?.data?.clusters.length ?? 0) > 1;
+  const held = rows.filter((row) => row.busierCluster !== undefined && row.plannedChangeBytes);
+  if (!isFleet && held.length === 0) return null;
+  const heldBytes = held.reduce((sum, { plannedChangeBytes }) => sum - (plannedChangeBytes ?? 0), 0);
+  return (
+    <p>
+      These totals hold if each cluster has its own manifests. The downloaded patches give clusters with the
+      same amounts their highest need, and start with their own totals.
+      {held.length > 0 &&
+        ` For a busier cluster, they reduce or leave out ${count(held.length, 'cut')} that would free ${bytesText(heldBytes)}.`}
+    </p>
   );
 }
 

@@ -245,8 +245,10 @@ describe('the plan for the demo cluster', () => {
     const short = (await screen('review')).replace(/\nAdd --verbose .*\n$/, '');
     expect(short).toContain(shortUnits(`That frees ${freed()} and adds ${added()}`));
     const { stdout: narrow } = await run(['review'], { isTerminal: true, columns: 100 });
-    // With only a URL, one more line says what was not checked.
-    const withAllFacts = narrow.replace(/^Not checked: .*\n/m, '');
+    // Two more lines give the limits of the data: what was not checked, and how many days a lower request covers.
+    const withAllFacts = narrow
+      .replace(/^Not checked: .*\n/m, '')
+      .replace(/^note +Lower requests cover .*\n/m, '');
     expect(withAllFacts.trimEnd().split('\n').length, narrow).toBeLessThanOrEqual(40);
     const wordsOf = (text: string): string => text.split(/\s+/).join(' ');
     expect(wordsOf(await screen('review', '--sort=name')).slice(0, wordsOf(short).length)).toBe(
@@ -368,6 +370,7 @@ describe('the plan for the demo cluster', () => {
 
   test('is the same on the page, which advises no cut that is unsafe', async () => {
     const page = await pageWith('#/workloads', 'freed by the patches');
+    await page.locator('tbody tr[aria-rowindex]').first().waitFor();
     const rows = await page
       .locator('tbody tr[aria-rowindex]')
       .evaluateAll((all) =>
@@ -408,7 +411,8 @@ describe('the plan for the demo cluster', () => {
         Number(peakBytes) <= Number(plannedRequestBytes),
     );
     expect(stdout).toContain(`cover the peak of ${covered.length} workloads`);
-    expect(stdout).not.toContain('search/Deployment/indexer');
+    expect(stdout.match(/^.*search\/Deployment\/indexer/gm)).toEqual(['- search/Deployment/indexer']);
+    expect(stdout).toContain('## Not in this pull request\n\n- search/Deployment/indexer: it keeps growing');
     expect(stdout).toMatch(/^\| media\/Deployment\/transcoder .* Needs a decision \| killed at .*512Mi/m);
     expect(stdout).not.toContain('media/Deployment/captions');
     expect(stderr).toMatch(/^Unsafe:\n {2}- media\/Deployment\/captions: a lower request would /m);

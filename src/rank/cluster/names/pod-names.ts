@@ -5,7 +5,7 @@
 // cspell:ignore aeiou
 
 import { quoteRegex } from '../../../base/prometheus/promql.ts';
-import { familyNameOf, longestPrefix } from './generated-name.ts';
+import { familyNameOf, longestPrefix, looksGenerated } from './generated-name.ts';
 import { hasRole, isGroup, lastingKinds, ownerNameOf } from './role.ts';
 
 interface WorkloadRef {
@@ -48,7 +48,7 @@ export function podNamesOf(workload: WorkloadRef): PodNames | undefined {
   if (isGroup(workload.name)) return undefined;
   if (lastingKinds.has(kind) && !hasRole(workload.name))
     return namesOfController(unknownOwnerOf(workload) ?? workload.name);
-  const name = familyNameOf(workload) ?? workload.name;
+  const name = (looksGenerated(workload.name) && familyNameOf(workload)) || workload.name;
   const owner = ownerNameOf(name);
   if (owner.length >= longestPrefix - 10) return { prefix: owner.slice(0, longestPrefix), end: '.*' };
   const words = hasRole(name) ? name.slice(owner.length + 1).split('-') : [];

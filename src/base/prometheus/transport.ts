@@ -120,6 +120,7 @@ async function openTunnel(url: URL, proxy: HttpProxy, route: Route): Promise<Dup
   });
   const [{ statusCode = 0 }, socket] = (await once(request.end(), 'connect')) as [IncomingMessage, Socket];
   // On a bare socket, Node.js drops the request if the server answers the TLS handshake before the next tick.
+  // @ts-expect-error Node.js documents a pair of its own streams, but its types lack that.
   if (statusCode === 200) return Duplex.from({ readable: socket, writable: socket });
   socket.destroy();
   throw refusal(proxy, statusCode);

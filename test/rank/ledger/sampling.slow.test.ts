@@ -131,22 +131,32 @@ describe.each(Object.entries(backends))('on a real %s', (_name, start) => {
     expect(Math.max(...own.flatMap(({ values }) => values))).toBe(mi(2048));
   });
 
-  test.each([16, 50])('finds an eviction at minute %i on a node that is then lost', async (minute) => {
-    const [lostMs, goneMs] = [at(minute), at(minute + 7)];
-    const { state, eviction } = podSeries('gone-a1-x', 'ReplicaSet', at(-120), goneMs);
-    const kubelet = (node: string, untilMs: number) =>
-      scraped({ __name__: 'kubelet_http_inflight_requests', node, instance: node }, ago(48), untilMs);
-    const client = await clientWith([
-      ...seriesFor({ n1: [48] }, [deployed('steady-a1-x', [99], sizes)]),
-      ...state.map((one) => (one.labels.node ? { ...one, labels: { ...one.labels, node: 'n2' } } : one)),
-      { ...eviction, values: eviction.timesMs.map((ms) => Number(ms >= lostMs)) },
-      scraped({ __name__: 'kube_node_info', node: 'n2' }, ago(48), goneMs),
-      kubelet('n1', Infinity),
-      kubelet('n2', lostMs),
-    ]);
-    const { evictions } = await findEndHistory({ client, scope }, { sinceMs: ago(30), nowMs });
-    expect(evictions.map(({ name }) => name)).toEqual(['gone-a1-x']);
-  });
+  test.each([
+    { minute: 16, returns: false },
+    { minute: 50, returns: false },
+    { minute: 16, returns: true },
+  ])(
+    'finds an eviction at minute $minute on a node that is then lost; it returns: $returns',
+    async (given) => {
+      const { minute, returns } = given;
+      const [lostMs, goneMs] = [at(minute), at(minute + 7)];
+      const { state, eviction } = podSeries('gone-a1-x', 'ReplicaSet', at(-120), goneMs);
+      const kubelet = (node: string, untilMs: number, fromMs = ago(48)) =>
+        scraped({ __name__: 'kubelet_http_inflight_requests', node, instance: node }, fromMs, untilMs);
+      const [before, after] = [kubelet('n2', lostMs), kubelet('n2', Infinity, at(minute + 15))];
+      const timesMs = [...before.timesMs, ...(returns ? after.timesMs : [])];
+      const client = await clientWith([
+        ...seriesFor({ n1: [48] }, [deployed('steady-a1-x', [99], sizes)]),
+        ...state.map((one) => (one.labels.node ? { ...one, labels: { ...one.labels, node: 'n2' } } : one)),
+        { ...eviction, values: eviction.timesMs.map((ms) => Number(ms >= lostMs)) },
+        scraped({ __name__: 'kube_node_info', node: 'n2' }, ago(48), returns ? Infinity : goneMs),
+        kubelet('n1', Infinity),
+        { ...before, timesMs, values: timesMs.map(() => 1) },
+      ]);
+      const { evictions } = await findEndHistory({ client, scope }, { sinceMs: ago(30), nowMs });
+      expect(evictions.map(({ name }) => name)).toEqual(['gone-a1-x']);
+    },
+  );
 
   test.each([
     ['its kubelet counted the eviction', ago(48)],

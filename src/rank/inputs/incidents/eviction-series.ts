@@ -17,12 +17,16 @@ export function counterQuery(scope: QueryScope, read: (selector: string) => stri
 }
 
 /**
- * Has a point only if there are nodes, and the kubelets of all nodes of the last hour are still scraped. A node that is gone may
- * have evicted a pod after its last scrape. The range is longer than an hour, because a lost kubelet's series stay for five minutes.
+ * Has a point only if there are nodes, and the kubelets of all nodes of the last hour were scraped throughout. A node that is gone
+ * or has rebooted may have evicted a pod after its last scrape. The range of nodes is longer than an hour, because a lost kubelet's
+ * series stay for five minutes.
  */
 export function allCountedQuery(scope: QueryScope): string {
   const { ksm, cadvisor } = scope.labels;
   const kubelets = `${series(scope, allOfKubelets)} or ${series(scope, counterMetric)}`;
-  const nodes = groupBy([ksm.cluster, ksm.node], overRange(series(scope, 'kube_node_info'), '71m:5m'));
-  return `count(${groupBy([cadvisor.cluster, 'instance'], kubelets)}) >= count(${nodes})`;
+  const scraped = `count(${groupBy([cadvisor.cluster, 'instance'], kubelets)})`;
+  const countNodes = (selector: string): string => `count(${groupBy([ksm.cluster, ksm.node], selector)})`;
+  const nodes = series(scope, 'kube_node_info');
+  const hadOutage = `max_over_time((${countNodes(nodes)} - (${scraped} or vector(0)))[1h:5m]) > 0`;
+  return `${scraped} >= ${countNodes(overRange(nodes, '71m:5m'))} unless ${hadOutage}`;
 }

@@ -196,6 +196,17 @@ describe.each(states)('with $name', ({ lacks, instead }) => {
   });
 
   if (lacks !== 'week') return;
+  test('a verdict waits for the kills, and leaving its page cancels that request', async () => {
+    const { page, visit } = await openVisitor(service.url);
+    await page.route('**/api/v1/kills?*', () => undefined);
+    await page.goto(`${service.url}/#/workloads/shop/cart`);
+    await page.getByText('Earliest rank').waitFor();
+    expect(await page.getByRole('region', { name: 'Verdict' }).count()).toBe(0);
+    const cancelled = page.waitForEvent('requestfailed', (request) => request.url().includes('/kills?'));
+    await visit('#/nodes');
+    expect((await cancelled).failure()?.errorText).toBe('net::ERR_ABORTED');
+  });
+
   test('each link from an old kill finds the killed pod', async () => {
     const { page, visit } = await openVisitor(service.url);
     await visit('#/evictions');

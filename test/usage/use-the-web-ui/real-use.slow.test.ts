@@ -136,7 +136,7 @@ describe('Workloads', () => {
     'kind=DaemonSet',
     'namespace=payments&kind=Deployment&search=er',
   ])('has downloads and totals of exactly its rows, with the filter "%s"', async (filter) => {
-    const page = await open(`#/workloads?${filter}`, 'freed by the patches');
+    const page = await open(`#/workloads?${filter}`, 'New request');
     const total = Number.parseInt((await page.locator('.toolbar [role=status]').textContent()) ?? '', 10);
     await expect.poll(async () => (await rowsOf(page)).length).toBe(total);
     const rows = await rowsOf(page);
@@ -165,7 +165,7 @@ describe('Workloads', () => {
   });
 
   test('shows what the patch sets, and names the amount that needs a flag in the note', async () => {
-    const page = await open('#/workloads?search=transcoder', 'freed by the patches');
+    const page = await open('#/workloads?search=transcoder', 'New request');
     expect(await download(page, 'Download patches')).toContain('memory: 512Mi');
     expect(await rowsOf(page)).toMatchObject([
       {
@@ -177,7 +177,7 @@ describe('Workloads', () => {
   });
 
   test('shows no amount for a workload that stays', async () => {
-    const page = await open('#/workloads?search=authorizer', 'freed by the patches');
+    const page = await open('#/workloads?search=authorizer', 'New request');
     expect(await rowsOf(page)).toMatchObject([{ 'New request': '–no patch', 'Total change': '–no change' }]);
     expect(await page.locator('main').innerText()).not.toContain('raise the limit');
   });
@@ -186,7 +186,7 @@ describe('Workloads', () => {
     const { workloads } = await service.json<WorkloadRatios>('/api/v1/workload-ratios?list=overview');
     const overview = await rowsOf(await open('#/', 'Earliest rank'));
     expect(overview).toHaveLength(workloads.length);
-    const page = await open('#/workloads', 'freed by the patches');
+    const page = await open('#/workloads', 'New request');
     const standing = (row: Record<string, string>) => [
       row.name,
       row['QoS class'],
@@ -200,7 +200,7 @@ describe('Workloads', () => {
 
   test('can be sorted on a phone', async () => {
     const viewport = { width: 390, height: 800 };
-    const page = await open('#/workloads?namespace=media', 'freed by the patches', { viewport });
+    const page = await open('#/workloads?namespace=media', 'New request', { viewport });
     await page.getByRole('button', { name: 'Workload', exact: true }).click({ timeout: 5000 });
     const names = namesOf(await rowsOf(page));
     await expect.poll(async () => (await rowsOf(page)).map(({ name }) => name)).toEqual(names);
@@ -243,7 +243,7 @@ test.each([
   ['#/pods?group=protected', 'never evicted'],
   ['#/pods?basis=peak', 'Rank at peak'],
   ['#/pods/ingress/ingress-nginx', 'Peak with cache'],
-  ['#/workloads', 'freed by the patches'],
+  ['#/workloads', 'New request'],
   ['#/workloads/media/transcoder', 'Kills of the last'],
   ['#/capacity', 'By team'],
   ['#/evictions', 'found'],

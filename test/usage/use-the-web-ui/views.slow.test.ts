@@ -134,8 +134,8 @@ describe('the overview', () => {
     const lanes = await page
       .locator('.timeline__lane')
       .evaluateAll((all) => all.map((lane) => lane.ariaLabel));
-    const sum = (i: number) => lanes.reduce((total, text) => total + Number(text?.match(/\d+/g)?.[i]), 0);
-    expect([sum(0), sum(1)]).toEqual([evicted, kills.length]);
+    const sum = (end: RegExp) => lanes.reduce((total, text) => total + Number(text?.match(end)?.[1] ?? 0), 0);
+    expect([sum(/(\d+) eviction/), sum(/(\d+) OOM kill/)]).toEqual([evicted, kills.length]);
     const { workloads } = await service.json<WorkloadRatios>('/api/v1/workload-ratios?list=overview');
     expect(workloads.filter(({ requestBytes }) => requestBytes === 0)).toHaveLength(5);
     await expect.poll(() => page.locator('.requests tbody tr:has(th)').count()).toBe(workloads.length);

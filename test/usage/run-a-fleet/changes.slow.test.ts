@@ -97,6 +97,13 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     expect(after['prod-us']).toBeLessThan(300);
   });
 
+  it('leaves no change to a person while it waits for the setting', async () => {
+    const { root } = repositoryOf({ 'prod-eu': 'production', 'prod-us': 'production', dev: 'dev' });
+    const { stderr } = await review('fleet="regions"', '--write', root);
+    expect(stderr).toContain('No file changes. Waiting for review.environment: 2.');
+    expect(stderr).not.toContain('by hand');
+  });
+
   it('names what is wrong in the setting, and lowers nothing for a listed cluster without series', async () => {
     const { root, requests } = repositoryOf(shared);
     const entries = [

@@ -58,9 +58,12 @@ export function summaryOf(proposals: readonly Proposal[]): string {
     proposals.filter(({ status }) => status === wanted).length;
   const edited = proposals.filter(isEdited).length;
   const workloads = byWorkload(proposals.filter(isEdited)).size;
+  const waiting = proposals.filter(({ isUnplaced }) => isUnplaced).length;
+  const byHand = numberOf('left') - waiting;
   const others = sentences(
     numberOf('present') > 0 && `Already in the repository: ${numberOf('present')}.`,
-    numberOf('left') > 0 && `Left to change by hand: ${numberOf('left')}.`,
+    byHand > 0 && `Left to change by hand: ${byHand}.`,
+    waiting > 0 && `Waiting for review.environment: ${waiting}.`,
     numberOf('absent') > 0 && `Not found: ${numberOf('absent')}.`,
   );
   const first =

@@ -71,7 +71,7 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
     /no request/i.test(cell)
       ? 'no request'
       : /\d/.test(cell)
-        ? Number.parseFloat(cell.replace('<1', '0.5'))
+        ? Number.parseFloat(cell.replace('<1', '0.5').replace('≥', ''))
         : null;
   const groupIn = (cell = ''): string | null =>
     ({ over: 'exceeds_request', within: 'within_request', no: 'no_stats', never: 'protected' })[
@@ -105,6 +105,11 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
     ]);
     // The API lists the pods that are never evicted last.
     expect(Object.fromEntries(shown)).toEqual(expected(pods.slice(0, rows.length)));
+    expect(rows.flatMap(([name, , , , rank]) => (rank?.startsWith('≥') ? name : [])).sort()).toEqual(
+      pods
+        .flatMap(({ namespace, pod, rankIsLowerBound }) => (rankIsLowerBound ? `${namespace}/${pod}` : []))
+        .sort(),
+    );
     expect(pods.slice(rows.length).filter(({ rank }) => rank !== null)).toEqual([]);
     expect(text.replaceAll('\n', ' ')).toContain(`Not listed: ${pods.length - rows.length} pods`);
     const ratios = rows.map(([, ratio], i) => `${names[i]} ${ratio}`).join('\n');

@@ -100,7 +100,7 @@ test('an oversized job with too few runs is named with that reason', async () =>
         `young-${twin} peaked at 750Mi of its 6Gi, but it ran on only 3 days, and a lower request needs 5`,
       ),
     );
-  expect(await views.screen('jobs/young-resting')).toMatch(/because a lower one needs runs\s+on 5 days/);
+  expect(await views.screen('jobs/young-resting')).toMatch(/a lower request needs .* runs on 5\s+days/);
 });
 
 test('neither twin gets advice if the backend warns about its answers', async () => {

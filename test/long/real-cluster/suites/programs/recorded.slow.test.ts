@@ -157,7 +157,7 @@ describe('kills', () => {
   });
 
   it('do not make a need of a limit that was never reached', async () => {
-    expect(await text('45:05', 'review -n data')).toMatch(/search-7d8cf5cbf .* 352Mi /);
+    expect(await text('45:05', 'review -n data')).toMatch(/search-7d8cf5cbf .* needs 352Mi,/);
   });
 });
 

@@ -219,11 +219,12 @@ function sharesAfterKills(totalBytes: number, running: readonly RunningContainer
   const { sparedBytes, neededBytes, setBy } = need;
   const claims = running.map(({ killedAtBytes = 0 }) => ({ weight: killedAtBytes }));
   if (sparedBytes === undefined || setBy === 'cap' || claims.every(({ weight }) => weight === 0))
-    return sharesOf(totalBytes, running, setBy === 'earlier_peak');
+    return sharesOf(totalBytes, running, need);
   return splitAmongContainers(neededBytes - sparedBytes, claims, roundUp);
 }
 
-function sharesOf(totalBytes: number, running: readonly RunningContainer[], isOfEarlier: boolean): number[] {
+function sharesOf(totalBytes: number, running: readonly RunningContainer[], need: PodNeed): number[] {
+  const isOfEarlier = need.setBy === 'earlier_peak';
   const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0, earlierBytes = 0 }) =>
     peaks && (isKnown || peaks.observedHours >= HOURS_FOR_SHARES)
       ? Math.max(peaks.peakBytes, killedAtBytes, isOfEarlier ? earlierBytes : 0)
@@ -233,8 +234,20 @@ function sharesOf(totalBytes: number, running: readonly RunningContainer[], isOf
     ? peaks
     : running.map(({ container }) => memoryOf(container.requests) ?? 0);
   const isEven = weights.every((weight) => weight === 0);
-  const claims = weights.map((weight) => ({ weight: isEven ? 1 : weight }));
+  const claims = running.map((one, i) => ({
+    weight: isEven ? 1 : (weights[i] ?? 0),
+    mostBytes: isOfEarlier ? mostForEarlierPeak(one, need) : Infinity,
+  }));
   return splitAmongContainers(totalBytes, claims, (bytes) => totalBytes && roundUp(Math.max(bytes, 1)));
+}
+
+/** An earlier peak raises no container. Only the window does, so the others keep what the pod needs beyond that. */
+function mostForEarlierPeak({ container, peaks }: RunningContainer, { margin }: PodNeed): number {
+  const requestBytes = memoryOf(container.requests);
+  if (peaks === undefined) return requestBytes ?? Infinity;
+  return requestBytes !== undefined && peaks.peakBytes <= requestBytes
+    ? requestBytes
+    : withMargin(peaks.peakBytes, margin);
 }
 
 /** Rounding up can take the sum of the shares above the cap. The excess is subtracted from the largest share. */
@@ -274,7 +287,9 @@ function sizeContainer(
     isLimitHeld: false,
   };
   if (need === undefined || shareBytes === undefined) return kept;
-  const leastBytes = Math.max(MINIMUM_REQUEST_BYTES, roundUp(earlierBytes ?? 0));
+  // A share by earlier peaks can be below what a container uses today.
+  const usedBytes = Math.max(earlierBytes ?? 0, (need.setBy === 'earlier_peak' && peaks?.peakBytes) || 0);
+  const leastBytes = Math.max(MINIMUM_REQUEST_BYTES, roundUp(usedBytes));
   const wantedBytes =
     (need.setBy === 'limit' ? limitBytes : undefined) ??
     Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, leastBytes));

@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { dayMs, hourMs } from '../../base/foundation/time.ts';
-import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { LookBack, SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
 import { type SlotRange, slotAt, slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
 import type { NamedPeaks } from '../../rank/ledger/named-peaks.ts';
 
@@ -10,8 +10,7 @@ export interface NamedPast {
   /** The peaks in the workload's own cluster, and those under the names of clusters that have ended. */
   readonly own: readonly NamedPeaks[];
   readonly ended: readonly NamedPeaks[];
-  /** Today's containers, if the pods have several, or have lost one. */
-  readonly containers: readonly string[] | undefined;
+  readonly containers: SplitPod | undefined;
   /** How long ago the window first had usage of the workload. */
   readonly seenHours: number;
 }
@@ -33,29 +32,67 @@ export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): 
   );
   const former = [...ended].filter(([, peaks]) => !ranAlongside(peaks, own, seen));
   const all = own.concat(former.flatMap(([, peaks]) => peaks));
-  const firstSlot = all.reduce((first, { slot }) => Math.min(first, slot), Infinity);
-  const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlot - 0.5) * slotMs);
+  const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlotOf(all) - 0.5) * slotMs);
   const days = Math.max(1, Math.round(Math.min(coveredMs, lookBackMs) / dayMs));
-  const highest = new Map(
-    [...groupBy(all, ({ container }) => container)].map(([name, peaks]) => [name, highestOf(peaks)]),
-  );
-  const peak = highest.get('');
-  if (peak === undefined) return { days };
-  const { containers = [] } = past;
-  const known = containers.flatMap((name) => highest.get(name) ?? []);
-  // The containers that are gone need nothing. If one of today's is unknown, it may be one of those under another name.
-  const hasLost = known.length > 0 && known.length === containers.length && highest.size > known.length + 1;
+  const { pods, containerBytes } = withTodaysContainers(all, past.containers);
+  if (pods.length === 0) return { days };
+  const peak = highestOf(pods);
   return {
     days,
-    peakBytes: Math.min(peak.bytes, hasLost ? known.reduce((sum, { bytes }) => sum + bytes, 0) : Infinity),
+    peakBytes: peak.bytes,
     atMs: Math.min(nowMs, (peak.slot - 0.5) * slotMs),
     ...(peak.cluster !== undefined && { cluster: peak.cluster }),
     ...(former.length > 0 && { formerClusters: former.map(([name]) => name) }),
-    ...(known.length > 0 && {
-      containerBytes: new Map(known.map(({ container, bytes }) => [container, bytes])),
-    }),
+    ...(containerBytes.size > 0 && { containerBytes }),
   };
 }
+
+const sumOf = (peaks: readonly Peak[]): number => peaks.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/**
+ * What pods with today's containers would have used. Only the window can show that a container was removed. Any other that is
+ * not among today's still counts, because it may be an init container, or one of today's under an earlier name.
+ */
+function withTodaysContainers(
+  all: readonly Peak[],
+  { names, removed = [], addedBytes }: SplitPod = { names: [] },
+): { readonly pods: readonly Peak[]; readonly containerBytes: ReadonlyMap<string, number> } {
+  const containers = all.filter(({ container }) => container !== '');
+  const isOther = ({ container }: Peak): boolean =>
+    !names.includes(container) && !removed.includes(container);
+  const firstSlot = firstSlotOf(containers);
+  const today = names.map((name) => {
+    const own = containers.filter(({ container }) => container === name);
+    const [since, added] = [firstSlotOf(own), addedBytes?.get(name)];
+    const mayBeRenamed = since > firstSlot && added === undefined;
+    const asOther = mayBeRenamed ? containers.filter((one) => one.slot <= since && isOther(one)) : [];
+    return { name, since, bytes: Math.max(added ?? 0, mostBytes(own)), bytesAsOther: mostBytes(asOther) };
+  });
+  const keyOf = ({ cluster, slot }: Peak): string => JSON.stringify([cluster, slot]);
+  const bySlot = groupBy(containers, keyOf);
+  function needOf(pod: Peak): number {
+    const ran = bySlot.get(keyOf(pod));
+    if (ran === undefined) return pod.bytes;
+    const kept = ran.filter(({ container }) => !removed.includes(container));
+    const keptBytes = kept.length < ran.length ? Math.min(pod.bytes, sumOf(kept)) : pod.bytes;
+    const laterBytes = today.reduce((sum, { since, bytes }) => sum + (since > pod.slot ? bytes : 0), 0);
+    return keptBytes + Math.max(0, laterBytes - sumOf(ran.filter(isOther)));
+  }
+  return {
+    pods: all.flatMap((one) => (one.container === '' ? { ...one, bytes: needOf(one) } : [])),
+    containerBytes: new Map(
+      today
+        .map(({ name, bytes, bytesAsOther }) => [name, Math.max(bytes, bytesAsOther)] as const)
+        .filter(([, bytes]) => bytes > 0),
+    ),
+  };
+}
+
+const firstSlotOf = (peaks: readonly Peak[]): number =>
+  peaks.reduce((first, { slot }) => Math.min(first, slot), Infinity);
+
+const mostBytes = (peaks: readonly Peak[]): number =>
+  peaks.reduce((most, { bytes }) => Math.max(most, bytes), 0);
 
 function listPeaks({ first, rows }: NamedPeaks, isOwn: boolean): Peak[] {
   return rows.flatMap(({ cluster, container, bytes: slots }) =>

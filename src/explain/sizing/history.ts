@@ -6,7 +6,7 @@ import type { KillProof } from '../../base/kubelet/kill-cause.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscalers.ts';
-import type { KilledContainer, LimitPeak } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { KilledContainer, LimitPeak, SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
@@ -36,8 +36,7 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
   /** True if the window shows that older usage no longer counts, as after a fixed leak. */
   readonly isPastObsolete?: true | undefined;
-  /** Today's containers, if its pods have several, or had one that is gone. */
-  readonly splitInto?: readonly string[] | undefined;
+  readonly splitInto?: SplitPod | undefined;
   /** The worst leak among the workload's pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }

@@ -1,6 +1,7 @@
 /** What the usage of an earlier template means for the containers that a workload has today. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
+import type { SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
 import { type ContainerSizes, findSuccessors } from './successors.ts';
@@ -58,9 +59,23 @@ export interface CountedTemplate {
 export function splitInto(
   counted: readonly CountedTemplate[],
   current: readonly Template[],
-): string[] | undefined {
+  containers: () => ReadonlyMap<string, readonly number[]>,
+): SplitPod | undefined {
   const names = [...new Set(current.flatMap((template) => [...lastingContainers(template).keys()]))];
-  return names.length > 1 || counted.some(({ changes }) => changes.hasRemoved) ? names : undefined;
+  const removed = counted.flatMap(({ template, changes }) =>
+    changes.hasRemoved
+      ? [...lastingContainers(template).keys()].filter((name) => !changes.todaysName(name))
+      : [],
+  );
+  if (names.length < 2 && removed.length === 0) return undefined;
+  const added = counted.flatMap(({ changes }) => changes.added);
+  return {
+    names,
+    ...(removed.length > 0 && { removed }),
+    ...(added.length > 0 && {
+      addedBytes: new Map(added.map((name) => [name, highest(containers().get(name) ?? [])])),
+    }),
+  };
 }
 
 /** The hours of each container, by today's name. Containers that were merged into one add up. */

@@ -243,7 +243,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         ...evidenceOfWork(counted, current, { neededHours: hours, window }),
       }),
       isPastObsolete: fix.at > 0 || undefined,
-      splitInto: splitInto(counted, current),
+      splitInto: splitInto(counted, current, containerHours),
       ...(reading.isLate(workload.cluster) &&
         templates.lives.some((life) => !life?.specs.length) && { hasUnreadPods: true }),
       changedRequests: changedRequests(templates, running, window),

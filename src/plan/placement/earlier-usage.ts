@@ -26,17 +26,13 @@ interface Names {
 /** Returns the moment of the pool's highest usage on earlier days, if that is higher than any in the window. */
 export function earlierPeakOf(pool: PoolToday, all: readonly PoolDay[], today: Names): Moment | undefined {
   const cluster = pool.nodes[0]?.node.cluster ?? '';
-  const orElse = (own: PoolDay[], others: () => PoolDay[]): PoolDay[] => (own.length > 0 ? own : others());
-  const days = [...groupBy(all, ({ atMs }) => String(dayAt(atMs))).values()].flatMap((ofDay) => {
-    const ofCluster = orElse(
-      ofDay.filter((one) => one.cluster === cluster),
-      () => ofDay.filter((one) => !today.clusters.includes(one.cluster)),
-    );
-    return orElse(
-      ofCluster.filter((one) => one.pool === pool.name),
-      () => ofCluster.filter((one) => !today.pools.includes(one.pool) && today.taints.includes(one.taints)),
-    );
-  });
+  const ofCluster = withPredecessors(all, 'cluster', cluster, (one) => !today.clusters.includes(one.cluster));
+  const days = withPredecessors(
+    ofCluster,
+    'pool',
+    pool.name,
+    (one) => !today.pools.includes(one.pool) && today.taints.includes(one.taints),
+  );
   const systemBytes = medianSystemBytes(pool.nodes);
   const earlier = days.map(
     ({ atMs, nodes, usedBytes, wholeNodes }): Moment => ({
@@ -52,6 +48,23 @@ export function earlierPeakOf(pool: PoolToday, all: readonly PoolDay[], today: N
       .reduce((most, one) => (one.usedBytes > most.usedBytes ? one : most), pool.now);
   const peak = highest(earlier);
   return peak.usedBytes > highest(pool.measured).usedBytes ? peak : undefined;
+}
+
+/** The days of a cluster or pool, and all days of those that it may have replaced, unless it ran alongside them all along. */
+function withPredecessors(
+  all: readonly PoolDay[],
+  field: 'cluster' | 'pool',
+  name: string,
+  mayBeReplaced: (day: PoolDay) => boolean,
+): PoolDay[] {
+  const own = all.filter((one) => one[field] === name);
+  const ownDays = new Set(own.map(({ atMs }) => dayAt(atMs)));
+  const others = all.filter((one) => one[field] !== name && mayBeReplaced(one));
+  return own.concat(
+    [...groupBy(others, (one) => one[field]).values()]
+      .filter((days) => days.some(({ atMs }) => !ownDays.has(dayAt(atMs))))
+      .flat(),
+  );
 }
 
 /**

@@ -39,6 +39,7 @@ import {
   sizeWorkload,
   withRaisedLimits,
 } from './workload-sizing.ts';
+import { withException } from './workload-summary.ts';
 
 export interface WorkloadReview extends SizedWorkload {
   readonly findings: readonly Finding<keyof typeof workloadFindings>[];
@@ -158,7 +159,8 @@ export function* reviewInSteps(
   const target: Target = snapshot;
   const reviewed = yield* mapInSteps(listed, reviewedAtOnce, ({ summary: known, pods }) => {
     // A snapshot file may have outdated exceptions.
-    const summary = exceptions === undefined ? known : { ...known, exception: exceptionOf(known.workload) };
+    const summary =
+      exceptions === undefined ? known : withException(known, exceptionOf(known.workload), settings);
     const sized = sizeWorkload(summary, pods, facts, settings);
     const subject = extend(sized, {
       target,

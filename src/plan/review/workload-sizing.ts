@@ -134,12 +134,12 @@ export function sizeWorkload(
       : (summary.killedContainers ?? []).filter(({ byHand }) => !byHand);
   // After a rare peak, only the owner's cap lowers a container.
   const onlyRaises = rarePeak !== undefined && !recommendation.abstention && recommendation.setBy !== 'cap';
+  const isCut = recommendation.abstention === undefined && recommendation.requestBytes < (requestBytes ?? 0);
   // Earlier weeks are read only for a lower request. If the pod's peak was higher then, a limit needs that of its container too.
   const coversEarlier =
-    recommendation.abstention === undefined &&
-    recommendation.requestBytes < (requestBytes ?? 0) &&
+    isCut &&
     (recommendation.setBy !== 'earlier_peak' ||
-      (summary.splitInto ?? []).every((name) => summary.lookBack?.containerBytes?.has(name)));
+      (summary.splitInto?.names ?? []).every((name) => summary.lookBack?.containerBytes?.has(name)));
   const need =
     recommendation.abstention === undefined
       ? {
@@ -158,17 +158,20 @@ export function sizeWorkload(
         }
       : undefined;
   const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
-  const { containers, podLevel, patched } = sizeSpec(
-    spec,
-    history.containerHours?.() ?? new Map(),
-    need,
+  const containerHours = history.containerHours?.() ?? new Map();
+  const corrections =
     need &&
-      correctionsFor(
-        workload,
-        pods.map(({ pod }) => pod),
-        facts,
-      ),
-  );
+    correctionsFor(
+      workload,
+      pods.map(({ pod }) => pod),
+      facts,
+    );
+  const split = sizeSpec(spec, containerHours, need, corrections);
+  // If a limit holds one container's raise, lowering the others would cut the pod, and only a cut has been proven.
+  const isUnprovenCut = need && !isCut && requestOf(split.patched) < requestOf(spec);
+  const { containers, podLevel, patched } = isUnprovenCut
+    ? sizeSpec(spec, containerHours, { ...need, killed }, corrections)
+    : split;
   const { requestBytes: recommendedRequestBytes, abstention } = recommendation;
   const qosBefore = pods[0]?.pod.qosClass ?? summary.lastQosClass;
   return extend(summary, {
@@ -177,7 +180,7 @@ export function sizeWorkload(
     isBurstable,
     containers,
     podLevel,
-    patchedRequestBytes: need && patched && quantityToNumber(podRequest(patched, 'memory')),
+    patchedRequestBytes: need && patched && requestOf(patched),
     recommendation,
     largeRaise: summary.isUnbounded && largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
     margin: settings.margin,
@@ -205,6 +208,9 @@ export function sizeWorkload(
     revisions: history.revisions,
   });
 }
+
+const requestOf = (spec: PodSpec | undefined): number =>
+  spec ? quantityToNumber(podRequest(spec, 'memory')) : 0;
 
 /** What a workload would get with a flag that lowers a request that equals its limit. */
 export interface Alternative {

@@ -1,10 +1,11 @@
 /** A lower request and an offer of nodes cover what the store has seen in 35 days. Amounts are in MiB. */
-import { mkdtempSync, rmSync } from 'node:fs';
+// cspell:ignore unmeshed
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { mi } from '../../../demo/cluster/units.ts';
+import { dayMs, mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -31,19 +32,47 @@ const month = [
   }),
   release('crm/unmeshed', 0, { ...old, to: 3, containers: withProxy(surge(500, 1000, 20), mi(1500)) }),
   release('crm/unmeshed', 500, { from: 3 }),
+  release('pods/renamed', 0, { ...old, to: 15, containers: withProxy(surge(500, 3000, 20)) }),
+  release('pods/renamed', 0, {
+    from: 15,
+    containers: withProxy(mi(500)).map((one) => ({ name: 'server', ...one })),
+  }),
+  release('pods/added', surge(500, 2000, 20), { ...old, to: 3 }),
+  release('pods/added', 0, {
+    from: 3,
+    containers: [
+      { request: mi(4096), usage: mi(500) },
+      { name: 'proxy', request: mi(1024), usage: mi(800) },
+    ],
+  }),
+  release('pods/full', 0, {
+    containers: [
+      { request: mi(4096), limit: mi(4096), usage: surge(500, 4000, 20) },
+      { name: 'proxy', request: mi(1024), usage: mi(40) },
+    ],
+  }),
+  release('pods/held', 0, {
+    containers: [
+      { request: mi(300), usage: surge(50, 290, 20) },
+      {
+        name: 'worker',
+        request: mi(1100),
+        limit: mi(1100),
+        usage: (timeMs) => mi(timeMs % dayMs < dayMs / 8 ? 1080 : 400),
+      },
+    ],
+  }),
   release('shop/search', 500),
   release('shop/search-indexer', surge(500, 3600, 21), { to: 14 }),
   release('other/search', surge(500, 3600, 21)),
 ];
 
 const sixNodes = ['n1', 'n2', 'n4', 'n5', 'n6', 'n7'];
-function payroll(peakMi: number) {
+function payroll(peakMi: number, [from, to] = [16, 15]) {
   const worker = (usage: number) => [{ request: mi(1024), limit: mi(12_000), usage: mi(usage) }];
   return [
     ...sixNodes.slice(0, 2).map((node) => release('payroll/worker', 0, { node, containers: worker(900) })),
-    ...sixNodes.map((node) =>
-      release('payroll/batch', 0, { node, from: 16, to: 15, containers: worker(peakMi) }),
-    ),
+    ...sixNodes.map((node) => release('payroll/batch', 0, { node, from, to, containers: worker(peakMi) })),
   ];
 }
 
@@ -111,6 +140,11 @@ function* allSeries() {
   yield* storeOf({ labels: { store: 'ten' }, pods: [release('shop/web', 500)], from: 10 });
   for (const [store, peak] of Object.entries({ busy: 7000, calm: 10 }))
     yield* storeOf({ labels: { store }, pods: payroll(peak), nodes: sixNodes, nodeGi: 16 });
+  // The peak and the new name come on the same day.
+  const midnight = 16 + (nowMs % dayMs) / dayMs;
+  const renamed = { pods: payroll(7000, [midnight - 0.1, midnight - 0.3]), nodes: sixNodes, nodeGi: 16 };
+  yield* storeOf({ ...renamed, labels: { store: 'renamed', cluster: 'old' }, to: midnight - 0.5 });
+  yield* storeOf({ ...renamed, labels: { store: 'renamed', cluster: 'prod' }, from: midnight - 0.5 });
   const fleet = (cluster: string) => ({ store: 'fleet', cluster });
   yield* storeOf({
     labels: fleet('prod'),
@@ -153,6 +187,8 @@ describe('a cluster with five weeks', () => {
     ['billing/ancient', 576, null],
     ['crm/api', 2272, 'earlier_peak'],
     ['crm/unmeshed', 1120, 'earlier_peak'],
+    ['pods/renamed', 3392, 'earlier_peak'],
+    ['pods/added', 3136, 'earlier_peak'],
     ['shop/search', 576, null],
   ])('%s should request %i', (id, want, setBy) => {
     const row = rowOf(review, id);
@@ -169,6 +205,47 @@ describe('a cluster with five weeks', () => {
     expect(inMi(proxy?.recommendedRequestBytes)).toBe(64);
   });
 
+  test.each([
+    ['pods/renamed', { server: 3348, proxy: 64 }],
+    ['pods/added', { app: 2240, proxy: 1024 }],
+    ['pods/full', { app: 4096, proxy: 384 }],
+  ])('each container of %s keeps what it used, and none is raised', async (id, want) => {
+    const { containers = [] } = rowOf(await reviewOf('month', '--raise-limits'), id) ?? {};
+    const amounts = containers.map(({ name, recommendedRequestBytes }) => [
+      name,
+      inMi(recommendedRequestBytes),
+    ]);
+    expect(Object.fromEntries(amounts)).toEqual(want);
+  });
+
+  test('a raise that a limit holds back lowers no other container', () => {
+    const { recommendedRequestBytes, containers = [] } = rowOf(review, 'pods/held') ?? {};
+    expect(inMi(recommendedRequestBytes)).toBe(1472);
+    expect(containers.map((one) => inMi(one.recommendedRequestBytes))).toEqual([300, 1100]);
+  });
+
+  test('a snapshot has no cut for a workload that was ignored when it was taken', async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-month-'));
+    const ignoring = (workload: string) => {
+      const file = join(folder.path, 'settings.json');
+      writeFileSync(
+        file,
+        JSON.stringify({ 'review.exception': [{ workload, ignore: true, reason: 'a test' }] }),
+      );
+      return `--config.file=${file}`;
+    };
+    const file = join(folder.path, 'snapshot.json');
+    await run('month', `snapshot ${file} ${ignoring('billing/ledger')}`);
+    const later: ReviewJson = JSON.parse(
+      await commandOutput(nowMs, ['review', '-o', 'json', `--snapshot=${file}`, ignoring('shop/search')]),
+    );
+    expect(rowOf(later, 'billing/ledger')).toMatchObject({
+      recommendedRequestBytes: null,
+      noRecommendation: expect.stringContaining('earlier weeks have not been read'),
+    });
+    expect(inMi(rowOf(later, 'billing/invoices')?.recommendedRequestBytes)).toBe(2240);
+  });
+
   test('a limit that follows its request covers the earlier peak too', async () => {
     const [app] = rowOf(await reviewOf('month', '--limits'), 'crm/pinned')?.containers ?? [];
     expect(inMi(app?.recommendedLimitBytes ?? app?.doubtedLimitBytes)).toBe(2240);
@@ -183,7 +260,7 @@ describe('a cluster with five weeks', () => {
     ['shop/search', 'plus a margin of 15%, and covers 35 days'],
     [
       'review',
-      'Lower requests cover the last 35 days. An earlier peak decides the request of other/search \\(3600Mi on',
+      'Lower requests cover the last 35 days. An earlier peak decides the request of pods/full \\(4040Mi on',
     ],
     ['review -o markdown', `billing/ledger \\(3400Mi on ${dateOf(19)}\\)`],
     ['review --patch', `The amount covers 35 days, with a peak of 2000Mi on ${dateOf(30)}`],
@@ -264,6 +341,11 @@ test('the nodes that stay hold the highest usage of an earlier week', async () =
   expect(await run('busy', 'review')).toMatch(
     /A peak of 42\.8Gi on [-\d]+ keeps 2 nodes that could go otherwise/,
   );
+});
+
+test('a pool keeps room for a peak on the day on which its cluster was renamed', async () => {
+  const { capacity } = await reviewOf('renamed', '--labels.cluster=cluster');
+  expect(capacity?.[0]?.pools[0]?.removableNodes).toHaveLength(2);
 });
 
 test('a cluster that ran the workload all along, and has ended, may only share its file', async () => {

@@ -123,11 +123,21 @@ export type MissingEvidence =
   | 'too_early'
   | 'look_back_unread';
 
+/** The containers of pods that have several, or had one that is gone. */
+export interface SplitPod {
+  /** Today's containers, without plain init containers. */
+  readonly names: readonly string[];
+  /** The containers that the window shows to be gone, and not renamed. */
+  readonly removed?: readonly string[] | undefined;
+  /** The peaks of the containers that were added in the window. */
+  readonly addedBytes?: ReadonlyMap<string, number> | undefined;
+}
+
 /** What ran under a workload's name outside its history. See explain/sizing/earlier-weeks.ts. */
 export interface LookBack {
   /** How many days a lower request covers, including the window. */
   readonly days: number;
-  /** The highest usage of one pod, and about when that was. */
+  /** The highest usage of one pod with today's containers, and about when that was. */
   readonly peakBytes?: number | undefined;
   readonly atMs?: number | undefined;
   /** Set if that was under the name of a cluster that has ended; '' = without a name. */

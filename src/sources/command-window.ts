@@ -9,7 +9,7 @@ import type { RefreshParts } from './refresh-parts.ts';
 import type { Needs, PrometheusSource, SourceContext } from './source.ts';
 import type { SourceBackend } from './source-backend.ts';
 
-export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods'> {
+export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods' | 'duringWindow'> {
   readonly subject: PodSelection;
   /** Only the main reading of a command passes a context, so only that reading uses the cache. */
   readonly context?: SourceContext;
@@ -31,7 +31,7 @@ interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>>, Kept
 export async function createCommandWindow(
   source: PrometheusSource,
   backend: SourceBackend,
-  { subject, isCoreOnly = false, shownPods, sideWork, context }: WindowQuestion,
+  { subject, isCoreOnly = false, shownPods, duringWindow, sideWork, context }: WindowQuestion,
 ): Promise<CommandWindow> {
   const { windowMs } = source.config;
   // The cache has the whole history of all pods up to now, so no other question may use it or add to it.
@@ -51,13 +51,18 @@ export async function createCommandWindow(
     ledger,
     lookedBack,
     async readWindow(refresh, { nodes, rank: rankPresent }) {
-      isSideBySide = sideWork !== undefined && refresh.pods.length <= maxPodsSideBySide;
+      isSideBySide = refresh.pods.length <= maxPodsSideBySide;
       await cache?.open(refresh, { nodes, pods: refresh.pods.length });
       const shown = await shownPods?.(await rankPresent(), backend);
-      await Promise.all([
-        ledger.advance({ ...refresh, shownPods: shown }),
-        isSideBySide && rankPresent().then((present) => sideWork?.(present, { ledger, lookedBack })),
-      ]);
+      async function readOthers(): Promise<void> {
+        if (!isSideBySide || (sideWork ?? duringWindow) === undefined) return;
+        const present = await rankPresent();
+        await Promise.all([
+          sideWork?.(present, { ledger, lookedBack }),
+          duringWindow?.(present, { ...source, backend }),
+        ]);
+      }
+      await Promise.all([ledger.advance({ ...refresh, shownPods: shown }), readOthers()]);
     },
     async finish(snapshot) {
       if (!isSideBySide) await sideWork?.(snapshot, { ledger, lookedBack });

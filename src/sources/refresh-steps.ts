@@ -104,7 +104,7 @@ export async function readWeek(toRank: ScrapedCluster, parts: RefreshParts): Pro
   const { evaluatedAtMs } = cluster;
   const pods = cluster.nodes.flatMap((node) => node.pods);
   const readFor = { evaluatedAtMs, pods, usageMetric, lag };
-  const withoutWeek = { nodes: cluster.nodes.length, rank: () => rankWith(noHistory, toRank, settings) };
+  const withoutWeek = { nodes: cluster.nodes.length, rank: () => rankWithoutWeek(toRank, settings) };
   await stages.measure('window', () => readWindow?.(readFor, withoutWeek) ?? ledger?.advance(readFor));
   return { history: ledger?.podHistory(evaluatedAtMs) ?? noHistory, readFor };
 }
@@ -117,6 +117,11 @@ export async function rankPods(
 ): Promise<Snapshot> {
   const snapshot = await stages.measure('rank', () => rankWith(history, toRank, settings));
   return withStoreLag(snapshot, readFor.lag);
+}
+
+/** Ranks the pods by their current usage alone. */
+export function rankWithoutWeek(toRank: ScrapedCluster, settings: SnapshotSettings): Promise<Snapshot> {
+  return rankWith(noHistory, toRank, settings);
 }
 
 async function rankWith(

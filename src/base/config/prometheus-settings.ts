@@ -41,9 +41,9 @@ export const prometheusOptions = {
   prometheusConcurrency: option({
     flag: 'prometheus.concurrency',
     value: 'N',
-    default: '4',
-    schema: schema.wholeNumber({ min: 1, max: 32 }),
-    help: 'Maximum concurrent queries. Lower it for a small backend.',
+    default: 'auto',
+    schema: schema.concurrency,
+    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16, and up to 8 of them may read more than 3 hours.',
   }),
   prometheusMaxBodyBytes: option({
     flag: 'prometheus.max-body-bytes',

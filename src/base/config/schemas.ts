@@ -31,6 +31,14 @@ export function wholeNumber(bounds: { min: number; max: number }) {
   });
 }
 
+/** A number of queries, or `auto`. */
+export const concurrency = z.string().transform((value, context): number | 'auto' => {
+  if (value === 'auto') return value;
+  if (/^\d+$/.test(value) && Number(value) >= 1 && Number(value) <= 32) return Number(value);
+  context.addIssue('must be a whole number from 1 to 32, or auto');
+  return z.NEVER;
+});
+
 /** Parses a quantity such as `512Mi` into bytes. Returns NaN if the text is not a quantity. */
 export function bytesOf(text: string): number {
   try {

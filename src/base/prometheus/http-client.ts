@@ -16,7 +16,7 @@ import type { QueryParameters } from './query-request.ts';
 import { queryRequest, urlPrefix } from './query-request.ts';
 import { readResponse } from './response.ts';
 import { withRetries } from './retries.ts';
-import type { PrometheusSettings } from './settings.ts';
+import { concurrencyOf, type PrometheusSettings } from './settings.ts';
 
 interface Call<Row> {
   readonly id: string;
@@ -75,7 +75,7 @@ function createClient(
   const prefix = urlPrefix(settings);
   const dialect = createDialect(settings);
   const connection = createConnection(settings, socketPath);
-  const limit = pLimit(settings.prometheusConcurrency);
+  const limit = pLimit(concurrencyOf(settings));
   const underWay = new Set<AbortController>();
   const sizes = createAnswerSizes();
   let isClosed = false;
@@ -114,7 +114,7 @@ function createClient(
   }
 
   async function ask<Row extends Sample | Series>(call: Call<Row>): Promise<Answer<Row>> {
-    // Not `AbortSignal.any`: Node 20 leaks memory for each signal derived from a long-lived one.
+    // The reason of this signal becomes the kind of the failure, so the caller's own reason must not reach it.
     const abort = new AbortController();
     const cancel = (): void => abort.abort('canceled');
     const timer = setTimeout(() => abort.abort('timeout'), timeoutMs);

@@ -1,13 +1,17 @@
 import { describeError } from '../../base/foundation/errors.ts';
+import { valueAt } from '../../base/foundation/maps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { type Kill, mergeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import { isEviction, mayBeSamePod, newestFirst, type PodEnd } from '../../explain/incidents/pod-end.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { workloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { listWorkloadEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findKills } from '../../sources/incidents/kill-list.ts';
+import { prefixOfPod } from '../../sources/ledger/selection.ts';
+import type { PrometheusSource } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { historyContext, type LoadedSource } from './load-source.ts';
 import { withBackend } from './prometheus-source.ts';
@@ -90,21 +94,38 @@ export async function readWorkloadKill(
   }
 }
 
+/** Lists the evictions of a pod's workload, and possibly others. @throws PrometheusError */
+export type EvictionLister = (pod: Pod) => Promise<readonly PodEnd[]>;
+
+/**
+ * Pods with the same name prefix share one search. It is a long chain of queries, so a caller can start it before it has
+ * chosen the pod.
+ */
+export function evictionLister(source: PrometheusSource, context: CommandContext): EvictionLister {
+  const searches = new Map<string, Promise<readonly PodEnd[]>>();
+  return (pod) => {
+    const { namespace, prefix } = prefixOfPod(pod);
+    return valueAt(searches, joinKey(namespace, prefix), () => {
+      const nowMs = context.clock();
+      const search = { namespace, pod, sinceMs: nowMs - searchedMs, nowMs };
+      return listWorkloadEvictions(source, search, historyContext(context));
+    });
+  };
+}
+
 /** Returns the evictions of the pod's workload, newest first, or undefined if they cannot be read. */
 export async function readEvictions(
   pod: Pod,
   { source, loaded }: LoadedSource,
+  list: EvictionLister | undefined,
   context: CommandContext,
 ): Promise<readonly PodEnd[] | undefined> {
-  const { cluster, namespace } = pod;
+  const { cluster } = pod;
   const isNamed = workloadMatcher(sharedNameOf(pod, loaded));
   const isOwn = (end: PodEnd): boolean => (end.cluster ?? cluster) === cluster && isNamed(end);
   if (source.kind !== 'prometheus') return loaded.ends?.filter(isEviction).filter(isOwn);
-  const nowMs = context.clock();
   try {
-    const search = { namespace, pod, sinceMs: nowMs - searchedMs, nowMs };
-    const evictions = await listWorkloadEvictions(source, search, historyContext(context));
-    return evictions.filter(isOwn).sort(newestFirst);
+    return (await (list ?? evictionLister(source, context))(pod)).filter(isOwn).sort(newestFirst);
   } catch (error) {
     if (!(error instanceof PrometheusError)) throw error;
     context.note(`its evictions are unknown: ${describeError(error)}`);

@@ -5,11 +5,13 @@ import { nearestLimitDanger } from '../../explain/advice/threats/near-limit.ts';
 import { shortHistoryHours } from '../../explain/advice/words/ratio-wording.ts';
 import { onlyKernelKills } from '../../rank/ranking/memory-eviction.ts';
 import type { FoundPod } from '../../rank/ranking/ranked-node.ts';
+import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { RunChoice } from '../../sources/workloads/peaks.ts';
 import { type ChosenPods, noteEmptyList, noteWorseSignals } from './chosen-pods.ts';
 import type { CommandContext } from './command-context.ts';
 import { suggestNamespace, workloadsIn } from './known-namespace.ts';
 import { isFiltered, loadWorkloadPeaks } from './load-pods.ts';
+import { choiceFilter } from './pod-choice.ts';
 import { sortByKernel, sortPods } from './pod-order.ts';
 import type { PodsOptions, PodsQuestion } from './pods-question.ts';
 import { noteNamespace } from './selection.ts';
@@ -17,9 +19,37 @@ import { layoutFor, printList } from './terminal/output.ts';
 import { type NearLimits, type RatioScreenOptions, ratioScreen } from './views/ratio-screen.ts';
 import type { LoadedPeaks } from './views/workload-rows.ts';
 
+/** The peaks of a table of workloads, if they were read together with the window. */
+export interface EarlyPeaks {
+  readonly peaks: LoadedPeaks | undefined;
+  /** They are printed only if the peaks are used. */
+  readonly notes: readonly string[];
+}
+
+/** False if the rows depend on more than the pods' present: on their own peaks, or on labels. */
+export function hasEarlyPeaks({ given, listsWorkloads }: PodsQuestion): boolean {
+  return listsWorkloads && (given.selector ?? given.team) === undefined;
+}
+
+export async function readEarlyPeaks(
+  snapshot: Snapshot,
+  { given, source }: PodsQuestion,
+  context: CommandContext,
+): Promise<EarlyPeaks> {
+  const isChosen = choiceFilter(given, snapshot);
+  const chosen = snapshot.nodes.flatMap(({ pods }) => pods.filter(({ pod }) => isChosen(pod)));
+  const notes: string[] = [];
+  const quiet = { ...context, note: (text: string) => void notes.push(text) };
+  return {
+    peaks: await loadWorkloadPeaks({ source, snapshot }, chosen, tableOf(given, context), quiet),
+    notes,
+  };
+}
+
 export async function printRatios(
   pods: ChosenPods,
   question: PodsQuestion,
+  early: EarlyPeaks | undefined,
   context: CommandContext,
 ): Promise<void> {
   const { given, source, listsWorkloads } = question;
@@ -28,7 +58,11 @@ export async function printRatios(
   const listed = listedPods(pods, question);
   const layout = layoutFor(context.terminal, 'table', given);
   const isWhole = !layout.cutsLists;
-  const read = pods.hasPeaks ? await readPeaks(pods, listed, { ...question, isWhole }, context) : undefined;
+  const found = pods.hasPeaks
+    ? (early ?? { peaks: await readPeaks(pods, listed, question, context), notes: [] })
+    : undefined;
+  for (const note of found?.notes ?? []) context.note(note);
+  const read = found?.peaks;
   const hasIdleWorkloads = Boolean(read?.idle?.length);
   if (listsWorkloads && !hasIdleWorkloads)
     await suggestNamespace(given.namespace, workloadsIn(snapshot), source, context);
@@ -63,14 +97,26 @@ function listedPods(
 function readPeaks(
   { loaded, all }: ChosenPods,
   listed: readonly FoundPod[],
-  { given, source, listsWorkloads, isWhole }: PodsQuestion & { readonly isWhole: boolean },
+  { given, source, listsWorkloads }: PodsQuestion,
   context: CommandContext,
 ): Promise<LoadedPeaks | undefined> {
   const isYoung = ({ ranked }: FoundPod): boolean =>
     Boolean(shortHistoryHours(ranked.observedHours, loaded.snapshot.windowSeconds));
   const rated = (listsWorkloads ? all : listed.filter(isYoung)).map(({ ranked }) => ranked);
-  const table = listsWorkloads ? { ...filtersOf(given), isWhole } : undefined;
-  return loadWorkloadPeaks({ source, loaded }, rated, table, context);
+  const table = listsWorkloads ? tableOf(given, context) : undefined;
+  return loadWorkloadPeaks(
+    { source: loaded.fallback ?? source, snapshot: loaded.snapshot },
+    rated,
+    table,
+    context,
+  );
+}
+
+function tableOf(
+  given: PodsOptions,
+  { terminal }: CommandContext,
+): RunChoice & { readonly isWhole: boolean } {
+  return { ...filtersOf(given), isWhole: !layoutFor(terminal, 'table', given).cutsLists };
 }
 
 function filtersOf({ namespace, selector, qos, team, minPriority }: PodsOptions): RunChoice {

@@ -28,7 +28,13 @@ import { findPendingPods } from './explain-pending.ts';
 import { historyContext, type LoadedSource, load, readKubeletConfig, sourceContext } from './load-source.ts';
 import { hasPrometheus, namedDangers, requireWeek, withPresentFacts } from './named-week.ts';
 import { detailOf } from './pod-containers.ts';
-import { readEvictions, readLastKills, readWorkloadKill } from './pod-ends.ts';
+import {
+  type EvictionLister,
+  evictionLister,
+  readEvictions,
+  readLastKills,
+  readWorkloadKill,
+} from './pod-ends.ts';
 import type { KnownPod, PodOptions, PodQuestion } from './pod-question.ts';
 import { whileConnected } from './prometheus-source.ts';
 import type { PodFacts } from './views/pod-facts.ts';
@@ -45,6 +51,7 @@ export function readKnownPod(
 ): Promise<KnownPod> {
   const { named, present } = question;
   return whileConnected(chosen, context, async (source): Promise<KnownPod> => {
+    const listEvictions = startEvictions(question, source, earlier, context);
     // Other sources are not read again, because only Prometheus has more data, and standard input can be read only once.
     const reused = source.kind === 'prometheus' ? undefined : earlier;
     const loaded = reused ?? (await load(source, context, needsOf(question)));
@@ -60,9 +67,28 @@ export function readKnownPod(
     const summary = summaryOfPod(choosePod(whole.snapshot, podName).ranked, whole.snapshot);
     const checked = await withoutOutdatedAdvice(summary, { source, loaded: whole }, sourceContext(context));
     const running = withKubeletFacts(podName, { source, loaded: checked }, question);
-    const facts = await readFacts(running, question, context);
+    const facts = await readFacts({ ...running, listEvictions }, question, context);
     return { state: 'running', facts, workload: answeringWorkload(facts, running, question) };
   });
+}
+
+const showsEvictions = ({ isNameAlone, given }: PodQuestion): boolean =>
+  isNameAlone && given.output === 'table';
+
+/** The search for evictions needs only the names of the pods, so it runs while their week is read. */
+function startEvictions(
+  question: PodQuestion,
+  source: Source,
+  earlier: Loaded | undefined,
+  context: CommandContext,
+): EvictionLister | undefined {
+  if (source.kind !== 'prometheus' || !showsEvictions(question)) return undefined;
+  const list = evictionLister(source, context);
+  const isNamed = podOrWorkloadMatcher(question.named);
+  const found = earlier?.snapshot.nodes.flatMap(({ pods }) => pods).find(({ pod }) => isNamed(pod));
+  // `readEvictions` reports a failure, if the answer gets that far.
+  if (found !== undefined) list(found.pod).catch(() => undefined);
+  return list;
 }
 
 function needsOf({ named, given, scope }: PodQuestion): Needs {
@@ -122,23 +148,24 @@ function withKubeletFacts(
 
 /** Adds the pod's containers and kills, and its workload's evictions. */
 async function readFacts(
-  running: RunningPod,
+  running: RunningPod & { readonly listEvictions: EvictionLister | undefined },
   question: PodQuestion,
   context: CommandContext,
 ): Promise<PodFacts> {
   const { found, loaded, listed } = running;
   const { snapshot, history } = loaded;
   const { pod } = found.ranked;
-  const { given, isNameAlone, present, lacksWeek = false } = question;
+  const { given, present, lacksWeek = false } = question;
   const workload = workloadOfPod(found.ranked, snapshot);
   const { summary } = workload;
-  const showsEvictions = isNameAlone && given.output === 'table';
   const owner = { name: ownerNameOf(pod.workload.name), namespace: pod.namespace, isOwner: true };
   const [{ explained, kills }, evictions, waiting] = await whileConnected(running.source, context, (source) =>
     Promise.all([
       readContainers({ ...running, source }, workload, given, context),
-      showsEvictions ? readEvictions(pod, { source, loaded }, context) : undefined,
-      showsEvictions && running.isOfWorkload && source.kind === 'prometheus'
+      showsEvictions(question)
+        ? readEvictions(pod, { source, loaded }, running.listEvictions, context)
+        : undefined,
+      showsEvictions(question) && running.isOfWorkload && source.kind === 'prometheus'
         ? findPendingPods(owner, { source, loaded }, context)
         : undefined,
     ]),

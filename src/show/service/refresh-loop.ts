@@ -3,6 +3,7 @@
 import type { Config } from '../../base/config/options.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import { concurrencyOf } from '../../base/prometheus/settings.ts';
 import { sharedLimit } from '../../base/prometheus/shared-limit.ts';
 import { noAlertState, type ServedSnapshot, withAlertState } from '../../explain/dangers/alert-state.ts';
 import { recentMs } from '../../explain/dangers/danger.ts';
@@ -42,7 +43,7 @@ const extrasFactor = 2;
 
 export function createRefreshLoop(parts: LoopParts): RefreshLoop {
   const { config, logger, deadline, fullHeap } = parts;
-  const limited = sharedLimit(config.prometheusConcurrency, extrasFactor * config.prometheusConcurrency);
+  const limited = sharedLimit(concurrencyOf(config), extrasFactor * concurrencyOf(config));
   const createClient: LoopParts['createClient'] = (purpose) =>
     purpose === 'extra' ? limited(parts.createClient(purpose)) : parts.createClient(purpose);
   const { current, followNames, scope, withNewestNames } = createNamedRefresher(config, logger, {

@@ -47,6 +47,7 @@ function nodeExtra<Value, Memory>({
 }: NodeReading<Value, Memory>): NodeExtra<Value, Memory> {
   return {
     subject: 'nodes',
+    needsNoWeek: true,
     ...info,
     async run(question, context, { memory }) {
       const found = await read(aboutNodes(question, context), memory);

@@ -47,6 +47,8 @@ interface Suspect extends Peak, PeakHour {
 
 /** Each suspect costs two queries. The largest excesses come first. */
 const maxSuspects = 100;
+/** A command reads this many at once. The service reads one, because no user waits for it. */
+const suspectsOfCommand = 16;
 
 const excessBytesOf = ({ peakBytes = 0, requestBytes = 0 }: WorkloadSummary): number =>
   peakBytes - requestBytes;
@@ -75,8 +77,13 @@ function cacheExtra(checksLimits: boolean): SnapshotExtra<Caches> {
     needs: [sizing],
     interval: every(60, 'Page cache of workloads that peaked over their request or near their limit'),
     isReady: ({ snapshot }) => isHistoryKnown(snapshot),
-    run: (question, { snapshot, ledger }, { last }) =>
-      readCaches(findSuspects(question, { snapshot, ledger }, checksLimits), question, last),
+    run: (question, { snapshot, ledger, phase }, { last }) =>
+      readCaches(
+        findSuspects(question, { snapshot, ledger }, checksLimits),
+        question,
+        last,
+        phase ? 1 : suspectsOfCommand,
+      ),
     apply: (snapshot, caches) =>
       caches.size === 0 ? snapshot : mapWorkloads(snapshot, (summary) => withCache(summary, caches)),
   };
@@ -164,14 +171,17 @@ async function readCaches(
   suspects: Promise<Suspect[]>,
   question: Question,
   last: Caches | undefined,
+  atOnce: number,
 ): Promise<Caches> {
   const caches = new Map<string, CacheAtPeak>();
-  for (const suspect of await suspects) {
+  async function add(suspect: Suspect): Promise<void> {
     const known = last?.get(suspect.key);
     const { key, peakText, isNearLimit, mayBeCache } = suspect;
     const cacheBytes = known?.peakText === peakText ? known.cacheBytes : await readCache(suspect, question);
     caches.set(key, { peakText, cacheBytes, isNearLimit, mayBeCache });
   }
+  const unread = await suspects;
+  while (unread.length > 0) await Promise.all(unread.splice(0, atOnce).map(add));
   return caches;
 }
 

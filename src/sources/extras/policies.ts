@@ -32,6 +32,7 @@ export const policies: SnapshotExtra<Policies> = {
   what: 'quotas, LimitRanges and autoscalers',
   cost: 'There is no plan.',
   keptMinutes: 60,
+  needsNoWeek: true,
   interval: every(30, 'Quotas, LimitRanges, owners of Deployments and vertical autoscalers'),
   isTriggered: ({ snapshot }, last) =>
     clustersIn(snapshot.nodes).some((name) => !last.clusters.includes(name)),

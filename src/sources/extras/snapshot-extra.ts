@@ -8,7 +8,7 @@ import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { createExtraRunner, type ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
-import type { Extra } from '../../rank/inputs/refresh/extras.ts';
+import type { Extra, ExtraInfo } from '../../rank/inputs/refresh/extras.ts';
 import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
@@ -18,6 +18,8 @@ export interface ExtraContext {
   /** The snapshot already has the results of the extras that this one needs. */
   readonly snapshot: Snapshot;
   readonly runner: ExtraRunner;
+  /** The runner has run these extras for this refresh already, so their results are only applied. */
+  readonly haveRun?: readonly ExtraInfo[];
 }
 
 /** What a refresh knows in addition to its snapshot. */
@@ -37,6 +39,8 @@ export interface CoreFacts extends Pick<Cluster, 'initNeedBytes'> {
 
 export interface SnapshotExtra<Result = unknown, Facts = CoreFacts, Memory = unknown>
   extends Extra<Result, Facts & ExtraContext, Memory> {
+  /** True if it needs nothing from the week of pods, so that a command reads both at the same time. */
+  readonly needsNoWeek?: true;
   /** The result may have been read for an earlier snapshot. Omitted if only other code reads the result. */
   apply?(snapshot: Snapshot, result: Result): Snapshot;
   /** Replaces `apply` if there is no result. */
@@ -54,7 +58,8 @@ export async function applyExtras<Facts>(
   const question = { client, scope, timeMs: snapshot.evaluatedAtMs };
   const later = wanted.filter(({ needs }) => wanted.some((other) => needs?.includes(other)));
   const next = wanted.filter((extra) => !later.includes(extra));
-  await Promise.all(next.map((extra) => runner.run(extra, question, context)));
+  const due = next.filter((extra) => !context.haveRun?.includes(extra));
+  await Promise.all(due.map((extra) => runner.run(extra, question, context)));
   for (const extra of next) {
     const result = runner.resultOf(extra);
     try {
@@ -71,9 +76,9 @@ export async function applyExtras<Facts>(
 export async function applyExtrasOnce<Facts>(
   wanted: readonly SnapshotExtra<unknown, Facts>[],
   backend: Backend,
-  facts: Facts & Pick<ExtraContext, 'snapshot'>,
+  facts: Facts & Pick<ExtraContext, 'snapshot'> & Partial<ExtraContext>,
 ): Promise<ExtraContext> {
-  const runner = createExtraRunner();
+  const { runner = createExtraRunner() } = facts;
   const added = await applyExtras(wanted, backend, { ...facts, runner });
   const problems = [...added.problems, ...extraProblems(runner.states())];
   return { runner, snapshot: Object.freeze({ ...added, problems }) };

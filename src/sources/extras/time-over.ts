@@ -21,7 +21,7 @@ export const timeOver: SnapshotExtra<TimeShares, CoreFacts, TimeOverReader> = {
     'Usage of workloads in new hours with a peak over their request; daily, in such hours that lacked samples',
     'another workload exceeds its request',
   ),
-  createMemory: (_client, { ledger }) => createTimeOverReader(ledger),
+  createMemory: (_client, { ledger, phase }) => createTimeOverReader(ledger, phase ? 'service' : 'command'),
   isReady: ({ snapshot }) => isHistoryKnown(snapshot),
   isTriggered: ({ snapshot, runner }) => runner.memoryOf(timeOver).isBehind(snapshot),
   run: (question, { snapshot }, { memory }) => memory.read(snapshot, question),

@@ -1,6 +1,6 @@
 /**
  * A lane runs a set of the ledger's tasks, one step at a time. The task that has waited longest is next, so that a slow task
- * starves no other.
+ * starves no other. A command in a small cluster runs the steps of one `group` together, because its user is waiting.
  */
 
 import { describeError } from '../../base/foundation/errors.ts';
@@ -16,6 +16,7 @@ import {
   type Timer,
 } from '../../rank/inputs/refresh/schedule.ts';
 import type { LedgerReading, ReadTarget } from './reading.ts';
+import { maxPodsSideBySide } from './selection.ts';
 
 export interface LedgerTask {
   /** What its queries are about, for the message if they fail. */
@@ -24,6 +25,8 @@ export interface LedgerTask {
   readonly cost?: string;
   /** True if the task draws conclusions from all hours, and so waits while hours are still being read. */
   readonly followsHours?: true;
+  /** The tasks of one group don't need each other's results. Undefined if it runs alone. */
+  group?(reading: LedgerReading): 'kills' | 'hours' | undefined;
   /** True if it doesn't wait until the core has its peaks, because alerts depend on it. */
   isUrgent?(reading: LedgerReading, target: ReadTarget): boolean;
   /**
@@ -88,6 +91,20 @@ export interface Lane {
   workToward(target: ReadTarget): Promise<void>;
 }
 
+/** The first step of each other task in the same group. */
+function otherStepsOf(
+  next: DueStep,
+  due: readonly DueStep[],
+  reading: LedgerReading,
+  { pods }: ReadTarget,
+): readonly DueStep[] {
+  const group = next.task.group?.(reading);
+  if (group === undefined || reading.isLongLived || pods.length > maxPodsSideBySide) return [];
+  return due.filter(
+    ({ name, task }, i) => name !== next.name && name !== due[i - 1]?.name && task.group?.(reading) === group,
+  );
+}
+
 export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: LaneSettings): Lane {
   const state: LaneState = { failures: new Map(), seconds: new Map() };
   const timers = new Map<TaskName, Timer>();
@@ -129,7 +146,9 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     state.step = { name, atMs };
     servedAtMs = atMs;
     try {
-      await runStep(next, { atMs, isLongLived: reading.isLongLived, stepsLeft: due.length - 1 });
+      const facts = { atMs, isLongLived: reading.isLongLived, stepsLeft: due.length - 1 };
+      const others = otherStepsOf(next, due, reading, target);
+      await Promise.all([next, ...others].map((one) => runStep(one, facts)));
     } finally {
       state.step = undefined;
     }

@@ -44,7 +44,7 @@ export async function readUsageHours(
   const question = {
     ...usageQuestion(reading, target, hours),
     totals: createUsageTotals(),
-    tally: { hours, groups: new Map() },
+    tally: reading.isOnlyForRatios ? undefined : { hours, groups: new Map() },
     onPartial: needsDetails ? undefined : markPartial,
   };
   // Pods that are killed while the parts are read are newer than this read.
@@ -55,7 +55,7 @@ export async function readUsageHours(
   if (target.selection.asksForGaps) await addOtherPods(question, question.totals.podPeaks);
   if (reading.isLongLived) await confirmIfEmpty(question, question.totals.podPeaks);
   await change(() => {
-    recordPodCounts(ledger, question.tally);
+    if (question.tally) recordPodCounts(ledger, question.tally);
     for (const hour of hoursIn(hours)) ledger.uncountedHours.delete(hour);
     forgetCauses(
       reading,

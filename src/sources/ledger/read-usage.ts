@@ -8,7 +8,11 @@ import { podKey } from '../../rank/cluster/names/keys.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { addUp, type HourlyTotal } from '../../rank/inputs/incidents/hour-totals.ts';
 import { askContainerPeaks, askSurpluses } from '../../rank/inputs/ledger/container-peaks.ts';
-import { type LedgerColumn, ledgerColumns } from '../../rank/inputs/ledger/ledger-columns.ts';
+import {
+  type ColumnName,
+  type LedgerColumn,
+  ledgerColumns,
+} from '../../rank/inputs/ledger/ledger-columns.ts';
 import { askOwners, type OwnedKind, ownedLabels } from '../../rank/inputs/ledger/past-owners.ts';
 import { askPodPeaks, askSlicePeaks } from '../../rank/inputs/ledger/peak-inputs.ts';
 import { runningInstants } from '../../rank/inputs/ledger/running-instants.ts';
@@ -51,10 +55,11 @@ export interface UsageQuestion extends HoursQuestion, LedgerAccess {
   readonly usage: UsageSource;
   readonly running: RunningKeys;
   readonly isLongLived: boolean;
+  readonly isOnlyForRatios?: boolean | undefined;
   /** If given, each query result is added to these hourly totals, which check-hours.ts later compares with the store. */
   readonly totals?: UsageTotals;
   /** If given, the pods of each part are added to it. */
-  readonly tally?: PodTally;
+  readonly tally?: PodTally | undefined;
   /** If given, it is called instead of failing if a query fails that the ratio of a workload doesn't need. */
   readonly onPartial?: (() => void) | undefined;
 }
@@ -100,10 +105,11 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
     ]);
     return askContainerPeaks(ofUsage, { podPeaks, surpluses, specs: answer?.specs ?? [] }).catch(doWithout);
   }
-  const [podPeaks, containerPeaks, instants] = await allOrFirstError([
+  const [podPeaks, containerPeaks, instants, ofPart = []] = await allOrFirstError([
     peaksOfPods,
     part.isOnlyPeaks ? [] : askContainers(),
     part.isOnlyPeaks || !tally ? [] : askHours(runningInstants, ofKsm).catch(doWithout),
+    specsOfPods?.then((specs) => askColumnsOfPart(question, part, specs).catch(doWithout)),
     // Kills need the specs for their workloads, also if the peaks fail.
     specsOfPods?.then((specs) => addSpecs(question, specs)),
   ]);
@@ -121,35 +127,55 @@ export async function readUsage(question: UsageQuestion, part: Part): Promise<vo
   await change(() => recordPeaks(ledger, answers, { slices, running }));
   if (part.isOnlyPeaks) return;
   const names = { shortRuns: shortRuns(ledger, answers), endedPods: endedPods(ledger, answers, running) };
-  const { specs = [] } = (await specsOfPods) ?? {};
-  const hasRuns = specs.some(
-    ({ labels }) => labels.spec_part === 'pod' && !serviceKinds.includes(labels.created_by_kind ?? ''),
-  );
-  await readColumns(question, part, names, hasRuns).catch(doWithout);
+  const ofNames = await askColumnsOfNames(question, names).catch(doWithout);
+  for (const answer of [...ofPart, ...ofNames]) await change(() => recordColumn(ledger, answer));
   const counted = { ...answers, instants, instantKeys: scope.labels.ksm, running };
   if (tally) await change(() => tallyPods(ledger, tally, counted));
 }
 
-async function readColumns(
+type ColumnAnswer = Parameters<typeof recordColumn>[1];
+type AskColumn = (scope: QueryScope) => Promise<HourlySeries[]>;
+
+/** @param read asks for the pods that a column is about, or returns undefined to leave it out. */
+async function askColumns(
+  question: UsageQuestion,
+  read: (column: LedgerColumn, ask: AskColumn) => Promise<readonly HourlySeries[]> | undefined,
+): Promise<ColumnAnswer[]> {
+  const answers = Object.entries<LedgerColumn>(ledgerColumns).map(async ([name, column]) => {
+    if (question.isOnlyForRatios && name !== ('qos' satisfies ColumnName)) return [];
+    const series = await read(column, (scope) =>
+      askHours({ ...column, id: `pod_${name}` }, { ...question, scope }),
+    );
+    return series === undefined ? [] : [{ name, keys: question.scope.labels[column.exporter], series }];
+  });
+  return (await Promise.all(answers)).flat();
+}
+
+/** The columns that need only the specs are read while the peaks of containers are. */
+function askColumnsOfPart(
   question: UsageQuestion,
   part: Part,
-  names: Readonly<Record<NonNullable<LedgerColumn['onlyOf']>, readonly string[]>>,
-  hasRuns: boolean,
-): Promise<void> {
-  const { ledger, change, scope } = question;
-  const columns = Object.entries<LedgerColumn>(ledgerColumns).filter(
-    ([, one]) => hasRuns || !one.isAboutRuns,
+  { specs }: SpecAnswers,
+): Promise<ColumnAnswer[]> {
+  const hasRuns = specs.some(
+    ({ labels }) => labels.spec_part === 'pod' && !serviceKinds.includes(labels.created_by_kind ?? ''),
   );
-  const answers = columns.map(async ([name, column]) => {
-    const keys = scope.labels[column.exporter];
-    const ask = (narrowed: QueryScope): Promise<HourlySeries[]> =>
-      askHours({ ...column, id: `pod_${name}` }, { ...question, scope: narrowed });
-    const series = await (column.onlyOf
-      ? askByName(names[column.onlyOf], (some) => ask(narrow(scope, [oneOf(keys.pod, some)])))
-      : ask(scopeOfPart(scope, column.exporter, part)));
-    return { name, keys, series };
-  });
-  for (const answer of await Promise.all(answers)) await change(() => recordColumn(ledger, answer));
+  return askColumns(question, ({ onlyOf, isAboutRuns, exporter }, ask) =>
+    onlyOf || (isAboutRuns && !hasRuns) ? undefined : ask(scopeOfPart(question.scope, exporter, part)),
+  );
+}
+
+function askColumnsOfNames(
+  question: UsageQuestion,
+  names: Readonly<Record<NonNullable<LedgerColumn['onlyOf']>, readonly string[]>>,
+): Promise<ColumnAnswer[]> {
+  const { scope } = question;
+  return askColumns(
+    question,
+    ({ onlyOf, exporter }, ask) =>
+      onlyOf &&
+      askByName(names[onlyOf], (some) => ask(narrow(scope, [oneOf(scope.labels[exporter].pod, some)]))),
+  );
 }
 
 /**

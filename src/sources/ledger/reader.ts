@@ -58,6 +58,8 @@ export interface ReaderSettings extends Backend {
   readonly coreClient?: PrometheusClient | undefined;
   /** While it is true, only what the core needs is read. */
   isCoreOnly?(): boolean;
+  /** True if only the peaks, requests and classes of workloads are used, so that their pods and restarts are not counted. */
+  readonly isOnlyForRatios?: true;
   /** Narrows what the extras' lane reads. */
   readonly tasks?: LaneSettings['tasks'];
   readonly file?: LedgerFile | undefined;
@@ -126,6 +128,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     windowMs,
     subject,
     isLongLived,
+    isOnlyForRatios: settings.isOnlyForRatios,
     usageIntervalMs: isLongLived ? schedule.usage.intervalMs : 0,
     facts: {},
     extras: {

@@ -120,6 +120,7 @@ export interface LedgerReading extends Backend, LedgerAccess {
   readonly windowMs: number;
   /** True for the service. A command reads each hour once, so it needs neither updates nor checks. */
   readonly isLongLived: boolean;
+  readonly isOnlyForRatios?: boolean | undefined;
   /** How often the open hours of all pods are read. */
   readonly usageIntervalMs: number;
   readonly facts: SideFacts;

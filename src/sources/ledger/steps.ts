@@ -32,6 +32,8 @@ const killsAtOnce = 50;
 export const ledgerTasks = {
   kills: {
     what: 'OOM kills',
+    // They come before the hours, because the ledger forgets an ended pod unless it knows of its kill.
+    group: () => 'kills',
     isUrgent: () => true,
     steps: newKillSteps,
     stepBetweenParts: (reading, target, timer) => newKillSteps(reading, target, timer)[0],
@@ -39,6 +41,7 @@ export const ledgerTasks = {
   usage: {
     what: 'peaks',
     cost: 'Peaks may be missing until it succeeds.',
+    group: () => 'hours',
     steps(reading, target, timer) {
       const { ledger } = reading;
       const { evaluatedAtMs: timeMs } = target;
@@ -87,6 +90,7 @@ export const ledgerTasks = {
   killCauses: {
     what: 'the causes of OOM kills',
     cost: 'Their limits are taken for the cause.',
+    group: () => 'hours',
     isRoutine: ({ ledger }, target) =>
       unexaminedKills(ledger, target).every(({ atMs }) => atMs > target.sampledUntilMs - overlapMs),
     stepBetweenParts(reading, target, timer) {
@@ -106,6 +110,7 @@ export const ledgerTasks = {
   },
   olderKills: {
     what: 'OOM kills',
+    group: () => 'kills',
     steps(reading, target, timer) {
       const running = hourAt(target.evaluatedAtMs);
       const ranges = dueRanges(reading, target, 'kills', true).filter(({ last }) => last < running);
@@ -117,6 +122,7 @@ export const ledgerTasks = {
   lastingOwners: {
     what: 'workloads without pods',
     cost: 'They may have no ratio.',
+    group: () => 'hours',
     steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
       timer.isDue(timeMs) && hasIdleWorkloads(reading.subject)
         ? [() => readLastingOwners(reading, timeMs)]
@@ -124,6 +130,7 @@ export const ledgerTasks = {
   },
   settings: {
     what: 'autoscalers on memory and the series that are collected',
+    group: () => 'hours',
     steps: (reading, { evaluatedAtMs: timeMs }, timer) =>
       timer.isDue(timeMs, hasUnseenCluster(reading, timeMs)) ? [() => readSettings(reading, timeMs)] : [],
   },
@@ -137,6 +144,8 @@ export const ledgerTasks = {
     what: 'earlier nodes',
     followsHours: true,
     cost: 'Only the current nodes may count.',
+    // A review reads the same hours for its pools meanwhile.
+    group: ({ subject }) => (subject === 'all' ? undefined : 'hours'),
     steps: (reading, target, timer) =>
       afterHours(reading, target, timer, 'nodeLives', async () => {
         const question = { ...reading, timeMs: target.evaluatedAtMs, week: reading.ledger.nodeWeek };

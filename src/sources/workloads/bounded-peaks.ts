@@ -75,19 +75,19 @@ async function readPodHours(
   const isMost = refresh.pods.filter(workloadsOf).length > refresh.pods.length / 2;
   const { hoursAtOnce, partsFor } = select(isMost ? 'all' : { workloadsOf }, refresh.pods);
   const keys = scope.labels.cadvisor;
-  const read = new Map<string, NamedHours>();
-  for (const hours of rangesOf(hoursIn(window), hoursAtOnce)) {
+  const answers = rangesOf(hoursIn(window), hoursAtOnce).flatMap((hours) => {
     const question = { client: forHistory(client), timeMs: refresh.evaluatedAtMs, hours };
-    const answers = partsFor(hoursAtOnce).map((part) =>
+    return partsFor(hoursAtOnce).map((part) =>
       askPodPeaks({ ...question, scope: scopeOfPart(scope, 'cadvisor', part) }, usageSourceOf(refresh)),
     );
-    for (const series of (await Promise.all(answers)).flat()) {
-      const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
-      const pod = { cluster: clusterOf(series, keys), namespace, name };
-      const row = valueAt(read, keyOfPod(pod), () => ({ ...pod, hours: listHours(undefined, window) }));
-      for (const [i, hour] of series.hours.entries())
-        row.hours[hour - window.first] = series.values[i] as number;
-    }
+  });
+  const read = new Map<string, NamedHours>();
+  for (const series of (await Promise.all(answers)).flat()) {
+    const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
+    const pod = { cluster: clusterOf(series, keys), namespace, name };
+    const row = valueAt(read, keyOfPod(pod), () => ({ ...pod, hours: listHours(undefined, window) }));
+    for (const [i, hour] of series.hours.entries())
+      row.hours[hour - window.first] = series.values[i] as number;
   }
   return read;
 }

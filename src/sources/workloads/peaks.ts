@@ -126,7 +126,7 @@ async function readHistory(
 ): Promise<ReadHistory> {
   const { usage, revisions, lastingOwners } = ledgerTasks;
   const tasks = { usage, revisions, lastingOwners };
-  const ledger = createLedgerReader({ ...settings, subject: { prefixes }, tasks });
+  const ledger = createLedgerReader({ ...settings, subject: { prefixes }, tasks, isOnlyForRatios: true });
   await ledger.advance(refresh);
   return ledger.read(refresh.evaluatedAtMs, (history) => ({
     ...finishAtOnce(sizesOf(snapshot, { history, initNeedBytes: new Map() })),

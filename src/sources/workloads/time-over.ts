@@ -40,8 +40,8 @@ export interface TimeOverReader {
 
 /** Workloads per step, about 20 ms. */
 const workloadsAtOnce = 100;
-/** Each namespace needs its own query. Two at once halve the wait, and leave connections for other work. */
-const batchesAtOnce = 2;
+/** Each namespace needs its own query. The service sends only two at once, and so leaves connections for other work. */
+const batchesAtOnce = { service: 2, command: 16 };
 /** An hour that lacks samples is read again while it is this young, because they may be late, and then daily, for a backfill. */
 const retriedHours = 3;
 const dayOf = (hour: number): number => Math.floor(hour / 24);
@@ -60,7 +60,10 @@ interface Known {
   readonly lastHour: number;
 }
 
-export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOverReader {
+export function createTimeOverReader(
+  ledger: Pick<LedgerReader, 'read'>,
+  user: keyof typeof batchesAtOnce,
+): TimeOverReader {
   const known = new Map<string, Known>();
 
   /** Takes minutes in a large cluster, so it gets nothing that holds a snapshot. */
@@ -72,7 +75,7 @@ export function createTimeOverReader(ledger: Pick<LedgerReader, 'read'>): TimeOv
     const lastHour = lastCompleteHour(question.timeMs);
     const unread = [...batchesOf(await subjects)];
     while (unread.length > 0) {
-      const batches = unread.splice(0, batchesAtOnce);
+      const batches = unread.splice(0, batchesAtOnce[user]);
       await allOrFirstError(batches.map((batch) => readBatch(batch, question)));
       for (const { summary, requests, counts, large } of batches.flat()) {
         const complete = Array.from(requests.subarray(0, lastHour - counts.firstHour + 1));

@@ -1,9 +1,14 @@
 /** A distant Prometheus is slow because of its round trips, so the main commands send few queries, and none twice. */
 
 import { once } from 'node:events';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { startMeter } from '../../../bench/reads/meter.ts';
+import { type RunningCommand, startOnTerminal } from '../../../bench/reads/terminal-command.ts';
 import { startOrdinaryStore } from '../../ordinary/prometheus.ts';
 import { startKubelets, startScrapes } from '../../show/cli/scraped-cluster.ts';
 import { startSession } from '../../show/cli/session.ts';
@@ -53,6 +58,20 @@ it.each([
   expect([status, stdout]).toEqual([0, expect.stringMatching(expected)]);
   expect(queries.length).toBeLessThanOrEqual(mostQueries);
   expect(repeatsIn(queries).length, repeatsIn(queries).join('\n')).toBeLessThanOrEqual(mostRepeats);
+});
+
+it.runIf(process.platform === 'linux').each([
+  ['pods', /PEAK\/REQUEST/, 20],
+  ['storefront-production/product-catalog-service', /It peaked at/, 21],
+  ['review', /pool/i, 66],
+])('%s waits for few round trips', async (word, expected, mostRoundTrips) => {
+  let command: RunningCommand | undefined;
+  const meter = await startMeter(store.prometheus.url, () => command?.isIdle() ?? true);
+  const cacheHome = await mkdtempDisposable(join(tmpdir(), 'evictrank-cache-'));
+  onTestFinished(() => cacheHome.remove().finally(meter.close));
+  command = startOnTerminal([word, `--prometheus.url=${meter.url}`], nowMs, cacheHome.path);
+  expect(await command.output).toMatch(expected);
+  expect(meter.take().roundTrips).toBeLessThanOrEqual(mostRoundTrips);
 });
 
 it("reads a node's week without reading its present again", async () => {

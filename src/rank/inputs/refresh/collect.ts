@@ -111,8 +111,8 @@ async function collectInput<Id extends AnyInputId>(id: Id, given: Collection): P
         clockAheadMs = answer.clockAheadMs;
         return answer.rows;
       };
-      const samples =
-        (await askIfFew(given, source, send)) ?? (await askAbout(given, spec.identity, source, send));
+      const few = source.rare && (await askIfFew(given, source, source.rare, send));
+      const samples = few ?? (await askAbout(given, spec.identity, source, send));
       if (spec.reread === 'stored' && !stored?.has(source)) stored?.set(source, samples.length > 0);
       if (samples.length === 0) continue;
       answers.push({ source, samples });
@@ -143,15 +143,14 @@ type Send = (query: string) => Promise<readonly Sample[]>;
 const maxSuspects = 100;
 
 /**
- * For a source with `rare`: finds candidate pods with a cheap query, and runs the costly one only for those. Undefined if the
- * source has no `rare`, or there are too many candidates.
+ * Finds candidate pods with a cheap query, and runs the costly one only for those. Undefined if there are too many candidates.
  */
 async function askIfFew(
   { scope, onlyPods }: Collection,
-  { query, rare, exporter }: InputSource,
+  { query, exporter }: InputSource,
+  rare: NonNullable<InputSource['rare']>,
   send: Send,
 ): Promise<readonly Sample[] | undefined> {
-  if (rare === undefined) return undefined;
   const { pod } = scope.labels[exporter];
   const askSuspects = (matchers: readonly string[]): Promise<readonly Sample[]> =>
     send(`topk(${maxSuspects + 1}, ${rare.suspects(narrow(scope, matchers))})`);

@@ -53,8 +53,10 @@ export async function askCacheAtPeaks(
     labelMatcher(keys.pod, '=~', startingWith([podPrefix])),
   ]);
   const period = { id, startMs: (hour - 1) * hourMs, endMs: Math.min(timeMs, hour * hourMs), stepMs: 60_000 };
-  const usage = await client.range({ ...period, query: byPod(pods, workingSetMetric) });
-  const cache = await client.range({ ...period, query: byPod(pods, activeCacheMetric) });
+  const [usage, cache] = await Promise.all([
+    client.range({ ...period, query: byPod(pods, workingSetMetric) }),
+    client.range({ ...period, query: byPod(pods, activeCacheMetric) }),
+  ]);
   const cacheByPod = new Map(cache.rows.map((row) => [row.labels[keys.pod], row]));
   return usage.rows.map(({ labels, timesMs, values }) => {
     const podName = labels[keys.pod] ?? '';

@@ -3,6 +3,7 @@ import { UsageError } from '../../../base/foundation/errors.ts';
 import { readSelector } from '../../../base/kubernetes/label-selector.ts';
 import { namesWorkload } from '../../../explain/advice/names/named-workload.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { Loaded, Needs, Source } from '../../../sources/source.ts';
 import { chooseSource } from '../choose-source.ts';
 import { choosePods } from '../chosen-pods.ts';
@@ -15,7 +16,7 @@ import { addPodChoice, chosenTeam } from '../pod-choice.ts';
 import { sortOption } from '../pod-order.ts';
 import type { PeakDemand, PodsOptions, PodsQuestion } from '../pods-question.ts';
 import { printBySignal, printEachPod } from '../print-pods.ts';
-import { printRatios } from '../print-ratios.ts';
+import { type EarlyPeaks, hasEarlyPeaks, printRatios, readEarlyPeaks } from '../print-ratios.ts';
 import { addSelection } from '../selection.ts';
 import { diskOrPidName, signalOption } from '../signal-option.ts';
 import { addSourceOptions } from '../source-options.ts';
@@ -68,18 +69,28 @@ async function listPods(
   context: CommandContext,
 ): Promise<void> {
   const question = questionOf(named, given, context);
-  for await (const { loaded, source } of readings(question.source, needsOf(question), given, context)) {
+  let early: EarlyPeaks | undefined;
+  async function duringWindow(present: Snapshot, source: Source): Promise<void> {
+    early = await readEarlyPeaks(present, { ...question, source }, context);
+  }
+  const needs = { ...needsOf(question), ...(hasEarlyPeaks(question) && { duringWindow }) };
+  for await (const { loaded, source } of readings(question.source, needs, given, context)) {
     if (named !== undefined && given.namespace === undefined && !namesWorkload(loaded.snapshot, named))
       return explainPod(named, given, context);
-    await printPods(loaded, { ...question, source }, context);
+    await printPods(loaded, { ...question, source }, early, context);
   }
 }
 
-async function printPods(loaded: Loaded, question: PodsQuestion, context: CommandContext): Promise<void> {
+async function printPods(
+  loaded: Loaded,
+  question: PodsQuestion,
+  early: EarlyPeaks | undefined,
+  context: CommandContext,
+): Promise<void> {
   const { signal, given, source } = question;
   const pods = await choosePods(loaded, question, context);
   if (signal !== undefined) printBySignal(pods, signal, given, context);
-  else if (question.isRatioTable) await printRatios(pods, question, context);
+  else if (question.isRatioTable) await printRatios(pods, question, early, context);
   else printEachPod(pods, question, context);
   noteProblems({ snapshot: loaded.snapshot, source, nodes: pods.nodes }, context);
 }

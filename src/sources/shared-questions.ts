@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import NodeCache from 'node-cache';
 import { EvictrankError } from '../base/foundation/errors.ts';
 import { unlessAborted, unwanted } from '../base/prometheus/cancellation.ts';
@@ -59,8 +58,6 @@ export function createSharedQuestions<Answer>(limits: QuestionLimits<Answer>): A
       });
     }
     const abort = new AbortController();
-    // Each query of the question listens to this signal, which can exceed the default limit of listeners.
-    setMaxListeners(0, abort.signal);
     async function answerAndKeep(): Promise<Answer> {
       const answer = await question(abort.signal);
       // After an abort, the answer can lack optional inputs.

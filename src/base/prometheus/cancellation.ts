@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { PrometheusClient } from './client.ts';
 
 /** Abort reason of a query whose answer is no longer needed. Such a query doesn't count as failed. */
@@ -6,27 +5,11 @@ export const unwanted = 'unwanted';
 
 /** A client whose queries are all canceled by `shared`, in addition to their own signals. */
 export function canceledBy(shared: AbortSignal, client: PrometheusClient): PrometheusClient {
-  async function withBoth<Result>(
-    querySignal: AbortSignal | undefined,
-    send: (signal: AbortSignal) => Promise<Result>,
-  ): Promise<Result> {
-    if (querySignal === undefined) return send(shared);
-    // Not `AbortSignal.any`: Node 20 can collect a timeout signal that only it refers to.
-    const both = new AbortController();
-    const cancel = (): void => both.abort(shared.aborted ? shared.reason : querySignal.reason);
-    if (shared.aborted || querySignal.aborted) cancel();
-    // Each query would add a listener to `querySignal`, and Node warns about more than ten.
-    setMaxListeners(0, querySignal);
-    for (const signal of [shared, querySignal]) signal.addEventListener('abort', cancel);
-    try {
-      return await send(both.signal);
-    } finally {
-      for (const signal of [shared, querySignal]) signal.removeEventListener('abort', cancel);
-    }
-  }
+  const withShared = (own: AbortSignal | undefined): AbortSignal =>
+    own === undefined ? shared : AbortSignal.any([shared, own]);
   return {
-    instant: (query) => withBoth(query.signal, (signal) => client.instant({ ...query, signal })),
-    range: (query) => withBoth(query.signal, (signal) => client.range({ ...query, signal })),
+    instant: (query) => client.instant({ ...query, signal: withShared(query.signal) }),
+    range: (query) => client.range({ ...query, signal: withShared(query.signal) }),
   };
 }
 

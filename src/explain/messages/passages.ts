@@ -1,4 +1,5 @@
 /** Splits a text into the parts that are about one pod. */
+// cspell:ignore dsmhdy
 import { z } from 'zod';
 import { FileError } from '../../base/foundation/file-limits.ts';
 import { objectsOf, parseDocuments } from '../../base/foundation/parse-documents.ts';

@@ -67,9 +67,8 @@ const { kubePrometheusStack, grafana, azure, google, amazon } = collectors;
 const beyondSettings: Partial<Record<CollectorId, readonly string[]>> = {
   'azure-managed': ['cluster'],
   'azure-with-settings': ['cluster'],
-  'google-managed-with-kube-state-metrics': ['evictions', 'oom_events', 'cluster'],
-  'google-with-settings': ['evictions', 'oom_events', 'cluster'],
-  'amazon-managed': ['evictions'],
+  'google-managed-with-kube-state-metrics': ['oom_events', 'cluster'],
+  'google-with-settings': ['oom_events', 'cluster'],
 };
 
 describe('with its defaults', () => {
@@ -97,7 +96,6 @@ describe('with its defaults', () => {
         'pods_not_running',
         'pod_level_resources',
         'pod_overhead',
-        'evictions',
         'oom_events',
         'cgroup_limits',
         'pod_mapped',
@@ -107,7 +105,7 @@ describe('with its defaults', () => {
     [
       'azure-managed',
       azure,
-      ['pod_level_resources', 'pod_overhead', 'evictions', 'oom_events', 'pod_mapped', 'high_water_marks'],
+      ['pod_level_resources', 'pod_overhead', 'oom_events', 'pod_mapped', 'high_water_marks'],
     ],
     ['google-managed', google, ['kube-state-metrics']],
     ['google-managed-with-kube-state-metrics', google, []],
@@ -121,6 +119,10 @@ describe('with its defaults', () => {
         ...missing,
         ...(beyondSettings[id] ?? []),
       ]);
+      if (id !== 'google-managed')
+        expect(report.facts?.find((fact) => fact.id === 'evictions')?.state).toBe(
+          collector === kubePrometheusStack ? 'read' : 'unchecked',
+        );
       // Google's list for a kube-state-metrics of one's own lacks the owners of Jobs.
       const isComplete = missing.length === 0 && id !== 'google-managed-with-kube-state-metrics';
       expect(report.settings?.text).toBe(isComplete ? undefined : collector.settings());

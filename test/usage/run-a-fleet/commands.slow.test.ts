@@ -59,7 +59,10 @@ describe('without --labels.cluster', () => {
     ['evictions south/shop/batch', 'evictions shop/batch'],
   ])('%s reads that cluster', async (line, selected) => {
     const plain = (text: string) =>
-      text.replaceAll(/ '?--(?:labels\.)?(?:cluster|prometheus.selector)=[^\s";]+(?:"south\\?"')?/g, '');
+      text.replaceAll(
+        / '?--(?:labels\.)?(?:cluster|context|prometheus.selector)=[^\s";]+(?:"south\\?"')?/g,
+        '',
+      );
     const [named, expected] = [
       await runByDefault(`${line} -o json`),
       await run(`${selected} -o json`, only('south')),
@@ -69,9 +72,11 @@ describe('without --labels.cluster', () => {
     expect([named.status, plain(named.stdout)]).toEqual([expected.status, plain(expected.stdout)]);
   });
 
-  it('a node with its cluster is shown alone, and its kubectl commands get no --cluster', async () => {
+  it('a node with its cluster is shown alone, and its kubectl commands name that as their context', async () => {
     expect((await runByDefault(`south/${full}`)).stdout).not.toContain('north');
-    expect((await runByDefault(`${full} --cluster south`)).stdout).toMatch(/kubectl cordon \S+\n/);
+    expect((await runByDefault(`${full} --cluster south`)).stdout).toMatch(
+      /kubectl cordon \S+ --context=south\n/,
+    );
   });
 
   it.each([

@@ -100,6 +100,8 @@ function otherStepsOf(
 ): readonly DueStep[] {
   const group = next.task.group?.(reading);
   if (group === undefined || reading.isLongLived || pods.length > maxPodsSideBySide) return [];
+  // Hours don't overtake kills, because ended pods are kept until both are read.
+  if (group === 'hours' && due.some(({ task }) => task.group?.(reading) === 'kills')) return [];
   return due.filter(
     ({ name, task }, i) => name !== next.name && name !== due[i - 1]?.name && task.group?.(reading) === group,
   );
@@ -120,8 +122,8 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
   /** The time of the latest refresh that the running step or an interlude has seen. */
   let servedAtMs = 0;
 
-  /** Runs the next step that is due. Returns false if there is none. */
-  async function takeStep(target: ReadTarget, done: number): Promise<boolean> {
+  /** Runs the next step that is due, with those of its group. Returns their number. */
+  async function takeSteps(target: ReadTarget, done: number): Promise<number> {
     const atMs = target.evaluatedAtMs;
     const reading = await prepare(target);
     const due = [...queue].flatMap(([name, task]) =>
@@ -139,20 +141,21 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
     const next = due.find(({ task }) =>
       isHeldBack?.() ? task.isUrgent?.(reading, target) : !(isReadingHours && task.followsHours),
     );
-    if (next === undefined) return false;
-    const { name, task } = next;
-    queue.delete(name);
-    queue.set(name, task);
-    state.step = { name, atMs };
+    if (next === undefined) return 0;
+    const steps = [next, ...otherStepsOf(next, due, reading, target)];
+    for (const { name, task } of steps) {
+      queue.delete(name);
+      queue.set(name, task);
+    }
+    state.step = { name: next.name, atMs };
     servedAtMs = atMs;
     try {
-      const facts = { atMs, isLongLived: reading.isLongLived, stepsLeft: due.length - 1 };
-      const others = otherStepsOf(next, due, reading, target);
-      await Promise.all([next, ...others].map((one) => runStep(one, facts)));
+      const facts = { atMs, isLongLived: reading.isLongLived, stepsLeft: due.length - steps.length };
+      await Promise.all(steps.map((one) => runStep(one, facts)));
     } finally {
       state.step = undefined;
     }
-    return true;
+    return steps.length;
   }
 
   async function runStep(
@@ -208,10 +211,12 @@ export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: L
 
   async function workOff(): Promise<void> {
     try {
-      for (let done = 0; wanted !== undefined; done++) {
+      for (let done = 0; wanted !== undefined;) {
         const current = wanted;
         underWay = current.target;
-        if (!(await takeStep(underWay, done)) && wanted === current) wanted = undefined;
+        const taken = await takeSteps(underWay, done);
+        done += taken;
+        if (taken === 0 && wanted === current) wanted = undefined;
       }
     } finally {
       underWay = undefined;

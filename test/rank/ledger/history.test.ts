@@ -53,7 +53,8 @@ describe('the history', () => {
       .filter(({ rangeMs }) => rangeMs === hourMs)
       .map(({ timesMs }) => timesMs.at(-1));
     expect(ends).toEqual([1, 24, 48].map((hours) => noonMs - hours * hourMs));
-    expect(progress).toEqual(Array.from({ length: 12 }, (_, done) => [done, 11]));
+    // Some steps run together.
+    expect(progress).toEqual([0, 2, 5, 6, 7, 8, 9, 10, 11].map((done) => [done, 11]));
   });
 
   it('is read in smaller parts if the backend reports too many samples', async () => {

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { MIMEType } from 'node:util';
+import { constants as zlib } from 'node:zlib';
 import compression from 'compression';
 import express, { type Express, type Request, type RequestHandler } from 'express';
 import helmet from 'helmet';
@@ -48,10 +49,11 @@ export function createWebApp(deps: WebDeps): Express {
   if (deps.shard !== undefined) app.use(shardPaths(deps.shard));
   app.get('/metrics', metricsRoute({ ...deps, hold }));
   // The list of 5,000 nodes compresses well.
-  app.use(compression());
+  app.use(['/openapi.json', '/api/v1'], compression());
   app.get('/openapi.json', openApiRoute(deps.version));
   app.use('/api/v1', readBody, apiRoute(deps.ask, hold));
-  app.use(pageFiles());
+  // A browser loads these files once, so they are worth more effort than the default of 4.
+  app.use(compression({ brotli: { params: { [zlib.BROTLI_PARAM_QUALITY]: 6 } } }), pageFiles());
   app.use(({ path }) => {
     throw notFound(path);
   });

@@ -121,7 +121,7 @@ test.each([
 
 test('the review says why a failing job stays, and that a failed run may need a higher limit', async () => {
   const text = (await run('review -n jobs')).replaceAll(/\s+/g, ' ');
-  expect(text).toContain('but too few of its runs succeeded');
+  expect(text).toContain('but too few of its runs were seen to succeed');
   const note = '512Mi → 1024Mi [^/]*1 run failed, reason unknown; the request reaches its limit';
   expect(text).toMatch(new RegExp(`at-limit ${note}, which may have killed it(?!:)`));
   expect(text).toMatch(new RegExp(`near-limit ${note}[^/]*: add --raise-limits`));

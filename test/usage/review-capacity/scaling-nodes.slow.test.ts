@@ -142,7 +142,10 @@ test.each([
 
 test.each(pools)('covers the need of a job on a generated pool: %j', async (pool) => {
   const { workloads } = await reviewOf(`pool${pools.indexOf(pool)}`);
-  const bytes = workloads.find(({ workload }) => workload === 'train')?.recommendedRequestBytes;
+  const row = workloads.find(({ workload }) => workload === 'train');
+  // Two runs of less than twelve hours prove no lower request.
+  const stays = pool.hours < 12 && /lower request needs 24 hours/.test(row?.noRecommendation ?? '');
+  const bytes = stays ? row?.requestBytes : row?.recommendedRequestBytes;
   expect(bytes).toBeGreaterThan(gi((pool.size * pool.need) / 100));
   expect(bytes).toBeLessThan(gi(pool.size));
 });

@@ -78,7 +78,8 @@ async function alertsOf(trial: string) {
 describe('one instance per cluster on one VictoriaMetrics', () => {
   it('exports together what one instance for all does', () => {
     // Only an instance that sees several clusters names them in its commands.
-    const withoutNames = (line: string): string => line.replace(/(step="[^"]* )(?:north|south)\//, '$1');
+    const withoutNames = (line: string): string =>
+      line.replace(/(step="[^"]* )(?:north|south)\//, '$1').replace(/ --context=(?:north|south)/, '');
     expect(ofClusters([...north, ...south])).toEqual(ofClusters(both).map(withoutNames));
     expect(ofClusters(north).length).toBeGreaterThan(50);
     expect(ofClusters(north).filter((line) => !line.includes('{cluster="north"'))).toEqual([]);

@@ -69,9 +69,7 @@ describe('the overview', () => {
     const page = await overviewOf(snapshotOf([nodeOf({ name: 'calm', pods: [podOf({ name: 'a' })] })]));
     await page.getByText('Nothing is in danger now.').waitFor();
     expect(await page.getByText('Not checked on every node').textContent()).toContain('nodefs.available');
-    await expect
-      .poll(() => page.locator('.figure strong').allTextContents())
-      .toEqual(['–unknown', '–unknown']);
+    await expect.poll(() => page.locator('.figure strong').allTextContents()).toEqual(['?', '?']);
     expect(await page.locator('main').textContent()).not.toContain('None found');
   });
 });

@@ -28,13 +28,16 @@ const cluster = buildOrdinaryCluster({
 });
 let prometheus: TestPrometheus;
 
-// The fleet has this cluster twice, and the collector of b drops all limits.
+// The fleet has this cluster twice, on different machines, and the collector of b drops all limits.
 beforeAll(async () => {
   const series = [...ordinarySeries(cluster, { startMs: nowMs - 2 * hourMs, endMs: nowMs })];
   prometheus = await startPrometheusWith(
     series.flatMap((one) => {
       const names = one.labels.__name__ === 'kube_pod_container_resource_limits' ? ['a'] : ['a', 'b'];
-      return names.map((name) => ({ ...one, labels: { ...one.labels, cluster: name } }));
+      return names.map((name) => ({
+        ...one,
+        labels: { ...one.labels, cluster: name, ...(one.labels.system_uuid && { system_uuid: name }) },
+      }));
     }),
   );
 });

@@ -29,6 +29,6 @@ test('a service that has kept running and a new one see the same evidence of wor
     return lifetimes.map((_, i) => summaryOf(snapshot, `w${i}`).abstention);
   };
   const running = await advice(ago(8));
-  expect(running).toEqual(expect.arrayContaining(['short_history', undefined]));
+  expect(running).toEqual(expect.arrayContaining(['short_history', 'too_early']));
   expect(await advice(nowMs)).toEqual(running);
 });

@@ -108,7 +108,7 @@ export function prometheusConfig(options: PrometheusServerOptions): object {
       external_labels: options.externalLabels ?? {},
     },
     // Samples may also arrive out of order within one series, e.g. history written after live samples.
-    storage: { tsdb: { out_of_order_time_window: '8d' } },
+    storage: { tsdb: { out_of_order_time_window: `${options.blockDays ?? 8}d` } },
     rule_files: options.ruleFiles ?? [],
     alerting: { alertmanagers: [{ static_configs: [{ targets: options.alertmanagers ?? [] }] }] },
     scrape_configs: Object.entries(options.scrapeTargets ?? {}).map(([job, target]) => ({

@@ -121,7 +121,7 @@ spec:
       serviceAccountName: evictrank
       automountServiceAccountToken: true
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 10
+      terminationGracePeriodSeconds: 20
       securityContext:
         runAsNonRoot: true
         seccompProfile:

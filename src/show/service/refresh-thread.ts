@@ -38,7 +38,7 @@ interface PostedRequest {
   readonly close: () => void;
 }
 
-const stopTimeoutMs = 5_000;
+const stopTimeoutMs = 16_000;
 /** Further requests are queued, so that many clients can't stall the refresh. Waiting for Prometheus doesn't count. */
 const questionsAtOnce = 8;
 const isList = /^\/api\/v1\/(?:nodes|pods|workloads|status)(?:\?|$)/;

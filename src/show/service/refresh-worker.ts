@@ -64,9 +64,9 @@ export interface RefreshMessage {
 
 /**
  * The time allowed for saving the window file at shutdown, which is less than the serving thread waits for this thread to end. If
- * the save takes longer, the previous file stays.
+ * the save takes longer, the previous file stays. On a busy machine, even a small file takes seconds.
  */
-const lastSaveMs = 4_000;
+const lastSaveMs = 15_000;
 
 /**
  * From this many pods on, heavy work such as the plan and the pools runs between refreshes. Saving memory then matters more than
@@ -124,7 +124,9 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
   port.on('message', async (question: ApiQuestion | null) => {
     // The service is stopping.
     if (question === null) {
-      await Promise.race([loop.ledger.save(), delay(lastSaveMs)]);
+      const outcome = await Promise.race([loop.ledger.save(), delay(lastSaveMs, 'late')]);
+      if (outcome === 'late' && config.windowFile !== undefined)
+        logger.warn({ file: config.windowFile }, 'the window was not saved in time, so the earlier file stays');
       process.exit();
     }
     const { request, port: asking } = question;

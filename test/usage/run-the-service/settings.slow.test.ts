@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,6 +60,7 @@ it.skipIf(missingBuild() !== '')(
     rmSync(file, { force: true });
     process.kill(service.pid, 'SIGTERM');
     expect(await service.ended).toBe(0);
+    expect(existsSync(file), service.output()).toBe(true);
     // A refresh waits only a second for the file.
     expect(await start().outputWhen(/msg="window loaded"|peakCoverageRatio=1/)).toContain(
       'msg="window loaded"',

@@ -8,7 +8,7 @@ serviceAccountName: {{ include "evictrank.serviceAccountName" . }}
 automountServiceAccountToken: {{ or .Values.priorityClasses.read (.Values.kubeletThresholds).read (.Values.podSpecs).read .Values.serviceAccount.mountToken }}
 # Otherwise, a Service named evictrank adds EVICTRANK_… variables, which are read as settings.
 enableServiceLinks: false
-terminationGracePeriodSeconds: 10
+terminationGracePeriodSeconds: 20
 {{- with .Values.priorityClassName }}
 priorityClassName: {{ . }}
 {{- end }}

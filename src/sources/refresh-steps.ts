@@ -8,7 +8,8 @@ import { nodeFinder } from '../rank/cluster/join/nodes.ts';
 import type { Cluster } from '../rank/cluster/nodes/cluster.ts';
 import { type AuditedCollector, type AuditedInputs, withEvidence } from '../rank/inputs/audit/evidence.ts';
 import { inputIds } from '../rank/inputs/catalogue/catalogue.ts';
-import { collectInputs, collectNodeInputs } from '../rank/inputs/refresh/collect.ts';
+import type { Question } from '../rank/inputs/queries/ask-in-parts.ts';
+import { type CollectedInputs, collectInputs, collectNodeInputs } from '../rank/inputs/refresh/collect.ts';
 import { withOwnUsage } from '../rank/inputs/refresh/own-usage.ts';
 import { withListedOwners } from '../rank/inputs/workloads/listed-owners.ts';
 import { jobNamesOf } from '../rank/inputs/workloads/owner-inputs.ts';
@@ -35,23 +36,29 @@ export async function beginRefresh(parts: RefreshParts, nowMs: number): Promise<
   return { parts, time: await findStoreTime(parts, nowMs), stages: parts.stages ?? createStageTimes() };
 }
 
-/** Step 1 queries the current series. It then corrects the usage of new pods, and adds the containers of operators' pods. */
+/** Step 1 queries the current series, and audits them. */
 export function collectSeries({ parts, time, stages }: Refresh): Promise<AuditedInputs> {
-  const { client, scope, askRoles = askOperatorContainers } = parts;
-  const timeMs = time.evaluatedAtMs;
-  return stages.measure('collect', async () => {
-    const series = await collectorOf(parts)({ client, scope, timeMs });
-    const question = { client, scope: series.scope, timeMs };
-    const [corrected, containers] = await Promise.all([
-      withOwnUsage(series, question),
-      askRoles(question, series.rows.pods.samples),
-    ]);
-    const pods = { ...corrected.rows.pods, containers };
-    const rows = { ...corrected.rows, pods };
-    if (scope.list === undefined) return { ...corrected, rows };
-    const samples = await withListedOwners(rows.job_owner.samples, jobNamesOf(pods.samples), question.scope);
-    return { ...corrected, rows: { ...rows, job_owner: { ...rows.job_owner, samples } } };
-  });
+  const question = { client: parts.client, scope: parts.scope, timeMs: time.evaluatedAtMs };
+  return stages.measure('collect', () =>
+    collectorOf(parts)(question, (series, corrected) => completeSeries(series, corrected, parts)),
+  );
+}
+
+/** Corrects the usage of new pods, and adds the containers of operators' pods and the owners that only the API knows. */
+async function completeSeries(
+  series: CollectedInputs,
+  question: Question,
+  { askRoles = askOperatorContainers }: RefreshParts,
+): Promise<CollectedInputs> {
+  const { pods, job_owner: jobs } = series.rows;
+  const { scope } = question;
+  const [corrected, containers, samples] = await Promise.all([
+    withOwnUsage(series, question),
+    askRoles(question, pods.samples),
+    scope.list && withListedOwners(jobs.samples, jobNamesOf(pods.samples), scope),
+  ]);
+  const added = { pods: { ...pods, containers }, job_owner: samples ? { ...jobs, samples } : jobs };
+  return { ...corrected, rows: { ...corrected.rows, ...added } };
 }
 
 function collectorOf({ node, collect }: RefreshParts): AuditedCollector {
@@ -85,8 +92,10 @@ export async function withThresholdsAndLag(
 ): Promise<ScrapedCluster> {
   const { nodes } = joined.cluster;
   const names = nodes.map(({ name }) => name);
-  const kubelets = await parts.kubeletThresholds?.read(names, time.evaluatedAtMs);
-  const lag = await time.lagAfter({ ...joined, pods: nodes.flatMap((node) => node.pods) });
+  const [kubelets, lag] = await Promise.all([
+    parts.kubeletThresholds?.read(names, time.evaluatedAtMs),
+    time.lagAfter({ ...joined, pods: nodes.flatMap((node) => node.pods) }),
+  ]);
   return { ...joined, kubelets, lag };
 }
 

@@ -58,12 +58,16 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   const [clusterSamples] = [...clusters.values()].sort((a, b) => b.length - a.length);
   if (clusterSamples === undefined) throw await whyMissing(question);
 
-  const shared = await askSharedLabels(clusterSamples, clusterLabels, question);
+  const common = commonLabels(clusterSamples, clusterLabels, keys);
   const nodeQuery = countBy(
-    [keys.node, 'instance', ...shared.map(([name]) => name)],
+    [keys.node, 'instance', ...common.map(([name]) => name)],
     series(scope, 'kube_node_info'),
   );
-  let nodes = await askSamples('discovery_nodes', nodeQuery, question);
+  const [shared, allNodes] = await Promise.all([
+    askSharedLabels(clusterSamples, { common, clusterLabels }, question),
+    askSamples('discovery_nodes', nodeQuery, question),
+  ]);
+  let nodes = allNodes;
   let { foreign } = namesakes;
   const matchers: string[] = [];
   for (const label of shared) {
@@ -160,20 +164,28 @@ async function askNamesakes(pods: readonly KnownPod[], question: Question): Prom
   return { own, foreign };
 }
 
-/** Returns the labels that all these pods share, on their usage series too. Only such labels can be added to every query. */
-async function askSharedLabels(
+/** Returns the labels that all these pods share. */
+function commonLabels(
   clusterSamples: readonly Sample[],
   clusterLabels: readonly string[],
+  keys: LabelKeys,
+): readonly Label[] {
+  const first = clusterSamples[0]?.labels ?? {};
+  const objectLabels = [keys.namespace, keys.pod, keys.node, keys.uid];
+  const others = Object.keys(first).filter((name) => !targetLabel.test(name) && !objectLabels.includes(name));
+  return [...new Set([...clusterLabels, ...others])]
+    .map((name): Label => [name, first[name] ?? ''])
+    .filter((label) => clusterSamples.every(has(label)));
+}
+
+/** Returns the common labels that the usage series of these pods have too. Only such labels can be added to every query. */
+async function askSharedLabels(
+  clusterSamples: readonly Sample[],
+  { common, clusterLabels }: { readonly common: readonly Label[]; readonly clusterLabels: readonly string[] },
   question: Question,
 ): Promise<readonly Label[]> {
   const { scope } = question;
   const { ksm, cadvisor } = scope.labels;
-  const first = clusterSamples[0]?.labels ?? {};
-  const objectLabels = [ksm.namespace, ksm.pod, ksm.node, ksm.uid];
-  const others = Object.keys(first).filter((name) => !targetLabel.test(name) && !objectLabels.includes(name));
-  const common = [...new Set([...clusterLabels, ...others])]
-    .map((name): Label => [name, first[name] ?? ''])
-    .filter((label) => clusterSamples.every(has(label)));
   const names = oneOf(cadvisor.pod, [...new Set(clusterSamples.map(({ labels }) => labels[ksm.pod] ?? ''))]);
   const by = [cadvisor.pod, ...common.map(([name]) => name)];
   const ownName = common.filter(([name]) => clusterLabels.includes(name));

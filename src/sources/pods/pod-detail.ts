@@ -35,13 +35,12 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
   try {
     const signal = AbortSignal.timeout(timeoutMs);
     const question = { client, scope, timeMs: clock(), signal };
-    const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
-    const [memory, spec, bounds] = await Promise.all([
+    const [detail, memory, bounds] = await Promise.all([
+      readMeasuredDetail(pod, question),
       readContainerMemory(pod, question, backend.windowMs),
-      measure(detail.spec, pod, question),
       readBounds(pod, question),
     ]);
-    return { ...detail, memory, spec, bounds };
+    return { ...detail, memory, bounds };
   } catch (error) {
     if (!(error instanceof EvictrankError)) throw error;
     const why = isCanceled(error)
@@ -82,6 +81,11 @@ async function readBounds(pod: Pod, question: Question): Promise<PodDetail['boun
     if (error instanceof PrometheusError) return undefined;
     throw error;
   }
+}
+
+async function readMeasuredDetail(pod: Pod, question: Question): Promise<PodDetail> {
+  const detail = buildPodDetail(await collectPodDetail({ ...question, pod }));
+  return { ...detail, spec: await measure(detail.spec, pod, question) };
 }
 
 /** Usage decides which of several containers gets a higher request. If it is unknown, the advice says so. */

@@ -18,7 +18,10 @@ export interface AuditedInputs extends CollectedInputs {
   readonly scope: QueryScope;
 }
 
-export type AuditedCollector = (question: Question) => Promise<AuditedInputs>;
+/** Adds to the inputs while they are audited. The audit doesn't see what it adds. */
+type Completion = (inputs: CollectedInputs, question: Question) => Promise<CollectedInputs>;
+
+export type AuditedCollector = (question: Question, complete?: Completion) => Promise<AuditedInputs>;
 
 /**
  * Wraps `collect` so that it also gathers the evidence for the audit. If the scrape renamed kube-state-metrics' label `node`, the
@@ -32,7 +35,7 @@ export function withEvidence(
   let isNodeRenamed = false;
   const resync = createTimer('resync');
   let last: { readonly evidence: Evidence; readonly nodes: number } | undefined;
-  return async (given) => {
+  return async (given, complete) => {
     const { labels } = given.scope;
     const corrected = { ...given, scope: withExportedNode(given.scope) };
     let inputs = await collect(isNodeRenamed ? corrected : given);
@@ -49,9 +52,13 @@ export function withEvidence(
       clusters: last?.nodes === nodes ? last.evidence : undefined,
       pods: last?.evidence.pods,
     };
-    const evidence = { ...(await collectEvidence({ inputs, question, node, earlier })), givenLabels: labels };
+    const [found, completed] = await Promise.all([
+      collectEvidence({ inputs, question, node, earlier }),
+      complete?.(inputs, question) ?? inputs,
+    ]);
+    const evidence = { ...found, givenLabels: labels };
     last = evidence.failures.length === 0 ? { evidence, nodes } : undefined;
-    return { ...inputs, scope: question.scope, evidence };
+    return { ...completed, scope: question.scope, evidence };
   };
 }
 

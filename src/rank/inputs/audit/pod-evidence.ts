@@ -85,7 +85,17 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     });
   }
 
-  async function compareKubelets(): Promise<Pick<PodEvidence, 'comparesNodes' | 'unexplained'>> {
+  async function compareKubelets(): Promise<Pick<PodEvidence, 'comparesNodes' | 'unexplained' | 'strays'>> {
+    const askStrays = (comparesNodes: boolean): Rows =>
+      aboutPods(
+        'audit_strays',
+        ({ strays }) => strays(comparesNodes),
+        partsFor(earlier?.strays, suspects?.unlisted),
+      );
+    if (earlier !== undefined) {
+      const { comparesNodes, unexplained } = earlier;
+      return { comparesNodes, unexplained, strays: await askStrays(comparesNodes) };
+    }
     const kubelets = await unexplainedAt(timeMs);
     // If kubelets don't name their nodes as kube-state-metrics does, every pod would be a stray.
     const nodes = new Set(valuesOf(inputs.rows.node_info.samples, ksm.node));
@@ -93,7 +103,8 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
       kubelets.every(({ labels }) => labels[ksm.node]) &&
       kubelets.some(({ labels }) => nodes.has(labels[ksm.node] ?? ''));
     const large = kubelets.filter(({ value }) => value > minUnexplainedBytes);
-    return { comparesNodes, unexplained: await lasting(large, unexplainedAt) };
+    const [unexplained, strays] = await Promise.all([lasting(large, unexplainedAt), askStrays(comparesNodes)]);
+    return { comparesNodes, unexplained, strays };
   }
 
   /**
@@ -104,7 +115,6 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     return found === undefined || names.size > maxObjectsByName ? allParts : partsNaming(names, ksm);
   }
 
-  const { comparesNodes, unexplained } = earlier ?? (await compareKubelets());
   const suspects = earlier && findSuspects(inputs);
   // A pod that is known to have no kubelet stats needs no new query until it has usage.
   const suspected = new Set(suspects?.unmeasured);
@@ -113,12 +123,8 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
   const ofAmbiguous = partsFor(earlier?.ambiguous);
   const requestsAt = (atMs: number): Rows =>
     aboutPods('audit_requests', ({ twoRequests }) => twoRequests, ofAmbiguous, atMs);
-  const [strays, gone, withoutUsage, ...ambiguous] = await Promise.all([
-    aboutPods(
-      'audit_strays',
-      ({ strays }) => strays(comparesNodes),
-      partsFor(earlier?.strays, suspects?.unlisted),
-    ),
+  const [compared, gone, withoutUsage, ...ambiguous] = await Promise.all([
+    compareKubelets(),
     proven('audit_gone', 'gone', allParts),
     aboutPods(
       'audit_unmeasured',
@@ -140,7 +146,7 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
     ...known.filter(({ labels }) => !queriedPods.has(labels[ksm.pod] ?? '')),
     ...withoutUsage.filter((row) => !lost.has(row)),
   ];
-  return { comparesNodes, unexplained, strays, gone, unmeasured, withoutStats, ambiguous: ambiguous.flat() };
+  return { ...compared, gone, unmeasured, withoutStats, ambiguous: ambiguous.flat() };
 }
 
 function namesListedTwice({ samples, keys }: CollectedInputs['rows']['pod_created']): ReadonlySet<string> {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { entryPointOf, imageUser } from '../../../../deploy/native-project.ts';
 
 export const imageValues = { repository: 'docker.io/library/evictrank', tag: 'local', pullPolicy: 'Never' };
@@ -19,6 +19,8 @@ export function assembleImage(root: string, otherArchive: string): string {
   copy(process.execPath, entryPoint[0] ?? '');
   const libraries = execFileSync('ldd', [process.execPath], { encoding: 'utf8' }).match(/\/\S+/g) ?? [];
   for (const library of libraries) copy(library, library);
+  // The image has no cache of the linker, so it would not find libraries outside the standard folders.
+  const libraryPath = [...new Set(libraries.map((library) => dirname(library)))].join(':');
   for (const name of ['package.json', 'LICENSE', 'dist']) copy(name, join('app', name));
 
   mkdirSync(parts);
@@ -31,7 +33,7 @@ export function assembleImage(root: string, otherArchive: string): string {
     os: 'linux',
     config: {
       Entrypoint: entryPoint,
-      Env: ['NODE_ENV=production', 'PATH=/nodejs/bin'],
+      Env: ['NODE_ENV=production', 'PATH=/nodejs/bin', `LD_LIBRARY_PATH=${libraryPath}`],
       User: `${imageUser.uid}:${imageUser.gid}`,
       WorkingDir: '/app',
     },

@@ -129,3 +129,24 @@ test.each([
   const { totals } = sumUpNode([hour], timesMs, { endsWithEviction: true });
   expect(totals.map(({ outsideBytes }) => outsideBytes && outsideBytes / 2 ** 20)).toEqual(outside);
 });
+
+test('does not let one sample confirm itself as memory outside pods', () => {
+  const timesMs = [60_000, 65_000];
+  const seriesOf = (mebibytes: number) => ({
+    labels: { namespace: 'shop', pod: 'db' },
+    timesMs,
+    values: timesMs.map(() => mebibytes * 2 ** 20),
+  });
+  // A new pod has filled the node, and has no sample yet.
+  const hour = {
+    endMs: 65_000,
+    keys: plainScope.labels.cadvisor,
+    node: [seriesOf(788)],
+    pods: [seriesOf(349)],
+    allPods: [],
+    cache: [],
+    podsCreatedMs: [41_000],
+  };
+  const { totals } = sumUpNode([hour], timesMs, { endsWithEviction: true });
+  expect(totals.map(({ outsideBytes }) => outsideBytes)).toEqual([undefined, undefined]);
+});

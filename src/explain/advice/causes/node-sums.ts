@@ -3,7 +3,7 @@ import { groupBy } from '../../../base/foundation/maps.ts';
 import { subtract } from '../../../base/kubelet/headroom.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import type { NodeHour } from '../../../rank/inputs/incidents/node-hour.ts';
-import { type Difference, isOutsidePods } from './outside-pods.ts';
+import { type Difference, isOutsidePods, sampleAgeMs } from './outside-pods.ts';
 
 /** Undefined is unknown. */
 export type Amount = number | undefined;
@@ -27,9 +27,6 @@ interface Circumstances {
   /** True if a pod ended right after the last time. */
   readonly endsWithEviction?: boolean;
 }
-
-/** The usual scrape interval of kubelets, and the time for which they keep a measurement. */
-const sampleAgeMs = 45_000;
 
 export function sumUpNode(
   hours: readonly NodeHour[],

@@ -14,6 +14,9 @@ export interface Difference {
   readonly hasTurnover: boolean;
 }
 
+/** The usual scrape interval of kubelets, and the time for which they keep a measurement. */
+export const sampleAgeMs = 45_000;
+
 /** How far back or ahead another time can confirm an amount. */
 const reachMs = 10 * 60_000;
 
@@ -24,6 +27,11 @@ function toleranceOf(bytes: number): number {
 
 function isSteady({ restBytes, changeBytes }: Difference): boolean {
   return changeBytes <= toleranceOf(restBytes);
+}
+
+/** Two times that are seconds apart show the same samples, so one doesn't confirm the other. */
+function hasSeveralSamples(differences: readonly Difference[]): boolean {
+  return (differences.at(-1)?.atMs ?? 0) - (differences[0]?.atMs ?? 0) >= sampleAgeMs;
 }
 
 /**
@@ -38,7 +46,8 @@ export function isOutsidePods(difference: Difference, all: readonly Difference[]
   const agrees = (bytes: number | undefined): boolean =>
     bytes !== undefined && Math.abs(restBytes - bytes) <= toleranceOf(bytes);
   // If pods come and go all the time, compare with the lowest difference, because it includes the least memory of pods.
-  if (calm.length === 0) return near.length > 1 && agrees(Math.min(...near.map((other) => other.restBytes)));
+  if (calm.length === 0)
+    return hasSeveralSamples(near) && agrees(Math.min(...near.map((other) => other.restBytes)));
   return (
     agrees(calm.findLast((other) => other.atMs <= atMs)?.restBytes) ||
     agrees(calm.find((other) => other.atMs > atMs)?.restBytes)

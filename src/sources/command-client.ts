@@ -10,17 +10,21 @@ import type { HttpPrometheusClient } from '../base/prometheus/http-client.ts';
 import { concurrencyOf } from '../base/prometheus/settings.ts';
 import type { InputId } from '../rank/inputs/catalogue/catalogue.ts';
 
-/** Prometheus runs 20 queries at once by default, and has other users. */
-const allAtOnce = 16;
+/**
+ * These limits apply once the list of pods has come back. Prometheus runs 20 queries at once by default, and has other users. With
+ * up to 1,000 pods, a short query takes milliseconds, so most of those that are open are on their way.
+ */
+const limits = [
+  { maxPods: 1_000, atOnce: 32 },
+  { maxPods: 5_000, atOnce: 16 },
+] as const;
 const longAtOnce = 8;
-/** These limits apply once the list of pods has come back with no more rows than this. */
-const maxPods = 5_000;
 const podList: InputId = 'pods';
 /** A short query reads no more than this of each series. */
 const shortMs = 3 * hourMs;
 
 /** A command opens its source several times, but lists its pods only once. */
-const smallClusters = new WeakSet<Config>();
+const knownLimits = new WeakMap<Config, number>();
 
 /** The longest range of a selector or subquery. */
 function longestRangeMs(query: string): number {
@@ -37,18 +41,18 @@ export function commandClient(
   connect: (settings: Config) => HttpPrometheusClient,
 ): HttpPrometheusClient {
   if (config.prometheusConcurrency !== 'auto') return connect(config);
-  const client = connect({ ...config, prometheusConcurrency: allAtOnce });
-  const [ofAll, ofLong] = [pLimit(concurrencyOf(config)), pLimit(longAtOnce)];
-  if (smallClusters.has(config)) ofAll.concurrency = allAtOnce;
+  const client = connect({ ...config, prometheusConcurrency: limits[0].atOnce });
+  const [ofAll, ofLong] = [pLimit(knownLimits.get(config) ?? concurrencyOf(config)), pLimit(longAtOnce)];
   function inTurn<Answer>(readMs: number, send: () => Promise<Answer>): Promise<Answer> {
     return readMs > shortMs ? ofLong(() => ofAll(send)) : ofAll(send);
   }
   return {
     async instant(query) {
       const answer = await inTurn(longestRangeMs(query.query), () => client.instant(query));
-      if (query.id === podList && answer.rows.length <= maxPods) {
-        smallClusters.add(config);
-        ofAll.concurrency = allAtOnce;
+      const limit = query.id === podList && limits.find(({ maxPods }) => answer.rows.length <= maxPods);
+      if (limit) {
+        knownLimits.set(config, limit.atOnce);
+        ofAll.concurrency = limit.atOnce;
       }
       return answer;
     },

@@ -23,10 +23,10 @@ function storeWith(pods: number, flags: Record<string, string> = {}) {
     store,
     config,
     listPods: () => commandClient(config, () => store).instant({ id: 'pods', query: 'up', timeMs: 0 }),
-    /** Sends 30 queries through a new client, and counts those that reach the store. */
+    /** Sends 40 queries through a new client, and counts those that reach the store. */
     async countOpen(send: (client: HttpPrometheusClient) => Promise<unknown>): Promise<number> {
       const client = commandClient(config, () => store);
-      for (let i = 0; i < 30; i++) void send(client);
+      for (let i = 0; i < 40; i++) void send(client);
       await nextTurn();
       return open;
     },
@@ -49,6 +49,16 @@ it.each([
   const { listPods, countOpen } = storeWith(5_000);
   await listPods();
   expect(await countOpen(send)).toBe(expected);
+});
+
+it.each([
+  [1_000, 'up', 32],
+  [1_000, 'max_over_time(up[1w])', 8],
+  [1_001, 'up', 16],
+])('with %i pods, sends %s up to %i times at once', async (pods, query, expected) => {
+  const { listPods, countOpen } = storeWith(pods);
+  await listPods();
+  expect(await countOpen(instant(query))).toBe(expected);
 });
 
 it('sends four at once while the size of the cluster is unknown', async () => {

@@ -43,7 +43,7 @@ export const prometheusOptions = {
     value: 'N',
     default: 'auto',
     schema: schema.concurrency,
-    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16, and up to 8 of them may read more than 3 hours.',
+    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16 to 32, and up to 8 of them may read more than 3 hours.',
   }),
   prometheusMaxBodyBytes: option({
     flag: 'prometheus.max-body-bytes',

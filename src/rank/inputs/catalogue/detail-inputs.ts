@@ -191,7 +191,7 @@ export const stagedInputs = {
   },
   idle_workloads: {
     metric: 'kube_replicaset_owner, kube_statefulset_replicas, kube_cronjob_info',
-    cost: 'Deployments that are scaled to zero are not reviewed, and a deleted StatefulSet or CronJob counts until it leaves the window.',
+    cost: 'Idle Deployments are not reviewed, and a deleted StatefulSet or CronJob counts until it leaves the window.',
   },
   node_pools: { metric: 'kube_node_labels, kube_node_role', fact: 'pools' },
   volumes: {
